@@ -11,7 +11,7 @@ async function run(): Promise<number> {
   if (startsBuiltBot) {
     restartWithHeapFlags(process.env);
     await clearHeapFlags();
-    // Whoever can write there can change the program too. Where nobody can, the bot starts without a cache.
+    // This is safe, since whoever can write there can change the program too. If it is read-only, there is no cache.
     nodeModule.enableCompileCache(fileURLToPath(new URL("../compile-cache", import.meta.url)));
   }
   // Imported after the version check: on an older Node, its libraries fail before they can say why.

@@ -47,7 +47,7 @@ export function openAgentTokens(
 export function agentProviderClient(input: {
   readonly identity: IdentityConfig;
   readonly oauth: AgentOAuth;
-  /** Of the bot's own client, for introspection. */
+  /** The secret of the bot's own client, for introspection. */
   readonly secret: string | null;
   readonly clock: Clock;
 }): ProviderClient {

@@ -12,7 +12,7 @@ import { call } from "../integrations/https/get.ts";
 import { requestsKey } from "../store/keys.ts";
 import type { AppContext } from "./base.ts";
 
-/** From `requests.key`: every replica must have that one already, and the store refuses a start with another. */
+/** Derived from `requests.key`, which all replicas share: the store refuses a start with a different key. */
 const deriveStatementKeys = ({ config }: AppContext): StatementKeys =>
   statementKeys(requestsKey(config.dataDirectory, randomBytes));
 
@@ -25,16 +25,16 @@ export function openStatements(base: AppContext, { accountOf }: Pick<Statements,
     jwks,
     settings: () => readSection(serviceSection, base.inForce().file),
     accountsOfGithub(login) {
-      const all = listAt(base.inForce().file, pipelineSystem).flatMap((one) => Object.entries(mapAt(one, "people")));
+      const all = listAt(base.inForce().file, pipelineSystem).flatMap((item) => Object.entries(mapAt(item, "people")));
       return [
-        ...new Set(all.filter(([known]) => known.toLowerCase() === login.toLowerCase()).map(([, id]) => String(id))),
+        ...new Set(all.filter(([name]) => name.toLowerCase() === login.toLowerCase()).map(([, id]) => String(id))),
       ];
     },
   };
 }
 
 const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) => {
-  const got = await call(new URL(url), {
+  const result = await call(new URL(url), {
     method: "POST",
     headers: { "content-type": "application/jwt" },
     body: jws,
@@ -46,6 +46,6 @@ const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) =>
     privateAddresses: caller.allowPrivateNetwork,
     ...tlsOptions(caller),
   });
-  if (got.kind !== "answer") return got.why;
-  return got.status < 300 ? null : `it answered ${got.status}`;
+  if (result.kind !== "answer") return result.why;
+  return result.status < 300 ? null : `it answered ${result.status}`;
 };

@@ -57,12 +57,12 @@ export async function openAuditLog({
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
   if ((await headOfRightStore({ config, database, log })) !== null) {
-    const isAsked = await (database === null ? hasRequests(directory) : database.hasRequests());
-    mustHaveKeys({ directory, isShared: database !== null }, isAsked ? keyNames : firstKeys);
+    const isUsed = await (database === null ? hasRequests(directory) : database.hasRequests());
+    mustHaveKeys({ directory, isShared: database !== null }, isUsed ? keyNames : firstKeys);
   }
   const wentBack = (loss: AuditLoss): void => notifier.ring({ audit: 0, loss });
-  const how = { directory, clock, random: randomBytes, seal: hashRecord, committed: notifier.ring, wentBack };
-  const store = await (database === null ? openStore({ ...how, log }) : database.open(how));
+  const options = { directory, clock, random: randomBytes, seal: hashRecord, committed: notifier.ring, wentBack };
+  const store = await (database === null ? openStore({ ...options, log }) : database.open(options));
   closing.add(() => store.close());
   const newestAt = (await store.audit.head())?.at ?? 0;
   const restores = new Restores({ store, clock, auditChannel: (tx) => storedAuditChannel(tx, config) });

@@ -50,7 +50,7 @@ export interface AppContext {
 /** Notifies listeners when jobs, messages or audit records were written. */
 export interface WriteNotifier {
   ring(wrote: WriteNotification): void;
-  listen(heard: (wrote: WriteNotification) => void): void;
+  listen(listener: (wrote: WriteNotification) => void): void;
 }
 
 interface WriteNotification {
@@ -67,9 +67,9 @@ export function makeWriteNotifier(): WriteNotifier {
   const listeners: ((wrote: WriteNotification) => void)[] = [];
   return {
     ring: (wrote) => {
-      for (const heard of listeners) heard(wrote);
+      for (const listener of listeners) listener(wrote);
     },
-    listen: (heard) => void listeners.push(heard),
+    listen: (listener) => void listeners.push(listener),
   };
 }
 

@@ -32,10 +32,10 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
   let lastMessage = "";
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
-      const now = refusal();
-      if ((now === null) !== (lastMessage === "")) {
-        lastMessage = now?.message ?? "";
-        await postClockNotice(options, now).catch(() => undefined);
+      const current = refusal();
+      if ((current === null) !== (lastMessage === "")) {
+        lastMessage = current?.message ?? "";
+        await postClockNotice(options, current).catch(() => undefined);
       }
       await clock.wait(everyMs, stopping.signal);
     }

@@ -30,7 +30,7 @@ interface IdentityStoreDeps {
 const setting = "cluster-identities";
 
 export class AcceptedClusters {
-  readonly #keeping: IdentityStoreDeps;
+  readonly #deps: IdentityStoreDeps;
   readonly #names: readonly string[];
   /** The names that this start was the first to see. */
   readonly #introduced = new Set<string>();
@@ -39,13 +39,13 @@ export class AcceptedClusters {
   #known: ClusterIdentities = new Map();
 
   constructor(identityStoreDeps: IdentityStoreDeps) {
-    this.#keeping = identityStoreDeps;
+    this.#deps = identityStoreDeps;
     this.#names = identityStoreDeps.config.clusters.map(({ name }) => name);
   }
 
   /** Stores the address of each new name, and applies `accept-policy`. Call it before any cluster is asked. */
   async start(addresses: ReadonlyMap<string, string>): Promise<void> {
-    const { config, store, auditChannel } = this.#keeping;
+    const { config, store, auditChannel } = this.#deps;
     const lines = [...(await readAcceptFile(config)).matchAll(/^accept cluster (\S+) (\S+)\s*$/gm)];
     await store.transact(async (tx) => {
       for (const [name, address] of addresses) {
@@ -63,7 +63,7 @@ export class AcceptedClusters {
 
   /** Reads what is stored again, after a request or another replica changed it. */
   async refresh(): Promise<void> {
-    this.#known = parseIdentities(await this.#keeping.store.settings.get(setting));
+    this.#known = parseIdentities(await this.#deps.store.settings.get(setting));
   }
 
   /**
@@ -74,7 +74,7 @@ export class AcceptedClusters {
     const { cluster, uid } = answered;
     if (this.#known.get(cluster)?.uid === uid && this.#confirmed.get(cluster) === uid) return null;
     this.#confirmed.delete(cluster);
-    const replaced = await this.#keeping.store.transact((tx) => this.#compare(tx, answered));
+    const replaced = await this.#deps.store.transact((tx) => this.#compare(tx, answered));
     await this.refresh();
     if (replaced !== null) return replacedRefusal(replaced);
     await beforeUse();
@@ -106,11 +106,11 @@ export class AcceptedClusters {
     const replaced = findReplacedCluster(all, answered, this.#names);
     if (stored?.other === uid) return replaced;
     await tx.settings.set(setting, withIdentity(all, cluster, { other: uid }));
-    await appendAudit(tx, replacedEvent(replaced), this.#keeping.auditChannel);
+    await appendAudit(tx, replacedEvent(replaced), this.#deps.auditChannel);
     return replaced;
   }
 
-  /** Otherwise, keeping a cluster from answering at first would leave its name free for any other. */
+  /** Requires the stored address, or blocking a cluster's first answer would leave its name free for any other. */
   #isFirstAnswer(all: ClusterIdentities, { cluster, uid, address }: AnsweredCluster): boolean {
     const stored = all.get(cluster);
     if (stored?.uid !== "" || stored.address !== address) return false;

@@ -99,7 +99,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   };
   const portsFor = actionPorts(commandDeps);
   const stopping = new AbortController();
-  let behind: Promise<unknown> = Promise.resolve();
+  let background: Promise<unknown> = Promise.resolve();
   return {
     handling: commandDeps,
     surface: makeSurface(commandDeps),
@@ -124,7 +124,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       await adoptOrphans(deps);
       for (const feature of deps.features) await feature.start?.(deps);
       const { signal } = stopping;
-      behind = Promise.all([
+      background = Promise.all([
         flushReads(commandDeps, signal),
         checks.resume(),
         endWithoutGroups(deps, signal),
@@ -134,7 +134,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     },
     async stop() {
       stopping.abort();
-      await Promise.all([behind, checks.stop(), handOverWatchers(watchers)]);
+      await Promise.all([background, checks.stop(), handOverWatchers(watchers)]);
       await commandDeps.reads.flush();
     },
   };
@@ -144,7 +144,7 @@ function makeSurface(commandDeps: CommandDeps): Surface {
   const { deps } = commandDeps;
   const { votesPerMinute, commandsPerMinute } = deps.config.limits;
   const voteRate = personRate("votes", votesPerMinute);
-  // Opening forms and pressing buttons: the vote or command behind it is counted on its own.
+  // Limits opening forms and pressing buttons. The vote or command that follows is counted separately.
   const clickRate = personRate("clicks", votesPerMinute + commandsPerMinute);
   const parse = cachingParser(deps.verbs);
   const guarded = (work: () => Promise<Reply>): Promise<Reply> => guardedReply(deps, work);

@@ -117,7 +117,7 @@ export async function openDispatch(
       effects: {
         get(key) {
           const { deps } = dispatch.handling;
-          return firstResult(deps, (one) => one.effectSystem?.(deps, key)) ?? systems.effects.get(key);
+          return firstResult(deps, (feature) => feature.effectSystem?.(deps, key)) ?? systems.effects.get(key);
         },
       },
       statements: openStatements(base, identity),
@@ -128,7 +128,7 @@ export async function openDispatch(
       },
       settingChanged: async (setting) => {
         if (setting === "policy") await accepted();
-        // A restart does it otherwise, when this process has the new names.
+        // If a restart is needed, it follows the renames instead, once the process has the new names.
         if (setting === "policy" && policy.restartRefusal() === null) await followRenames(dispatch.handling.deps);
         if (isHalt(setting)) await operations.checkAgain();
       },

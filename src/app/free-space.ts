@@ -11,8 +11,8 @@ export async function freeSpace({ dataDirectory, audit, retention }: Config): Pr
     { directory: "checkpoints", path: audit.checkpoints },
     ...(archive === null ? [] : [{ directory: "archive", path: archive }]),
   ];
-  const seen = await Promise.all(places.map(readFreeSpace));
-  return seen.filter((one) => one !== null);
+  const spaces = await Promise.all(places.map(readFreeSpace));
+  return spaces.filter((space) => space !== null);
 }
 
 async function readFreeSpace(input: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {

@@ -28,7 +28,7 @@ export function holdLeaderLease(
   { store, clock, log }: { readonly store: Pick<Store, "transact">; readonly clock: Clock; readonly log: Log },
 ): LeaderLease {
   const stopping = new AbortController();
-  let isAnothers = false;
+  let heldByOther = false;
   let held: { readonly since: number; readonly until: number } | null = null;
   const current = (): typeof held => (held !== null && clock.now() < held.until - marginMs ? held : null);
   const renew = async (): Promise<void> => {
@@ -37,12 +37,12 @@ export function holdLeaderLease(
     const before = current();
     if (isMine && before === null) log.info("leader lease acquired", { leaderLease: name });
     if (!isMine && held !== null) log.warn("leader lease lost to another replica", { leaderLease: name });
-    isAnothers = !isMine;
+    heldByOther = !isMine;
     held = isMine ? { since: before?.since ?? clock.now(), until } : null;
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
-      // Others report a store that is down. The lease expires by itself.
+      // The health checks report a store that is down. The lease expires by itself.
       await renew().catch(() => undefined);
       await clock.wait(renewMs, stopping.signal);
     }
@@ -50,7 +50,7 @@ export function holdLeaderLease(
   const running = run();
   return {
     heldSince: () => current()?.since ?? null,
-    isHeldByOther: () => isAnothers,
+    isHeldByOther: () => heldByOther,
     async stop() {
       stopping.abort();
       await running;

@@ -45,15 +45,15 @@ export function openConfigured(
 ): Omit<LiveSystems, "follow" | "close"> {
   const known = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
   const opened = openSystems(known, config, secretLookup(secrets), openBroker);
-  const called = (name: string) => opened.all.filter((one) => one.name === name);
+  const named = (name: string) => opened.all.filter((system) => system.name === name);
   return {
     systems: opened,
-    onCall: openOnCall(config.onCall, (name) => called(name).find(({ shifts }) => shifts !== null)?.shifts ?? null, {
+    onCall: openOnCall(config.onCall, (name) => named(name).find(({ shifts }) => shifts !== null)?.shifts ?? null, {
       clock,
       log,
     }),
     accessTargets: accessTargets ?? {
-      get: (name) => called(name).find(({ members }) => members !== null)?.members ?? null,
+      get: (name) => named(name).find(({ members }) => members !== null)?.members ?? null,
     },
   };
 }
@@ -67,36 +67,36 @@ export function openLiveSystems(settings: LiveSystemsSettings): LiveSystems {
       if (why !== undefined) settings.log.error("a system is not asked", { why });
     return { ...opened, onCall: linkedShifts(opened.onCall, accountOf) };
   };
-  let now = open();
+  let current = open();
   let { digest } = inForce().policy;
   return {
     onCall: {
-      schedules: () => now.onCall.schedules(),
-      onShift: (name, at) => now.onCall.onShift(name, at),
+      schedules: () => current.onCall.schedules(),
+      onShift: (name, at) => current.onCall.onShift(name, at),
     },
-    accessTargets: { get: (name) => now.accessTargets.get(name) },
+    accessTargets: { get: (name) => current.accessTargets.get(name) },
     systems: {
       get all() {
-        return now.systems.all;
+        return current.systems.all;
       },
-      instances: (system) => now.systems.instances(system),
-      logs: () => now.systems.logs(),
-      traces: () => now.systems.traces(),
-      gauges: () => now.systems.gauges(),
-      signals: () => now.systems.signals(),
-      pages: () => now.systems.pages(),
-      marks: () => now.systems.marks(),
-      tracker: () => now.systems.tracker(),
-      repositories: () => now.systems.repositories(),
-      effects: { get: (key) => now.systems.effects.get(key) },
+      instances: (system) => current.systems.instances(system),
+      logs: () => current.systems.logs(),
+      traces: () => current.systems.traces(),
+      gauges: () => current.systems.gauges(),
+      signals: () => current.systems.signals(),
+      pages: () => current.systems.pages(),
+      marks: () => current.systems.marks(),
+      tracker: () => current.systems.tracker(),
+      repositories: () => current.systems.repositories(),
+      effects: { get: (key) => current.systems.effects.get(key) },
     },
     follow: () => {
       if (digest === inForce().policy.digest) return;
-      const before = now.systems;
-      now = open();
+      const before = current.systems;
+      current = open();
       ({ digest } = inForce().policy);
       void closeSystems(before);
     },
-    close: () => closeSystems(now.systems),
+    close: () => closeSystems(current.systems),
   };
 }

@@ -24,13 +24,13 @@ export async function adminNotifier(
   { store, workspace }: { readonly store: Store; readonly workspace: Workspace },
 ): Promise<Notify> {
   const channelId = await adminChannel(base, workspace, store);
-  return async (news) => {
+  return async (events) => {
     try {
-      await store.transact((tx) => put(tx, news, { channelId, now: base.clock.now() }));
+      await store.transact((tx) => put(tx, events, { channelId, now: base.clock.now() }));
       base.notifier.ring({ audit: 0 });
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
-      await postDirectly(workspace.reached, channelId, healthMessage(news));
+      await postDirectly(workspace.reached, channelId, healthMessage(events));
     }
   };
 }
@@ -52,17 +52,17 @@ async function put(
   events: readonly HealthEvent[],
   { channelId, now }: { readonly channelId: string; readonly now: number },
 ): Promise<void> {
-  const unsaid: HealthEvent[] = [];
+  const unsent: HealthEvent[] = [];
   for (const event of events) {
     const key = `health:${event.kind}:${componentName(event.part)}`;
-    if (await tx.seen.mark(key, now + dedupeMs)) unsaid.push(event);
+    if (await tx.seen.mark(key, now + dedupeMs)) unsent.push(event);
   }
-  if (unsaid.length === 0) return;
+  if (unsent.length === 0) return;
   await tx.outbox.put({
-    key: `health:${now}:${unsaid.map((one) => componentName(one.part)).join(",")}`,
+    key: `health:${now}:${unsent.map((event) => componentName(event.part)).join(",")}`,
     living: false,
     to: { channelId, thread: null },
-    message: healthMessage(unsaid),
+    message: healthMessage(unsent),
     request: null,
     lane: "story",
   });
@@ -83,17 +83,17 @@ export function healthMessage(events: readonly HealthEvent[]): Message {
   return message(summary, events.map(renderEvent));
 }
 
-function renderEvent(events: HealthEvent): Part {
-  const title = bold(events.part.title);
-  const { state, alert } = componentCatalog[events.part.kind];
-  if (events.kind === "away") {
+function renderEvent(event: HealthEvent): Part {
+  const title = bold(event.part.title);
+  const { state, alert } = componentCatalog[event.part.kind];
+  if (event.kind === "away") {
     const runbook = ` Runbook: ${alert}`;
     return {
       kind: "text",
       icon: "warn",
-      text: [title, ` ${state} since `, time(events.since), ". ", ...sentence(events.problem), runbook],
+      text: [title, ` ${state} since `, time(event.since), ". ", ...sentence(event.problem), runbook],
     };
   }
-  const text = [title, ": working again. It was down from ", time(events.since), " to ", time(events.until), "."];
+  const text = [title, ": working again. It was down from ", time(event.since), " to ", time(event.until), "."];
   return { kind: "text", icon: "ok", text };
 }

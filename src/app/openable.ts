@@ -32,7 +32,7 @@ export async function checkOpenable(
   try {
     mustKeepOwnSecrets(config, secrets);
     const { systems } = openConfigured(config, { secrets, clock, log, accessTargets: fakes.targets });
-    const withheld = systems.all.find((one) => one.withheld !== undefined)?.withheld;
+    const withheld = systems.all.find((system) => system.withheld !== undefined)?.withheld;
     if (withheld !== undefined) return withheld;
     if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);

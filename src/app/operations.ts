@@ -207,12 +207,12 @@ async function metricsNow(metrics: Metrics, sources: Sources | null): Promise<We
   return { status: 200, headers: { "content-type": metrics.contentType }, body: await metrics.text() };
 }
 
-interface Seen {
+interface Observations {
   readonly health: Health;
   readonly last: LastSeen;
 }
 
-function metricSources({ clock, config, log }: AppContext, parts: Served, { health, last }: Seen): Sources {
+function metricSources({ clock, config, log }: AppContext, parts: Served, { health, last }: Observations): Sources {
   const { store, clusters, jobs, checkpointer, connection } = parts;
   const listensSince = clock.now();
   let lostBefore = 0;
@@ -244,7 +244,7 @@ function probesFor(
   { sources, last }: { readonly sources: Sources; readonly last: LastSeen },
 ) {
   const isAlone = connection.mode === "http" && database === null;
-  const watched: ProbeSources = {
+  const probeSources: ProbeSources = {
     store,
     clock,
     refusing,
@@ -259,7 +259,7 @@ function probesFor(
     clusters: () => new Map([...clusters.caches()].map(([name, { asOf }]) => [name, asOf])),
   };
   return buildProbes(
-    watched,
+    probeSources,
     config.clusters.map((cluster) => cluster.name),
   );
 }

@@ -163,10 +163,7 @@ async function recordOffered(
 
 const keysShown = 4;
 
-/**
- * Refuses changes while accepted settings still need a restart: two issuers or two impersonation mappings can't apply
- * at the same time.
- */
+/** Refuses changes while accepted settings need a restart: two issuers or impersonation mappings can't apply at once. */
 export function checkRestartNeeded(started: Config, accepted: Config): Refusal | null {
   // Fast path: this runs before every change, and usually nothing has changed.
   if (started.policy.digest === accepted.policy.digest) return null;

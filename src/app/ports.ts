@@ -53,14 +53,14 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     systems,
     policyFile,
     catalogue,
-    prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
+    prices: (cluster: string) => deps.config.prices.find((price) => price.cluster === cluster) ?? null,
     policy: policyView(commandDeps),
     requests: requestsPort(deps, watchers),
     pastChanges: pastChangesPort(deps),
     freezes: freezesPort(deps),
     breakGlass: breakGlassPort(deps),
   };
-  const ofFeatures = deps.features.flatMap((feature) => feature.ports?.(commandDeps) ?? []);
+  const featurePorts = deps.features.flatMap((feature) => feature.ports?.(commandDeps) ?? []);
   return (person, action) => {
     const { kind, name, shows = [] } = action;
     const role = kind === "change" ? roleForVerb(name) : null;
@@ -70,7 +70,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
       systems: readableSystems(deps, person, { kind, name }),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };
-    for (const portsOf of ofFeatures) Object.assign(ports, portsOf(person, action));
+    for (const portsOf of featurePorts) Object.assign(ports, portsOf(person, action));
     // A test checks that each port that a verb needs is there.
     return ports as Ports;
   };
@@ -85,7 +85,7 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
       const question = planned ?? (await simulateLive(deps, command, person));
       if (isRefusal(question)) return question;
       if (commandContext !== undefined) return withIncidents(deps, question, typedIn(commandContext, command.verb));
-      // Another verb runs this for a part of its own answer.
+      // Without a context, another verb is simulating this for its own answer, so nobody typed the command.
       const { typed: _, ...part } = question;
       return withIncidents(deps, part);
     },
@@ -144,8 +144,8 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
     pruned: (id) => deps.store.requests.pruned(id),
     async list(filter) {
       const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
-      const ofAgent = all.find(({ requester }) => requester.agent !== undefined);
-      const held = ofAgent === undefined ? null : await haltNow(deps, ofAgent.requester);
+      const byAgent = all.find(({ requester }) => requester.agent !== undefined);
+      const held = byAgent === undefined ? null : await haltNow(deps, byAgent.requester);
       return all.map((request) =>
         asHalted(withStatusText(request), request.requester.agent === undefined ? halted : held),
       );

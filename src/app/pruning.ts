@@ -80,7 +80,7 @@ async function checkHalted(store: Pick<Store, "settings">): Promise<Refusal | nu
   );
 }
 
-/** Due at every start. */
+/** Schedules the pruning job, due at once, at every start. */
 export async function schedulePruning({ clock }: AppContext, store: Store): Promise<void> {
   const job = { id: "prune", kind: "prune", request: noRequest, dueAt: clock.now() } as const;
   await store.transact((tx) => tx.jobs.put(job));

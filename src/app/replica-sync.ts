@@ -28,14 +28,14 @@ export const noReplicaSync: ReplicaSync = { refusal: () => null, stop: async () 
 /** Resolves after the first poll. Throws if the store can't be read. */
 export async function startReplicaSync({ store, clock, log, again }: ReplicaSyncOptions): Promise<ReplicaSync> {
   const stopping = new AbortController();
-  let known: ChangeCounters | null = null;
+  let counters: ChangeCounters | null = null;
   let asOf = clock.now();
   const poll = async (): Promise<void> => {
-    const asked = clock.now();
+    const startedAt = clock.now();
     const changes = await store.changes();
-    for (const what of ["links", "settings"] as const) if (known?.[what] !== changes[what]) await again[what]();
-    known = changes;
-    asOf = asked;
+    for (const kind of ["links", "settings"] as const) if (counters?.[kind] !== changes[kind]) await again[kind]();
+    counters = changes;
+    asOf = startedAt;
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {

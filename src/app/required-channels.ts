@@ -10,17 +10,17 @@ interface LookupContext {
   readonly lookUp: (nameOrId: string) => Promise<string | Refusal>;
 }
 
-/** The new name needs approval, and only a running bot can ask for it. Throws if the channel is gone. */
+/** Falls back to the stored id, since only a running bot can get a new name approved. Throws if the channel is gone. */
 export async function requiredChannelId({ store, log, lookUp }: LookupContext, name: string): Promise<string> {
-  const known = textAt(await store.settings.get("channel-ids"), name);
+  const storedId = textAt(await store.settings.get("channel-ids"), name);
   const found = await lookUp(name);
   if (!isRefusal(found)) {
-    if (found !== known && found !== name) await remember(store, name, found);
+    if (found !== storedId && found !== name) await remember(store, name, found);
     return found;
   }
-  if (known === "" || isRefusal(await lookUp(known))) throw new Error(`${found.message} ${found.hint}`);
-  log.warn("an accepted channel was renamed, and is used by its id", { channel: name, id: known });
-  return known;
+  if (storedId === "" || isRefusal(await lookUp(storedId))) throw new Error(`${found.message} ${found.hint}`);
+  log.warn("an accepted channel was renamed, and is used by its id", { channel: name, id: storedId });
+  return storedId;
 }
 
 function remember(store: Store, name: string, id: string): Promise<void> {

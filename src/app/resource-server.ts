@@ -28,15 +28,15 @@ export function openResourceServer(base: TokenMeans & Pick<AppContext, "inForce"
     const issuer = agents.oauth.issuer ?? identity.provider.issuer;
     return { resource: resourceUrl(identity.baseUrl), issuer, agents, tokens: opened.tokens };
   };
-  const whereOn = <T>(answer: (at: ProtectedResource) => T): T | WebResponse => {
+  const ifEnabled = <T>(answer: (at: ProtectedResource) => T): T | WebResponse => {
     const at = inForce();
     return at === null ? off : answer(at);
   };
   return {
-    routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => whereOn(metadataResponse) })),
+    routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => ifEnabled(metadataResponse) })),
     authenticate: async (headers, query = new URLSearchParams()) =>
-      whereOn((at) => authenticateBearer(at, { headers, query })),
-    lacksScope: (scope) => whereOn((at) => insufficientScope(at, scope)),
+      ifEnabled((at) => authenticateBearer(at, { headers, query })),
+    lacksScope: (scope) => ifEnabled((at) => insufficientScope(at, scope)),
   };
 }
 

@@ -1,5 +1,5 @@
 // Refuses all changes after a restore of the store, until it is recorded, reset and accepted by a person.
-// Each step is one transaction that stores its own end, so a crash or a second replica repeats none and skips none.
+// Each step is one transaction that also marks it as done, so a crash or a second replica neither repeats nor skips it.
 import { type AcceptableRestores, acceptanceValueFor } from "../audit/acceptance.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Clock } from "../core/ports/clock.ts";
@@ -28,27 +28,27 @@ interface RestoresOptions {
 
 export class Restores implements AcceptableRestores {
   readonly #options: RestoresOptions;
-  #known: StoreRestore | null = null;
+  #restore: StoreRestore | null = null;
   #reset: (() => Promise<void>) | null = null;
-  #noticed = "";
+  #lastLossKey = "";
 
   constructor(options: RestoresOptions) {
     this.#options = options;
   }
 
   refusal(): Refusal | null {
-    return checkRestoreAccepted(this.#known);
+    return checkRestoreAccepted(this.#restore);
   }
 
   waiting(): StoreRestore | null {
-    return this.#known?.acceptedAt === undefined ? this.#known : null;
+    return this.#restore?.acceptedAt === undefined ? this.#restore : null;
   }
 
   needsReset(): boolean {
-    return this.#known !== null && this.#known.isReset !== true;
+    return this.#restore !== null && this.#restore.isReset !== true;
   }
 
-  /** From now on `refresh` calls `reset` where that is due. */
+  /** Sets the function that `refresh` calls when a reset is due. */
   resetWith(reset: () => Promise<void>): Promise<void> {
     this.#reset = reset;
     return this.refresh();
@@ -58,15 +58,15 @@ export class Restores implements AcceptableRestores {
   async refresh(): Promise<void> {
     const { store } = this.#options;
     const read = async () => parseRestore(await store.settings.get("restored"));
-    this.#known = await read();
-    if (this.#known !== null && this.#known.isRecorded !== true) await store.transact((tx) => this.#record(tx));
+    this.#restore = await read();
+    if (this.#restore !== null && this.#restore.isRecorded !== true) await store.transact((tx) => this.#record(tx));
     if (this.#reset === null || !this.needsReset()) return;
     await this.#reset();
-    this.#known = await read();
+    this.#restore = await read();
   }
 
   async noticeLoss(loss: LogLoss): Promise<void> {
-    if (loss.key === this.#noticed) return;
+    if (loss.key === this.#lastLossKey) return;
     const { store, clock } = this.#options;
     const head = await store.audit.head();
     await store.transact(async (tx) => {
@@ -79,7 +79,7 @@ export class Restores implements AcceptableRestores {
       await this.#record(tx);
     });
     await this.refresh();
-    this.#noticed = loss.key;
+    this.#lastLossKey = loss.key;
   }
 
   async accept(id: string, { halts }: { readonly halts: boolean }): Promise<void> {

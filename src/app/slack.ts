@@ -18,10 +18,7 @@ export interface Workspace {
   readonly channels: { readonly approvals: string; readonly audit: string };
 }
 
-/**
- * Waits for as long as Slack does not answer. Throws Slack's error when the token is refused, and names a configured channel that the
- * bot does not see.
- */
+/** Waits until Slack answers. Throws if Slack rejects the token, or if the bot can't see a configured channel. */
 export async function openWorkspace(base: AppContext, waits: WaitListener, store: Store): Promise<Workspace> {
   const { config, clock, log } = base;
   const retrying = { clock, log, waits };
@@ -45,7 +42,7 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
   const approvals = await idOf(config.channels.approvals);
   const directChannel = directChannels(reached.clients.lookup);
   const audit = await idOf(config.channels.audit);
-  // Where requests are approved, people must be called.
+  // The audit channel is quiet, unless approvals happen there too and people must be notified.
   const quietChannel = audit === approvals ? null : audit;
   return {
     reached: { ...reached, naming: { nameOf: people.nameOf, quietChannel } },

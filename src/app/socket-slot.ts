@@ -9,7 +9,7 @@ export const socketSlots: readonly LeaseName[] = ["socket-1", "socket-2", "socke
 
 /** A killed replica's slot is free when its lease expires. Its replacement waits that long, and no longer. */
 const maxWaitMs = 15_000;
-const againMs = 1_000;
+const retryMs = 1_000;
 const leaseMs = 12_000;
 const pollMs = 1_000;
 
@@ -32,12 +32,12 @@ export async function takeSocketSlot(options: SocketSlotOptions): Promise<Socket
   for (;;) {
     const name = await takeFreeSlot(options);
     if (name !== null) return holdSlot(name, options);
-    if (clock.now() >= until) throw new Error(sixth);
-    await clock.wait(againMs);
+    if (clock.now() >= until) throw new Error(noSlotMessage);
+    await clock.wait(retryMs);
   }
 }
 
-const sixth = `${socketSlots.length} replicas already run in Socket Mode on this database, which is the limit: Slack allows ten sockets per app, and each replica uses two. Run at most five, or use HTTP mode, which has no such limit.`;
+const noSlotMessage = `${socketSlots.length} replicas already run in Socket Mode on this database, which is the limit: Slack allows ten sockets per app, and each replica uses two. Run at most five, or use HTTP mode, which has no such limit.`;
 
 /** Replicas that start together get different slots, because the store gives each lease to only one. */
 function takeFreeSlot({ store, clock }: SocketSlotOptions): Promise<LeaseName | null> {

@@ -121,11 +121,11 @@ async function openRun(options: RunOptions): Promise<BotRun> {
       started,
       ...(options.postsWelcome && { onFirstStart: (tx) => putWelcome(tx, config, workspace.channels.approvals) }),
     });
-    const ruled = { ...base, config: base.inForce() };
+    const context = { ...base, config: base.inForce() };
     keepGroupsFresh(base, workspace);
-    await recordStart(ruled, record.store, audit);
+    await recordStart(context, record.store, audit);
     const parts = { options, record, workspace, operations, checkpointer, clockWatch, commandLine };
-    return await openBot(ruled, { ...parts, policy: acceptedPolicy });
+    return await openBot(context, { ...parts, policy: acceptedPolicy });
   } catch (error) {
     await closing.close();
     throw withRecoveryHint(error, recoveryHint(config, started));
@@ -163,10 +163,10 @@ function acceptedPolicySettings(
 async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const queue = await queueSource(base, queueDatabase(base));
   const { record, workspace, policy, checkpointer, operations } = opening;
-  let ends: Dispatch | null = null;
+  let actions: Dispatch | null = null;
   const identity = await openIdentity(base, record.store, workspace, () => {
-    if (ends === null) throw new Error("no sign-in ends in anything before votes are taken");
-    return ends;
+    if (actions === null) throw new Error("no sign-in ends in anything before votes are taken");
+    return actions;
   });
   const liveSystems = openLiveSystems({
     inForce: base.inForce,
@@ -223,7 +223,7 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     checkChangesAllowed,
   };
   const { dispatch, clusters } = await openDispatch(base, opened);
-  ends = dispatch;
+  actions = dispatch;
   await record.restores.resetWith(() => resetAfterRestore(dispatch.handling.deps).then(identity.readLinks));
   opening.commandLine.setAcceptance(async () => {
     await policy.takeAcceptance();
@@ -248,13 +248,13 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const context = { ...base, handling, resourceServer: openResourceServer(base), accountOf: identity.accountOf };
   const served = features.flatMap((feature) => feature.serve?.(context) ?? []);
   const endpoints = served.flatMap(({ endpoint }) => endpoint ?? []);
-  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((one) => one.routes)];
+  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((api) => api.routes)];
   const routed = makeRouter(routes, base.log);
   const answer: HttpHandler = (request, response) =>
     endpoints.some((endpoint) => endpoint.answer(request, response)) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
-  const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
-  const slot = isOneOfSome ? await takeSocketSlot({ ...base, store: record.store }) : null;
+  const needsSlot = base.database !== null && workspace.reached.mode === "socket";
+  const slot = needsSlot ? await takeSocketSlot({ ...base, store: record.store }) : null;
   base.closing.add(async () => slot?.stop());
   const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
   base.closing.add(() => connection.stop());
@@ -284,9 +284,9 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     await stop();
   };
   const { handOverKubeconfig } = dispatch;
-  const ofSlack = connection.mode === "socket" ? [] : [slackPath];
+  const slackPaths = connection.mode === "socket" ? [] : [slackPath];
   return {
-    paths: [...new Set([...[...routes, ...endpoints].map(({ path }) => path), ...ofSlack, ...operations.paths])],
+    paths: [...new Set([...[...routes, ...endpoints].map(({ path }) => path), ...slackPaths, ...operations.paths])],
 
     port,
     operationsPort,

@@ -6,7 +6,7 @@ export interface SteadyClock extends Clock {
   skewMs(): number;
 }
 
-/** Reading the uptime reads a file. This often is enough, since a suspended machine makes no calls. */
+/** Reading the uptime reads a file. Once a second is enough, since a suspended machine makes no calls. */
 const uptimeEveryMs = 1_000;
 /** A smaller difference between the two clocks is only their resolution. */
 const suspendedFromMs = 500;
@@ -14,11 +14,11 @@ const suspendedFromMs = 500;
 export function steadyClock(machine: MachineClock): SteadyClock {
   const began = { wall: machine.now(), monotonic: machine.monotonic(), uptime: machine.uptime() };
   let suspendedMs = 0;
-  let lookedAt = began.monotonic;
+  let checkedAt = began.monotonic;
   const now = (): number => {
     const monotonic = machine.monotonic();
-    if (monotonic - lookedAt >= uptimeEveryMs) {
-      lookedAt = monotonic;
+    if (monotonic - checkedAt >= uptimeEveryMs) {
+      checkedAt = monotonic;
       const slept = machine.uptime() - began.uptime - (monotonic - began.monotonic);
       if (slept - suspendedMs > suspendedFromMs) suspendedMs = slept;
     }

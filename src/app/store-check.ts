@@ -25,13 +25,13 @@ export async function headOfRightStore(stores: Stores): Promise<AuditHead | null
   const why = await checkRightStore(stores);
   if (why !== null) throw new Error(why);
   if (database === null) return storedHead(directory);
-  const there = await database.head();
-  if (there === null || movedTo(directory) !== null) return there;
-  const here = storedHead(directory);
-  // A move that was cut off at its very end, or a history that began in the database.
-  if (here === null || (await database.holds(here))) markMoved(directory, database.where);
-  else log.warn("the data directory holds a store.db that is not used", { directory, records: here.size });
-  return there;
+  const databaseHead = await database.head();
+  if (databaseHead === null || movedTo(directory) !== null) return databaseHead;
+  const fileHead = storedHead(directory);
+  // Either a migration was interrupted at its very end, or the history began in the database.
+  if (fileHead === null || (await database.holds(fileHead))) markMoved(directory, database.where);
+  else log.warn("the data directory holds a store.db that is not used", { directory, records: fileHead.size });
+  return databaseHead;
 }
 
 /** Says where the history is and what to do; null if this is the right store. */
@@ -41,8 +41,8 @@ export async function checkRightStore({ config, database }: CheckedStore): Promi
   if (database === null) return moved === null ? null : movedText(config, moved);
   if ((await database.head()) !== null) return null;
   if (moved !== null) return emptyText(directory, moved, database.where);
-  const here = storedHead(directory);
-  return here === null ? null : toBeMovedText(directory, here, database.where);
+  const fileHead = storedHead(directory);
+  return fileHead === null ? null : toBeMovedText(directory, fileHead, database.where);
 }
 
 export function movedText({ dataDirectory, database }: Stores["config"], where: string): string {

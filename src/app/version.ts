@@ -50,7 +50,7 @@ export function readCommit(): string | null {
   return built === null ? detectCommit(packageFile("")) : built.commit;
 }
 
-/** For an image that somebody builds. It differs for each commit, so that `helm upgrade` rolls out. */
+/** The tag for a self-built image. It differs for each commit, so that `helm upgrade` rolls out. */
 export function readImageTag(): string {
   const commit = readCommit();
   return commit === null ? readVersion() : `${readVersion()}-${shortCommit(commit)}`;

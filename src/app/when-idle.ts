@@ -31,12 +31,12 @@ export function makePendingRestart(
   const stopped = new AbortController();
   closing.add(async () => stopped.abort());
   const { promise, resolve } = Promise.withResolvers<void>();
-  let isAsked = false;
+  let isRequested = false;
   return {
     restartNeeded: promise,
     whenIdle() {
-      if (isAsked) return;
-      isAsked = true;
+      if (isRequested) return;
+      isRequested = true;
       whenIdle(store, clock, stopped.signal)
         .catch((error: unknown) =>
           log.warn("restarting without waiting for running changes", {

@@ -7,11 +7,11 @@ import { type Change, objectChanges } from "../core/records/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { briefValue } from "./format.ts";
 
-type Seen = Pick<ObjectChange, "before">;
+type BeforeState = Pick<ObjectChange, "before">;
 
-const valueAt = ({ before }: Seen, field: string) => at(before, ...field.split("."));
+const valueAt = ({ before }: BeforeState, field: string) => at(before, ...field.split("."));
 
-const boundValues = (change: Seen, fields: readonly string[]): JsonObject =>
+const boundValues = (change: BeforeState, fields: readonly string[]): JsonObject =>
   Object.fromEntries(fields.map((field) => [field, valueAt(change, field) ?? null]));
 
 /** Returns the bound fields' part of the digest. It is empty for a change without bound fields. */
@@ -40,14 +40,14 @@ const inValues = /\.(?:values|valuesObject|substitute|sparkConf|hadoopConf)\b/;
 /** Lists how the bound fields differ between two plans, one line for each field. */
 export function boundDifferences(was: ObjectChange, is: ObjectChange): readonly string[] {
   const fields = (is.bound?.fields ?? []).flatMap((field) => {
-    const sideOf = (change: Seen): JsonObject => {
+    const sideOf = (change: BeforeState): JsonObject => {
       const value = valueAt(change, field);
       return value === undefined ? {} : { value };
     };
     return fieldDifferences(sideOf(was), sideOf(is)).map(({ path: inner, before, after }) => {
       const path = `${field}${inner.slice("value".length)}`;
       const isPlain =
-        plainFields.test(path) && !inValues.test(path) && [before, after].every((one) => typeof one !== "object");
+        plainFields.test(path) && !inValues.test(path) && [before, after].every((v) => typeof v !== "object");
       return isPlain ? `${path}: ${briefValue(before)} → ${briefValue(after)}` : `${path} changed`;
     });
   });

@@ -32,7 +32,7 @@ export function commitView(change: CommitChange): ChangeView {
     ...meaning,
     apps: apps.map((app) => ({ ...app, app: identityFields(app.app, under.identities) })),
     objects: objects.map((object) => objectView(object).content(under)),
-    // The fingerprints bind their content.
+    // The apps' fingerprints already cover the content of the waiting objects.
     waiting: waiting.objects.map(({ object }) => identityFields(object, under.identities)),
   });
   return {
@@ -48,13 +48,13 @@ export function commitView(change: CommitChange): ChangeView {
       content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
       summary: "the files, or what the apps render from them, changed",
     }),
-    places: (where) => all.flatMap((one) => objectView(one).places(where)),
+    places: (where) => all.flatMap((object) => objectView(object).places(where)),
     content,
     risks: () => [],
   };
 }
 
-/** For a card, which shows the commit's own objects in its shorter way. */
+/** The summary for a card, which lists the commit's own objects separately in a shorter form. */
 export const commitSummary = (change: CommitChange): ChangeCardContent => ({
   kind: "lines",
   title: commitTitle(change),
@@ -64,7 +64,7 @@ export const commitSummary = (change: CommitChange): ChangeCardContent => ({
 export const commitTitle = ({ delivery, branch, repository }: CommitChange): string =>
   visible(`${delivery === "commit" ? "Commit to" : "Pull request into"} ${branch} of ${repository}`);
 
-/** Without the indentation that all its lines share, so that they fit a phone. */
+/** Formats a file's diff without the indentation that all its lines share, so that they fit a phone. */
 export function fileLines({ path, diff }: FileChange): readonly string[] {
   const shared = Math.min(...diff.map((line) => Math.max(0, line.slice(1).search(/[^ ]/))));
   return [path, ...diff.map((line) => `${line[0]} ${line.slice(1 + shared)}`)].map(visible);

@@ -50,6 +50,6 @@ export function operationLine({
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }): string | null {
-  const [was, is] = [before, after].map((one) => (one === undefined ? "(absent)" : formatOperation(one)));
+  const [was, is] = [before, after].map((op) => (op === undefined ? "(absent)" : formatOperation(op)));
   return was === null || is === null ? null : `operation: ${was} → ${is}`;
 }

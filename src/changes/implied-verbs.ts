@@ -31,7 +31,7 @@ export const countsAsApply = (intent: InvocationWithIntent["intent"]): boolean =
 
 export function impliedByPlan(
   { changes, typedObjects = [] }: Pick<Plan, "changes" | "typedObjects">,
-  asked: InvocationWithIntent,
+  command: InvocationWithIntent,
   environmentOf: (cluster: string) => string,
 ): readonly ImpliedQuestion[] {
   // Waiting commits are not part of what the verb does. They have their own questions.
@@ -43,37 +43,37 @@ export function impliedByPlan(
     environment: environmentOf(object.cluster),
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
-  const ofCalls = objects.flatMap((change) => {
-    const others = commandsFor(change, asked.intent, typed).filter((one) => !isAskedFor(one, asked));
+  const byCalls = objects.flatMap((change) => {
+    const others = commandsFor(change, command.intent, typed).filter((cmd) => !isAskedFor(cmd, command));
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map(({ verb, args }) => ({
       verb,
-      args: verb === asked.verb ? { ...asked.args, ...args } : args,
+      args: verb === command.verb ? { ...command.args, ...args } : args,
       places,
     }));
   });
   // What happens to a Rollout's pods counts as happening to the Deployment in its workloadRef.
-  const ofDeployments = typedObjects.flatMap((deployment) => {
+  const byDeployments = typedObjects.flatMap((deployment) => {
     const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
     if (change === undefined) return [];
     const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
-    return [asked, ...commandsFor(change, asked.intent, typed)].map(({ verb, args }) => ({
+    return [command, ...commandsFor(change, command.intent, typed)].map(({ verb, args }) => ({
       verb,
       args: args.target === undefined ? args : { ...args, target: exactName(deployment.object) },
       places,
     }));
   });
-  return [...withTypedPlaces(ofCalls, asked, typed.map(placeOfTyped)), ...ofDeployments];
+  return [...withTypedPlaces(byCalls, command, typed.map(placeOfTyped)), ...byDeployments];
 }
 
-/** Whether the asked command has this verb, and names no other object or values. `*=IMAGE` is for every container. */
-export function isAskedFor({ verb, args }: Invocation, asked: Invocation): boolean {
+/** Whether the typed command has this verb, and names no other object or values. `*=IMAGE` covers every container. */
+export function isAskedFor({ verb, args }: Invocation, command: Invocation): boolean {
   const { images, ...others } = args;
-  const typed = (asked.args.images ?? images ?? "").split(" ");
+  const typed = (command.args.images ?? images ?? "").split(" ");
   const isTyped = (pair: string): boolean => typed.includes(pair) || typed.includes(pair.replace(/^[^=]*/, "*"));
   return (
-    verb === asked.verb &&
-    Object.entries(others).every(([name, value]) => (asked.args[name] ?? value) === value) &&
+    verb === command.verb &&
+    Object.entries(others).every(([name, value]) => (command.args[name] ?? value) === value) &&
     (images === undefined || images.split(" ").every(isTyped))
   );
 }
@@ -88,9 +88,9 @@ export function withTypedPlaces(
   places: readonly Place[],
 ): readonly ImpliedQuestion[] {
   if (places.length === 0) return implied;
-  const all = [{ verb, args }, ...implied.filter((one) => one.verb !== "delete")];
-  const distinct = new Map(all.map((one) => [JSON.stringify([one.verb, one.args]), one]));
-  return [...implied, ...[...distinct.values()].map((one) => ({ verb: one.verb, args: one.args, places }))];
+  const all = [{ verb, args }, ...implied.filter((q) => q.verb !== "delete")];
+  const distinct = new Map(all.map((q) => [JSON.stringify([q.verb, q.args]), q]));
+  return [...implied, ...[...distinct.values()].map((q) => ({ verb: q.verb, args: q.args, places }))];
 }
 
 /** The direct commands that would make this change. */
@@ -115,7 +115,7 @@ export function commandsFor(
   if (isPaused !== undefined) commands.push({ verb: isPaused === true ? "pause" : "resume", args: { target } });
   const isCordoned = changed("spec", "unschedulable");
   if (isCordoned !== undefined) commands.push({ verb: isCordoned === true ? "cordon" : "uncordon", args: { target } });
-  // A rollback brings back a pod template that ran before. A freeze of releases must not stop it.
+  // A rollback restores a pod template that ran before, so a release freeze must not block it.
   if (intent === "rollback") return commands;
   if (changed("spec", "template", "metadata", "annotations", restartedAt) || changed("spec", "restartAt"))
     commands.push({ verb: "restart", args: { target } });
@@ -129,6 +129,6 @@ const restartedAt = "kubectl.kubernetes.io/restartedAt";
 /** A new object changes an image only where it is made from another one. */
 function newImages({ before, after }: PreviewedChange, typedObjects: readonly TypedObject[]): readonly string[] {
   if (after === null || (before === null && typedObjects.length === 0)) return [];
-  const known = before === null ? typedObjects.flatMap(({ images }) => images) : findImages(before);
-  return findImages(after).filter((one) => !known.includes(one));
+  const oldImages = before === null ? typedObjects.flatMap(({ images }) => images) : findImages(before);
+  return findImages(after).filter((image) => !oldImages.includes(image));
 }

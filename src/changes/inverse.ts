@@ -1,4 +1,4 @@
-// Inverts a change that an owner makes, and says to which parts of it an approved undo is bound.
+// Inverts a change made through Git or Helm, and lists the parts of it that an approved undo is bound to.
 
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import type { Json } from "../core/json/json.ts";
@@ -22,14 +22,14 @@ export interface Inverse {
   readonly lines: readonly string[];
 }
 
-/** Returns a sentence that says why, where the change has no exact inverse. */
+/** If the change has no exact inverse, returns a sentence that says why. */
 export function invertChange(change: PlannedChange): Inverse | string {
   if (change.kind === "commit" && change.rendered !== undefined) return invertCommit(change, change.rendered);
   if (change.kind === "release" && change.inverse !== undefined) return invertUpgrade(change, change.inverse);
   return "Its owner has no exact undo for it.";
 }
 
-/** Helm has rendered `inverse` ahead, but on the present revision. */
+/** Helm rendered `inverse` in advance against the current revision, so this sets the revision after the change. */
 function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
   const from = { revision: revisionAfter(change), uid: "" };
   const title = `Helm release ${change.name}, only while it is at revision ${from.revision}`;
@@ -60,7 +60,7 @@ function invertCommit(change: CommitChange, { before, after, hooks }: RenderedPa
   };
 }
 
-/** The parts of an undo by an owner, each under the sentence that says that it is no longer as approved. */
+/** The parts that an undo through Git or Helm is bound to, each with the message to show if it has changed. */
 function boundParts(change: PlannedChange): readonly (readonly [string, Json])[] {
   const objects = allObjectChanges([change])
     .map(objectPart)
@@ -79,7 +79,7 @@ const objectPart = (change: PreviewedChange) => ({
   fields: approvedFields(change),
 });
 
-/** Not all that the apps render: an app that syncs by itself deploys other people's commits with or without the undo. */
+/** Omits the apps' full output, since an auto-syncing app deploys other people's commits with or without the undo. */
 function commitParts(change: CommitChange): readonly (readonly [string, Json])[] {
   const { system, identity, repository, branch, delivery, rendered, waiting } = change;
   const apps = change.apps.map(({ app, isSyncedByBot }) => [fullName(app), app.uid, isSyncedByBot]);
@@ -105,13 +105,13 @@ function releaseParts(change: ReleaseChange): readonly (readonly [string, Json])
   ];
 }
 
-/** The same for an inverse and for the change that its owner plans later. The command spells the edits. */
+/** The digest is equal for an inverse and for the change that its owner plans later. The command holds the edits. */
 export const ownedUndoDigest = ({ verb, args }: Invocation, change: PlannedChange): Digest =>
   digestOf({ verb, args, parts: boundParts(change).map(([, part]) => part) });
 
-/** Says in which way `planned` is not the inverse of `made`, or null. */
-export function differenceFromInverse(made: PlannedChange, planned: PlannedChange): string | null {
-  const inverse = invertChange(made);
+/** Says in which way `planned` is not the inverse of `original`, or null. */
+export function differenceFromInverse(original: PlannedChange, planned: PlannedChange): string | null {
+  const inverse = invertChange(original);
   if (typeof inverse === "string") return inverse;
   const now = boundParts(planned);
   const differing = boundParts(inverse.change).find(

@@ -6,21 +6,21 @@ import type { Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { executorsAskedBy } from "../kubernetes/spark/executors-asked.ts";
 
-type Seen = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;
+type PlacedChange = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;
 
-export function placesOfChange(change: Seen, environment: string): readonly Place[] {
+export function placesOfChange(change: PlacedChange, environment: string): readonly Place[] {
   const { object, operation } = change;
-  const known = { ...objectPlace(object), environment, operation, ...replicaCounts(change) };
+  const base = { ...objectPlace(object), environment, operation, ...replicaCounts(change) };
   const deployed = (change.deploys ?? []).map(
-    ({ isRemote, ...one }): Place => ({
+    ({ isRemote, ...place }): Place => ({
       ...(isRemote ? { cluster: "", environment: "" } : { cluster: object.cluster, environment }),
-      ...one,
+      ...place,
       operation,
       labels: {},
       labelsKnown: false,
     }),
   );
-  return [...labelSets(change).map((labels) => ({ ...known, labels })), ...deployed];
+  return [...labelSets(change).map((labels) => ({ ...base, labels })), ...deployed];
 }
 
 export function objectPlace(object: ObjectRef): Omit<Place, "labels" | "environment"> {
@@ -32,7 +32,7 @@ export function objectPlace(object: ObjectRef): Omit<Place, "labels" | "environm
  * Counts the requested pods: a workload's replicas, an autoscaler's maximum, a job's parallelism or Spark's executors.
  * A deleted object requests none.
  */
-function replicaCounts({ object, before, after }: Seen): Pick<Place, "replicas"> {
+function replicaCounts({ object, before, after }: PlacedChange): Pick<Place, "replicas"> {
   const count = (state: KubeObject | null) => executorsAskedBy(object.kind, state) ?? requestedPodCount(state);
   const [first, then] = [count(before), count(after)];
   if (first === null && then === null) return {};
@@ -49,9 +49,9 @@ function requestedPodCount(object: KubeObject | null): number | null {
  * The labels before and after both count, even if empty, so relabelling can neither escape nor gain a rule. A
  * subresource such as scale has no labels, so the change supplies those of the object.
  */
-function labelSets({ labels, before, after }: Seen): readonly Record<string, string>[] {
+function labelSets({ labels, before, after }: PlacedChange): readonly Record<string, string>[] {
   if (labels !== undefined) return [{ ...labels }];
   const states = [before, after].filter((object) => object !== null);
   const sets = states.length === 0 ? [{}] : states.map(labelsOf);
-  return [...new Map(sets.map((one) => [canonicalJson(one), one])).values()];
+  return [...new Map(sets.map((set) => [canonicalJson(set), set])).values()];
 }

@@ -18,8 +18,7 @@ export function objectView(change: PreviewedChange): ChangeView {
     recorded: name,
     lock: name,
     typed: object.name,
-    lines: () =>
-      changedFields(change).map((one) => `${one.path}: ${briefValue(one.before)} → ${briefValue(one.after)}`),
+    lines: () => changedFields(change).map((f) => `${f.path}: ${briefValue(f.before)} → ${briefValue(f.after)}`),
     call: () => ({ content: { ...call, query: { ...call.query } }, summary: `${call.method} ${call.path}` }),
     places: ({ environmentOf, namespace = object.namespace }) =>
       placesOfChange({ ...change, object: { ...object, namespace } }, environmentOf(object.cluster)),

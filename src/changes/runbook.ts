@@ -64,7 +64,7 @@ export function approvedContent({ steps, ...change }: RunbookChange): JsonObject
 export function placesOfSteps(steps: readonly ApprovedStep[]): readonly Place[] {
   const all = steps.flatMap(({ asks }) => asks?.places ?? []).map(({ operation: _, replicas: __, ...place }) => place);
   const inClusters = all.filter(({ system }) => system === undefined);
-  return [...new Map((inClusters.length > 0 ? inClusters : all).map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map((inClusters.length > 0 ? inClusters : all).map((p) => [JSON.stringify(p), p])).values()];
 }
 
 export function stepTitle({ name, role }: Pick<Step, "name" | "role">): string {

@@ -3,7 +3,7 @@
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 
-/** A suspension of an app or an ApplicationSet, or the withdrawal of a sync, and nothing else. */
+/** Whether the change only suspends an app or an ApplicationSet, or withdraws a sync. */
 export function onlyStopsSyncing(before: JsonObject | null, after: JsonObject | null): boolean {
   if (before === null || after === null) return false;
   const stops: Readonly<Record<string, (value: Json | undefined) => boolean>> = {

@@ -1,4 +1,4 @@
-// A Map with a largest size, for caches that must not grow for as long as the process runs.
+// A Map with a maximum size, for caches that must not grow without limit.
 
 export class BoundedMap<K, V> extends Map<K, V> {
   readonly #maxSize: number;

@@ -48,7 +48,7 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     alert: "CountersignRestartNeeded",
   },
   halt: {
-    // A person's decision, and no fault.
+    // A halt is a person's decision, not a fault.
     ...downDefaults,
     title: "All changes",
     state: "are halted",

@@ -14,20 +14,20 @@ export function healthLogLines(
   before: ReadonlyMap<string, ComponentState>,
   { known, events }: HealthUpdate,
 ): readonly HealthLogLine[] {
-  const turned = [...known].flatMap(([key, now]) => {
+  const changed = [...known].flatMap(([key, now]) => {
     if (componentCatalog[now.kind].toleratesShortOutage) return [];
     const was = before.get(key);
     if (now.stops === (was?.stops ?? false)) return [];
-    return [now.stops ? outageLine(now, now) : ends(now, was?.since ?? now.since)];
+    return [now.stops ? outageLine(now, now) : recoveryLine(now, was?.since ?? now.since)];
   });
   const lasting = events.filter(
     ({ part }) => componentCatalog[part.kind].toleratesShortOutage || !componentCatalog[part.kind].blocksChanges,
   );
-  return [...turned, ...lasting.map(toLogLine)];
+  return [...changed, ...lasting.map(toLogLine)];
 }
 
 function toLogLine(event: HealthEvent): HealthLogLine {
-  return event.kind === "away" ? outageLine(event.part, event) : ends(event.part, event.since);
+  return event.kind === "away" ? outageLine(event.part, event) : recoveryLine(event.part, event.since);
 }
 
 type Part = Pick<HealthEvent["part"], "kind" | "name">;
@@ -44,7 +44,7 @@ function outageLine(
   return { level, message: blocksChanges ? "all changes are refused" : "component is down", fields };
 }
 
-function ends(part: Part, since: number): HealthLogLine {
+function recoveryLine(part: Part, since: number): HealthLogLine {
   const back = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
   const message = componentCatalog[part.kind].blocksChanges ? "changes are allowed again" : back;
   return { level: "info", message, fields: { ...componentFields(part), since: new Date(since).toISOString() } };

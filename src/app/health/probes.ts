@@ -43,53 +43,53 @@ const messagesLateMs = 120_000;
 /** A broken watch reopens within seconds. */
 const staleMs = 30_000;
 
-export function buildProbes(watched: ProbeSources, clusters: readonly string[]): readonly Probe[] {
-  const { clock, refusing } = watched;
+export function buildProbes(sources: ProbeSources, clusters: readonly string[]): readonly Probe[] {
+  const { clock, refusing } = sources;
   const startedAt = clock.now();
-  const looks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["check"]>> = {
-    store: async () => (await checkStore(watched)) ?? refusing.store()?.message ?? null,
+  const checks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["check"]>> = {
+    store: async () => (await checkStore(sources)) ?? refusing.store()?.message ?? null,
     restore: () => refusing.restore()?.message ?? null,
     record: () => refusing.record()?.message ?? null,
     checkpoints: () => {
       const refusal = refusing.checkpoints();
       if (refusal !== null) return refusal.message;
-      const why = watched.checkpointProblem();
+      const why = sources.checkpointProblem();
       return why === null ? null : { early: `${why}. Changes stop once that has lasted for five minutes.` };
     },
     clock: () => refusing.clock()?.message ?? null,
     restart: () => refusing.restart()?.message ?? null,
-    halt: async () => formatHalt(await watched.store.settings.get("halted"), "unhalt"),
-    "halt-agents": async () => formatHalt(await watched.store.settings.get("agents-halted"), "unhalt agents"),
-    slack: () => (watched.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
-    token: watched.tokenRefusal,
+    halt: async () => formatHalt(await sources.store.settings.get("halted"), "unhalt"),
+    "halt-agents": async () => formatHalt(await sources.store.settings.get("agents-halted"), "unhalt agents"),
+    slack: () => (sources.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
+    token: sources.tokenRefusal,
     inbound: () => {
-      const traffic = watched.traffic();
+      const traffic = sources.traffic();
       if (traffic === null || !isEventOverdue(traffic, clock.now())) return null;
       return "Commands and votes don't arrive: Slack sends the bot no requests.";
     },
     jobs: async () => {
-      const oldest = await watched.oldestDueJob();
+      const oldest = await sources.oldestDueJob();
       if (oldest === null || clock.now() - oldest <= lateMs) return null;
       return "Changes, expirations and reminders are late. None is lost.";
     },
     messages: async () => {
-      const { oldestCreatedAt } = await watched.store.outbox.backlog();
+      const { oldestCreatedAt } = await sources.store.outbox.backlog();
       if (oldestCreatedAt === null || clock.now() - oldestCreatedAt <= messagesLateMs) return null;
       return "Cards and answers are late. They are sent in order when Slack accepts them.";
     },
-    systems: watched.systems,
-    queue: () => checkQueue(watched.queue(), clock.now()),
+    systems: sources.systems,
+    queue: () => checkQueue(sources.queue(), clock.now()),
   };
   return [
-    ...(Object.keys(looks) as (keyof typeof looks)[]).map(
-      (kind): Probe => ({ kind, name: "", title: componentCatalog[kind].title, check: looks[kind] }),
+    ...(Object.keys(checks) as (keyof typeof checks)[]).map(
+      (kind): Probe => ({ kind, name: "", title: componentCatalog[kind].title, check: checks[kind] }),
     ),
     ...clusters.map(
       (name): Probe => ({
         kind: "cluster",
         name,
         title: `${componentCatalog.cluster.title} ${name}`,
-        check: () => checkCluster(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
+        check: () => checkCluster(sources.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
       }),
     ),
   ];

@@ -15,29 +15,29 @@ const everyMs = 60_000;
 
 /** `systems` is called for each round, because an accepted configuration may have changed them. */
 export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clock): () => string | null {
-  let wrong: readonly string[] = [];
-  let asked: { readonly at: number; isDone: boolean } | null = null;
+  let failing: readonly string[] = [];
+  let lastProbe: { readonly at: number; isDone: boolean } | null = null;
   const ask = async (): Promise<void> => {
     const found = await Promise.all(
       systems().map(async ({ called, examine }) => {
-        const isWell = await examine().then(
+        const isHealthy = await examine().then(
           (refusal) => refusal === null,
           () => false,
         );
-        return isWell ? [] : [called];
+        return isHealthy ? [] : [called];
       }),
     );
-    wrong = found.flat();
+    failing = found.flat();
   };
   return () => {
-    if (asked === null || (asked.isDone && clock.now() - asked.at >= everyMs)) {
+    if (lastProbe === null || (lastProbe.isDone && clock.now() - lastProbe.at >= everyMs)) {
       const probe = { at: clock.now(), isDone: false };
-      asked = probe;
+      lastProbe = probe;
       void ask().finally(() => {
         probe.isDone = true;
       });
     }
-    if (wrong.length === 0) return null;
-    return `No good answer from: ${wrong.join(", ")}. What needs them fails meanwhile; countersign doctor says why.`;
+    if (failing.length === 0) return null;
+    return `No good answer from: ${failing.join(", ")}. What needs them fails meanwhile; countersign doctor says why.`;
   };
 }

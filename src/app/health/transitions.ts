@@ -31,14 +31,14 @@ export const notifyAfterChecks = 4;
  */
 export function updateHealth(
   before: ReadonlyMap<string, ComponentState>,
-  looks: readonly CheckResult[],
+  results: readonly CheckResult[],
   now: number,
 ): HealthUpdate {
   const known = new Map(before);
   const events: HealthEvent[] = [];
-  for (const look of looks) {
-    const key = componentName(look);
-    const next = nextState(before.get(key), look, now);
+  for (const result of results) {
+    const key = componentName(result);
+    const next = nextState(before.get(key), result, now);
     const event = toHealthEvent(next, now);
     known.set(key, event === null ? next : { ...next, notifiedDownSince: event.kind === "away" ? event.since : null });
     if (event !== null) events.push(event);

@@ -53,20 +53,20 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   const stopping = new AbortController();
   let known: ReadonlyMap<string, ComponentState> = new Map();
   let unsent: readonly HealthEvent[] = [];
-  let looking: Promise<void> | null = null;
-  let wasWell = false;
+  let activeRound: Promise<void> | null = null;
+  let wasHealthy = false;
 
   async function round(): Promise<void> {
-    const looks = await runProbes(options, stopping.signal);
-    const stepped = updateHealth(known, looks, clock.now());
-    for (const { level, message, fields } of healthLogLines(known, stepped)) log[level](message, fields);
-    known = stepped.known;
-    unsent = [...unsent, ...stepped.events].slice(-maxUnsent);
+    const results = await runProbes(options, stopping.signal);
+    const update = updateHealth(known, results, clock.now());
+    for (const { level, message, fields } of healthLogLines(known, update)) log[level](message, fields);
+    known = update.known;
+    unsent = [...unsent, ...update.events].slice(-maxUnsent);
     if (unsent.length === 0 || stopping.signal.aborted) return;
-    const telling = unsent;
+    const batch = unsent;
     try {
-      await options.notify(telling);
-      unsent = unsent.filter((one) => !telling.includes(one));
+      await options.notify(batch);
+      unsent = unsent.filter((event) => !batch.includes(event));
     } catch (error) {
       log.warn("could not notify the admins of a component's state", {
         error: error instanceof Error ? error : undefined,
@@ -75,17 +75,17 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   }
 
   const checkNow = (): Promise<void> => {
-    looking ??= round().finally(() => {
-      looking = null;
+    activeRound ??= round().finally(() => {
+      activeRound = null;
     });
-    return looking;
+    return activeRound;
   };
 
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       await checkNow();
-      wasWell ||= [...known.values()].every((part) => part.problem === null);
-      await clock.wait(wasWell ? everyMs : everyMsAtStart, stopping.signal);
+      wasHealthy ||= [...known.values()].every((part) => part.problem === null);
+      await clock.wait(wasHealthy ? everyMs : everyMsAtStart, stopping.signal);
     }
   }
 
@@ -94,7 +94,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
     parts: () => [...known.values()],
     checkNow,
     async checkAgain() {
-      await looking;
+      await activeRound;
       await checkNow();
     },
     async stop() {
@@ -122,20 +122,20 @@ async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["
       part: probe.kind,
       error: error instanceof Error ? error : undefined,
     });
-    const isStores = error instanceof StoreUnavailable;
+    const isStoreError = error instanceof StoreUnavailable;
     return toCheckResult(
       probe,
-      isStores ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.",
+      isStoreError ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.",
     );
   }
 }
 
-function toCheckResult({ kind, name, title }: Probe, seen: ProbeResult): CheckResult {
+function toCheckResult({ kind, name, title }: Probe, result: ProbeResult): CheckResult {
   const { blocksChanges } = componentCatalog[kind];
   const part = { kind, name, title };
-  if (seen === null) return { ...part, problem: null, stops: false };
-  if (typeof seen === "string") return { ...part, problem: seen, stops: blocksChanges };
-  return "loading" in seen
-    ? { ...part, problem: seen.loading, stops: false, isLoading: true }
-    : { ...part, problem: seen.early, stops: false };
+  if (result === null) return { ...part, problem: null, stops: false };
+  if (typeof result === "string") return { ...part, problem: result, stops: blocksChanges };
+  return "loading" in result
+    ? { ...part, problem: result.loading, stops: false, isLoading: true }
+    : { ...part, problem: result.early, stops: false };
 }

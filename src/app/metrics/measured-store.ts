@@ -22,9 +22,9 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
     ...store,
     outbox: {
       ...store.outbox,
-      async markSent(ids, sent, how) {
-        await store.outbox.markSent(ids, sent, how);
-        if (how.isNew) watch.posted?.();
+      async markSent(ids, sent, options) {
+        await store.outbox.markSent(ids, sent, options);
+        if (options.isNew) watch.posted?.();
       },
       async markDropped(id, reason) {
         await store.outbox.markDropped(id, reason);
@@ -70,6 +70,6 @@ function count(metrics: Metrics, record: AuditRecord): void {
   metrics.count("countersign_audit_events_total", { code, outcome });
   if (code !== "execution.ended") return;
   const state = textAt(details, "state");
-  const result = requestStates.some((one) => one === state) ? state : "other";
+  const result = requestStates.some((name) => name === state) ? state : "other";
   metrics.count("countersign_executions_total", { result });
 }

@@ -9,7 +9,7 @@ export type Stopwatch = () => number;
 type Kind = "command" | "ready" | "vote" | "form" | "button" | "home";
 
 export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: Stopwatch): Surface {
-  const temporary = async <T>(kind: Kind, work: Promise<T>, isRefused: (done: T) => boolean): Promise<T> => {
+  const timed = async <T>(kind: Kind, work: Promise<T>, isRefused: (done: T) => boolean): Promise<T> => {
     const from = stopwatch();
     const done = await work;
     metrics.observe("countersign_answer_seconds", (stopwatch() - from) / 1_000, { surface: kind });
@@ -21,16 +21,16 @@ export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: S
   return {
     ready(input) {
       const reply = surface.ready(input);
-      return reply === null ? null : temporary("ready", reply, refused);
+      return reply === null ? null : timed("ready", reply, refused);
     },
-    command: (input) => temporary("command", surface.command(input), refused),
-    openVote: (...of) => temporary("form", surface.openVote(...of), isRefusal),
-    vote: (input) => temporary("vote", surface.vote(input), refused),
-    press: (...of) => temporary("button", surface.press(...of), refused),
-    home: (account) => temporary("home", surface.home(account), isRefusal),
+    command: (input) => timed("command", surface.command(input), refused),
+    openVote: (...args) => timed("form", surface.openVote(...args), isRefusal),
+    vote: (input) => timed("vote", surface.vote(input), refused),
+    press: (...args) => timed("button", surface.press(...args), refused),
+    home: (account) => timed("home", surface.home(account), isRefusal),
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
-    answerPosted: (...of) => surface.answerPosted(...of),
+    answerPosted: (...args) => surface.answerPosted(...args),
     ...(surface.forms === undefined ? {} : { forms: surface.forms }),
-    postAltered: (...of) => surface.postAltered(...of),
+    postAltered: (...args) => surface.postAltered(...args),
   };
 }

@@ -1,8 +1,8 @@
 // Generates the reference page of the metrics from their definitions.
 import { type Family, families } from "./families.ts";
 
-/** `ofProcess`: from `processFamilies`. */
-export function metricsPage(ofProcess: readonly { readonly name: string; readonly help: string }[]): string {
+/** `processMetrics` comes from `processFamilies`. */
+export function metricsPage(processMetrics: readonly { readonly name: string; readonly help: string }[]): string {
   const own = Object.entries(families) as readonly (readonly [string, Family])[];
   const lines = [
     "# Metrics",
@@ -21,7 +21,7 @@ export function metricsPage(ofProcess: readonly { readonly name: string; readonl
     "",
     "| metric | meaning |",
     "| ------ | ------------ |",
-    ...ofProcess.map(({ name, help }) => `| \`${name}\` | ${help.endsWith(".") ? help : `${help}.`} |`),
+    ...processMetrics.map(({ name, help }) => `| \`${name}\` | ${help.endsWith(".") ? help : `${help}.`} |`),
     "",
   ];
   return lines.join("\n");

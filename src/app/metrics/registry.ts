@@ -59,10 +59,7 @@ export function makeMetrics(): Metrics {
   };
 }
 
-/**
- * Every Node program exports these names, and `job` depends on the release or the scrape. This label marks them as
- * ours.
- */
+/** Every Node program exports these names, and `job` varies by release or scrape, so this label marks them as ours. */
 const processLabel = { program: "countersign" };
 
 let measured: Registry | null = null;

@@ -40,7 +40,7 @@ export interface FreeSpace {
   readonly files: number | null;
 }
 
-/** A scraper waits ten seconds as a rule; a store that hangs must not cost it the other figures. */
+/** A scraper usually waits ten seconds. A store that hangs must not keep it from getting the other metrics. */
 const sourceWithinMs = 1_500;
 
 type GaugeName = Parameters<Metrics["set"]>[0];
@@ -58,7 +58,7 @@ export async function scrape(metrics: Metrics, sources: Sources): Promise<void> 
     read("requests", ["countersign_requests"], () => scrapeRequests(metrics, sources)),
     read("jobs", jobGauges, () => scrapeJobs(metrics, sources, age)),
     read("messages", messageGauges, () => scrapeMessages(metrics, sources, age)),
-    read("record", recordGauges, () => record(metrics, sources, age)),
+    read("record", recordGauges, () => scrapeAuditLog(metrics, sources, age)),
     read("disks", diskGauges, () => scrapeDisks(metrics, sources)),
   ]);
 }
@@ -121,7 +121,7 @@ async function scrapeMessages(metrics: Metrics, { store }: Sources, age: Age): P
   metrics.set("countersign_outbox_oldest_seconds", age(oldestCreatedAt));
 }
 
-async function record(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
+async function scrapeAuditLog(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
   const head = await store.audit.head();
   metrics.set("countersign_audit_records", head === null ? 0 : head.seq + 1);
   metrics.set("countersign_audit_head_age_seconds", age(head?.at ?? null));

@@ -1,6 +1,6 @@
 // Writes the main loop's heartbeat to shared memory, so that another thread can detect a hang.
 
-/** Whole milliseconds of the process's own monotonic clock: the same in all its threads, and no clock change moves it. */
+/** The process's monotonic clock in whole ms. It is the same in all threads, and a clock change does not affect it. */
 function monotonicMs(): bigint {
   return process.hrtime.bigint() / 1_000_000n;
 }

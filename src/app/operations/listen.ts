@@ -9,7 +9,7 @@ import type { FromListener, ListenerOptions, ToListener } from "./messages.ts";
 export type Answers = Readonly<Record<string, (query: URLSearchParams) => Promise<WebResponse> | WebResponse>>;
 
 export interface OperationsListener {
-  /** null where the port was taken. */
+  /** null if the port was in use. */
   readonly port: number | null;
   /** Safe to call twice. */
   close(): Promise<void>;
@@ -22,7 +22,7 @@ export interface ListenFor {
   readonly log: Log;
   /** Where Node keeps compiled modules. The thread gets nothing else from the environment. */
   readonly compileCache?: string | undefined;
-  /** Default: ten seconds, longer than any pause of a collector or of a busy machine. */
+  /** Default: ten seconds, longer than any pause for garbage collection or on a busy machine. */
   readonly hungAfterMs?: number;
   /** Default: three seconds. */
   readonly answerWithinMs?: number;
@@ -33,10 +33,10 @@ export async function listenForOperations(options: ListenFor): Promise<Operation
   const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = options;
   const heartbeat = startHeartbeat();
   const paths = Object.keys(answers);
-  const orders: ListenerOptions = { host, port, beat: heartbeat.memory, hungAfterMs, answerWithinMs, paths };
+  const settings: ListenerOptions = { host, port, beat: heartbeat.memory, hungAfterMs, answerWithinMs, paths };
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
   const worker = new Worker(new URL(file, import.meta.url), {
-    workerData: orders,
+    workerData: settings,
     resourceLimits: { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 8 },
     env: compileCache === undefined ? {} : { NODE_COMPILE_CACHE: compileCache },
   });

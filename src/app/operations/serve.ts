@@ -8,7 +8,7 @@ import type { WebResponse } from "../../core/http/route.ts";
 import { beatAgeMs } from "./heartbeat.ts";
 import { type FromListener, healthPath, type ListenerOptions, type ToListener } from "./messages.ts";
 
-// An import would read each of its exports, and with them load Node's whole HTTP client: half of this thread's start.
+// An import would read every export, which loads Node's whole HTTP client and takes half of this thread's start-up.
 const { createServer } = process.getBuiltinModule("node:http");
 
 /** Enough for a supervisor and a few scrapers. Further requests are rejected before they reach the main loop. */
@@ -50,11 +50,11 @@ function timeoutResponse(options: ListenerOptions): WebResponse {
 }
 
 function take(id: number): ServerResponse | null {
-  const one = waiting.get(id);
-  if (one === undefined) return null;
-  clearTimeout(one.timer);
+  const pending = waiting.get(id);
+  if (pending === undefined) return null;
+  clearTimeout(pending.timer);
   waiting.delete(id);
-  return one.response;
+  return pending.response;
 }
 
 function forward(options: ListenerOptions, path: string, query: string, response: ServerResponse): void {
@@ -95,6 +95,6 @@ export function serve(options: ListenerOptions): Server {
 
 /** Sends the main loop's answer to a forwarded request. */
 export function onMainLoopAnswer({ id, response }: ToListener): void {
-  const asked = take(id);
-  if (asked !== null) send(asked, response);
+  const client = take(id);
+  if (client !== null) send(client, response);
 }

@@ -22,7 +22,7 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
   return (http.admissionWebhook ? clusters : []).map(({ name }) => ({
     method: "POST",
     path: `/admission/${name}`,
-    // The object before and after, of 3 MB each at most.
+    // The body holds the object before and after the change, each at most 3 MB.
     maxBodyBytes: 7 * 1024 * 1024,
     async answer({ body }) {
       const read = await readLargeJson(body, jsonLimits.outsideSystem);

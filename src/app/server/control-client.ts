@@ -15,7 +15,7 @@ export interface RunningBot {
   takeAcceptances(): Promise<void>;
 }
 
-/** A bot that does not answer a question within this is taken for stuck. */
+/** A bot that does not answer within this time counts as stuck. */
 const deadlineMs = 10_000;
 
 /** Returns the bot that runs on this data directory, or null. Throws if access is denied or it does not answer. */
@@ -63,14 +63,14 @@ async function* auditLog(path: string): AsyncGenerator<Uint8Array> {
 
 function open(path: string, url: string, method = "GET"): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asked = request({ socketPath: path, path: url, method, agent: false }, (response) => {
-      asked.setTimeout(0);
+    const call = request({ socketPath: path, path: url, method, agent: false }, (response) => {
+      call.setTimeout(0);
       resolve(response);
     });
-    asked.setTimeout(deadlineMs, () =>
-      asked.destroy(new Error(`the running bot did not answer within ${deadlineMs / 1000} s`)),
+    call.setTimeout(deadlineMs, () =>
+      call.destroy(new Error(`the running bot did not answer within ${deadlineMs / 1000} s`)),
     );
-    asked.once("error", reject);
-    asked.end();
+    call.once("error", reject);
+    call.end();
   });
 }

@@ -94,7 +94,7 @@ export async function listenForControl(input: {
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    // The socket is made with its mode, not given it later: there is no moment in which others could connect.
+    // The umask gives the socket its mode at creation, so there is no moment in which others could connect.
     const before = process.umask(0o177);
     try {
       server.listen(path, () => resolve());
@@ -141,7 +141,7 @@ function send(response: ServerResponse, status: number, body: object | null): vo
   response.end(JSON.stringify(body));
 }
 
-/** Whether a living process accepts connections there. */
+/** Whether a running process accepts connections on this socket. */
 function isAnswered(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);

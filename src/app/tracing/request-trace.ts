@@ -1,5 +1,5 @@
 // Derives a request's trace and span ids from its id, so that all replicas join the same trace.
-// Hours, restarts and other replicas lie between a command and its effect, and only the request's id outlasts them.
+// Hours, restarts and other replicas may separate a command from its effect. Only the request's id stays the same.
 import { createHash } from "node:crypto";
 import { type SpanContext, TraceFlags } from "@opentelemetry/api";
 import type { RequestId } from "../../core/ids.ts";

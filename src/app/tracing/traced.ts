@@ -6,15 +6,15 @@ import type { Spans } from "../../core/ports/spans.ts";
 import type { Surface } from "../../core/ports/surface.ts";
 
 export function tracedSurface(surface: Surface, spans: Spans): Surface {
-  const alone = (name: "command" | "button") => ({ name, request: null }) as const;
+  const rootSpan = (name: "command" | "button") => ({ name, request: null }) as const;
   return {
     ...surface,
-    command: (input) => spans.within(alone("command"), () => surface.command(input)),
+    command: (input) => spans.within(rootSpan("command"), () => surface.command(input)),
     vote: (input) =>
       spans.within({ name: "vote", request: input.request, about: { "countersign.choice": input.choice } }, () =>
         surface.vote(input),
       ),
-    press: (...of) => spans.within(alone("button"), () => surface.press(...of)),
+    press: (...args) => spans.within(rootSpan("button"), () => surface.press(...args)),
   };
 }
 
@@ -30,30 +30,30 @@ export function tracedJob<J extends { readonly request: RequestId }, R>(
 
 /** Traces dry runs and writes. Reads are covered by the enclosing spans. */
 export function tracedClusters(clusters: Clusters, spans: Spans): Clusters {
-  const seen = new WeakMap<Cluster, Cluster>();
+  const cache = new WeakMap<Cluster, Cluster>();
   return {
     all: () => clusters.all(),
     get(name) {
       const cluster = clusters.get(name);
       if (cluster === null) return null;
-      const known = seen.get(cluster) ?? tracedCluster(cluster, spans);
-      seen.set(cluster, known);
-      return known;
+      const traced = cache.get(cluster) ?? tracedCluster(cluster, spans);
+      cache.set(cluster, traced);
+      return traced;
     },
     as: (caller) => tracedClusters(clusters.as(caller), spans),
   };
 }
 
 function tracedCluster(cluster: Cluster, spans: Spans): Cluster {
-  const about = (call: Call) => ({
+  const attributes = (call: Call) => ({
     "countersign.cluster": cluster.info.name,
     "http.request.method": call.method,
   });
   return {
     ...cluster,
     preview: (call) =>
-      spans.within({ name: "preview", request: null, about: about(call) }, () => cluster.preview(call)),
+      spans.within({ name: "preview", request: null, about: attributes(call) }, () => cluster.preview(call)),
     write: (call, options) =>
-      spans.within({ name: "write", request: null, about: about(call) }, () => cluster.write(call, options)),
+      spans.within({ name: "write", request: null, about: attributes(call) }, () => cluster.write(call, options)),
   };
 }

@@ -57,7 +57,7 @@ export function page(
   return { status, headers: { ...pageHeaders, ...headers }, body };
 }
 
-/** The same page with the commands that it names as people type them here. */
+/** Replaces `/ops` in the page with the configured slash command. */
 export function withCommandsAs(command: string, response: WebResponse): WebResponse {
   return { ...response, body: response.body.replaceAll("<code>/ops ", `<code>${escapeHtml(command)} `) };
 }

@@ -10,7 +10,7 @@ export interface SignInPages {
   readonly baseUrl: string;
   /** The slash command, as people type it. */
   readonly command: string;
-  /** Logs a fault and gives the id that finds it. */
+  /** Logs a fault and returns its id. */
   readonly faultId: (error: unknown) => string;
 }
 
@@ -32,7 +32,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
   const cookie = signInCookie(baseUrl);
   const browser = (request: WebRequest): string | null => cookie.read(request.headers.get("cookie"));
   /** Uses the URL that the provider was given, whatever a proxy made of it. */
-  const cameBackTo = (path: string, request: WebRequest): URL => {
+  const returnUrl = (path: string, request: WebRequest): URL => {
     const url = new URL(`${baseUrl}${path}`);
     url.search = request.query.toString();
     return url;
@@ -52,7 +52,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       method: "GET",
       path: signInPaths.slackCallback,
       async answer(request) {
-        const to = await flow.backFromSlack(browser(request), cameBackTo(signInPaths.slackCallback, request));
+        const to = await flow.backFromSlack(browser(request), returnUrl(signInPaths.slackCallback, request));
         return isRefusal(to) ? refusalPage(to) : sendTo(to.href);
       },
     },
@@ -60,7 +60,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       method: "GET",
       path: signInPaths.companyCallback,
       async answer(request) {
-        const back = await flow.backFromCompany(browser(request), cameBackTo(signInPaths.companyCallback, request));
+        const back = await flow.backFromCompany(browser(request), returnUrl(signInPaths.companyCallback, request));
         return isRefusal(back) ? refusalPage(back) : sendTo(`${baseUrl}${signInPaths.agree}`);
       },
     },
@@ -111,10 +111,10 @@ function refusalPage({ code, message, hint }: Refusal): WebResponse {
 }
 
 function faultPage(id: string): WebResponse {
-  const what = `Internal error ${id}. Your sign-in may not have been completed.`;
+  const message = `Internal error ${id}. Your sign-in may not have been completed.`;
   const hint =
     "Check in Slack with `/ops whoami`, or on the request's card, before you try again. Give this id to the bot's admin.";
-  return page(500, { title: "Not done", lines: [what, hint] });
+  return page(500, { title: "Not done", lines: [message, hint] });
 }
 
 /** Builds the cookie's headers, and reads it back. */
@@ -124,12 +124,12 @@ interface SignInCookie {
   clear(): string;
 }
 
-const lastsSeconds = 600;
+const maxAgeSeconds = 600;
 
 /**
- * Sets and reads the cookie that ties a browser to its sign-in. `__Host-`: only this very host over TLS can have set
- * it, no other host of the domain (RFC 6265bis, section 4.1.3.2). Lax, since the browser comes back from the providers
- * by a link. Over http on the loopback, for the demo, browsers take no such name.
+ * Sets and reads the cookie that ties a browser to its sign-in. With `__Host-`, only this host can set it, and only over
+ * TLS (RFC 6265bis, section 4.1.3.2). It is Lax because the browser returns from the providers by a link. The demo's
+ * loopback http omits the prefix, since browsers reject it there.
  */
 function signInCookie(baseUrl: string): SignInCookie {
   const isTls = baseUrl.startsWith("https:");
@@ -145,7 +145,7 @@ function signInCookie(baseUrl: string): SignInCookie {
       // If there are two cookies of this name, one may be somebody else's.
       return values.length === 1 && values[0] !== "" ? (values[0] ?? null) : null;
     },
-    set: (secret) => `${name}=${secret}; Max-Age=${lastsSeconds}; ${attributes}`,
+    set: (secret) => `${name}=${secret}; Max-Age=${maxAgeSeconds}; ${attributes}`,
     clear: () => `${name}=; Max-Age=0; ${attributes}`,
   };
 }

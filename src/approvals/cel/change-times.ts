@@ -48,8 +48,8 @@ interface Search {
 function isSettled(search: Search, at: number, without: readonly Field[]): boolean {
   if (search.left === 0) return true;
   search.left -= 1;
-  const known = Object.entries(nowValue(at, search.zone)).filter(([name]) => !without.some((one) => one === name));
-  const outcome: Outcome = search.expression.evaluate({ now: Object.fromEntries(known) });
+  const values = Object.entries(nowValue(at, search.zone)).filter(([name]) => !without.some((field) => field === name));
+  const outcome: Outcome = search.expression.evaluate({ now: Object.fromEntries(values) });
   return typeof outcome === "boolean";
 }
 
@@ -57,7 +57,7 @@ function fieldsOfNow(expr: Expr): ReadonlySet<string> {
   const { exprKind } = expr;
   const operand = exprKind.case === "selectExpr" ? exprKind.value.operand : undefined;
   if (exprKind.case === "selectExpr" && operand !== undefined && isNow(operand)) return new Set([exprKind.value.field]);
-  // Handed on as a whole: any of them may be asked for.
+  // If `now` is used as a whole, any of its fields may be read.
   if (isNow(expr)) return new Set(["date", "hour", "minute"]);
   return new Set(subexpressionsOf(expr).flatMap((part) => [...fieldsOfNow(part)]));
 }

@@ -82,7 +82,7 @@ function numbers({ before, after }: { readonly before: number; readonly after: n
   return { before: BigInt(Math.trunc(before)), after: BigInt(Math.trunc(after)) };
 }
 
-/** Names that other people choose are keys of a map, never members of an object. */
+/** Keys that users choose go into a map, so that they never become properties of an object. */
 function toMap(texts: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(texts));
 }

@@ -89,7 +89,7 @@ function withKnownFields(expr: Expr): Expr {
   return withParts(expr, withKnownFields);
 }
 
-/** `args`, and the labels of a place. */
+/** Whether the operand is a map: `args`, or the labels of a place. */
 function isMap(operand: Expr | undefined): boolean {
   if (operand?.exprKind.case === "identExpr") return operand.exprKind.value.name === "args";
   return operand?.exprKind.case === "selectExpr" && operand.exprKind.value.field === "labels";
@@ -110,13 +110,13 @@ function bad(message: string): ReadExpression {
 
 let sharedEnvironment: ReturnType<typeof celEnv> | undefined;
 
-/** Made for the first expression, so that a policy without any does not load the library. */
+/** Created on first use, so that a policy without expressions does not load the library. */
 function environment(): ReturnType<typeof celEnv> {
   sharedEnvironment ??= celEnv({ re2 });
   return sharedEnvironment;
 }
 
-/** RE2 in place of the library's own engine: linear, and the one that all other patterns here use. */
+/** Replaces the library's engine with RE2, which runs in linear time and is used for all other patterns here. */
 const re2 = {
   compile(pattern: string) {
     const compiled = RE2JS.compile(pattern);
@@ -174,32 +174,32 @@ function measure(expr: Expr): Size {
 export function subexpressionsOf({ exprKind }: Expr): readonly Expr[] {
   switch (exprKind.case) {
     case "selectExpr":
-      return given(exprKind.value.operand);
+      return defined(exprKind.value.operand);
     case "callExpr":
-      return given(exprKind.value.target, ...exprKind.value.args);
+      return defined(exprKind.value.target, ...exprKind.value.args);
     case "listExpr":
       return exprKind.value.elements;
     case "structExpr":
       return exprKind.value.entries.flatMap((entry) =>
-        given(entry.keyKind.case === "mapKey" ? entry.keyKind.value : undefined, entry.value),
+        defined(entry.keyKind.case === "mapKey" ? entry.keyKind.value : undefined, entry.value),
       );
     case "comprehensionExpr": {
       const { iterRange, accuInit, loopCondition, loopStep, result } = exprKind.value;
-      return given(iterRange, accuInit, loopCondition, loopStep, result);
+      return defined(iterRange, accuInit, loopCondition, loopStep, result);
     }
     default:
       return [];
   }
 }
 
-function given(...parts: readonly (Expr | undefined)[]): readonly Expr[] {
+function defined(...parts: readonly (Expr | undefined)[]): readonly Expr[] {
   return parts.filter((part) => part !== undefined);
 }
 
 /** Returns the expression with each subexpression mapped. */
-function withParts(expr: Expr, made: (part: Expr) => Expr): Expr {
+function withParts(expr: Expr, mapPart: (part: Expr) => Expr): Expr {
   const { exprKind } = expr;
-  const each = (part: Expr | undefined): { readonly of?: Expr } => (part === undefined ? {} : { of: made(part) });
+  const each = (part: Expr | undefined): { readonly of?: Expr } => (part === undefined ? {} : { of: mapPart(part) });
   switch (exprKind.case) {
     case "selectExpr": {
       const { of } = each(exprKind.value.operand);
@@ -210,7 +210,7 @@ function withParts(expr: Expr, made: (part: Expr) => Expr): Expr {
     case "callExpr": {
       const { value } = exprKind;
       const { of: target } = each(value.target);
-      const args = value.args.map(made);
+      const args = value.args.map(mapPart);
       return {
         ...expr,
         exprKind: { ...exprKind, value: { ...value, args, ...(target === undefined ? {} : { target }) } },
@@ -219,13 +219,13 @@ function withParts(expr: Expr, made: (part: Expr) => Expr): Expr {
     case "listExpr":
       return {
         ...expr,
-        exprKind: { ...exprKind, value: { ...exprKind.value, elements: exprKind.value.elements.map(made) } },
+        exprKind: { ...exprKind, value: { ...exprKind.value, elements: exprKind.value.elements.map(mapPart) } },
       };
     case "comprehensionExpr": {
       const { value } = exprKind;
       const parts = ["iterRange", "accuInit", "loopCondition", "loopStep", "result"] as const;
       const changed = Object.fromEntries(
-        parts.flatMap((name) => (value[name] === undefined ? [] : [[name, made(value[name])]])),
+        parts.flatMap((name) => (value[name] === undefined ? [] : [[name, mapPart(value[name])]])),
       );
       return { ...expr, exprKind: { ...exprKind, value: { ...value, ...changed } } };
     }

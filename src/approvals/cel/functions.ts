@@ -7,7 +7,7 @@ import { areComparable, bool, type CelType, formatCelType, int, listOf, open, te
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
 type Kind = CelType["kind"];
 
-interface Taken {
+interface CallArgs {
   readonly types: readonly CelType[];
   readonly exprs: readonly Expr[];
   readonly checking: TypeCheckContext;
@@ -43,7 +43,7 @@ const simple: Readonly<Record<string, { readonly takes: readonly (readonly Kind[
     string: { takes: [["int"], ["text"], ["bool"]], gives: text },
   });
 
-const others: Readonly<Record<string, (taken: Taken) => CelType>> = Object.assign(
+const others: Readonly<Record<string, (taken: CallArgs) => CelType>> = Object.assign(
   Object.create(null) as Record<string, never>,
   {
     "_==_": comparisonType,
@@ -67,63 +67,63 @@ export function callType(
   const types = exprs.map((expr) => typeOf(expr));
   const special = others[name];
   if (special !== undefined) return special({ types, exprs, checking });
-  const known = simple[name];
-  if (known === undefined) return checking.problem(`it calls “${name}”, which does not exist`, name, names);
+  const signature = simple[name];
+  if (signature === undefined) return checking.problem(`it calls “${name}”, which does not exist`, name, names);
   if (name === "matches") checkPattern(exprs[1], checking);
-  const fits = known.takes.some(
+  const fits = signature.takes.some(
     (kinds) => kinds.length === types.length && kinds.every((kind, index) => isKind(types[index] ?? open, kind)),
   );
-  if (fits) return known.gives;
+  if (fits) return signature.gives;
   const given = types.map(formatCelType).join(" and ");
-  checking.problem(`${shown(name)} cannot take ${given || "nothing"}`);
-  return known.gives;
+  checking.problem(`${formatName(name)} cannot take ${given || "nothing"}`);
+  return signature.gives;
 }
 
 function isKind(type: CelType, kind: Kind): boolean {
   return type.kind === "open" || type.kind === kind;
 }
 
-/** `_&&_` is `&&` to people. */
-function shown(name: string): string {
+/** Formats an operator for people: `_&&_` becomes `&&`. */
+function formatName(name: string): string {
   return `“${name.replace(/^_|_$/g, "").replace("@", "")}”`;
 }
 
-function comparisonType({ types: [a = open, b = open], exprs, checking }: Taken): CelType {
+function comparisonType({ types: [a = open, b = open], exprs, checking }: CallArgs): CelType {
   if (!areComparable(a, b))
     checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
-  askFor(a, exprs[1], checking);
-  askFor(b, exprs[0], checking);
+  noteLiterals(a, exprs[1], checking);
+  noteLiterals(b, exprs[0], checking);
   return bool;
 }
 
-function containsType({ types: [item = open, list = open], exprs, checking }: Taken): CelType {
+function containsType({ types: [item = open, list = open], exprs, checking }: CallArgs): CelType {
   if (list.kind === "list") {
     if (!areComparable(item, list.of))
       checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
-    askFor(item, exprs[1], checking);
-    askFor(list.of, exprs[0], checking);
+    noteLiterals(item, exprs[1], checking);
+    noteLiterals(list.of, exprs[0], checking);
   } else if (!isKind(list, "map") || !isKind(item, "text"))
     checking.problem(`“in” cannot look for ${formatCelType(item)} in ${formatCelType(list)}`);
   return bool;
 }
 
-function askFor(type: CelType, constants: Expr | undefined, { ask }: TypeCheckContext): void {
+function noteLiterals(type: CelType, constants: Expr | undefined, { ask }: TypeCheckContext): void {
   if (type.kind !== "text" || type.domain === undefined || constants === undefined) return;
   const { domain, isTyped = false } = type;
   for (const word of constantTexts(constants)) ask({ domain, word, isTyped });
 }
 
-function indexType({ types: [from = open, by = open], exprs: [map, key], checking }: Taken): CelType {
+function indexType({ types: [from = open, index = open], exprs: [map, key], checking }: CallArgs): CelType {
   if (from.kind === "open") return open;
-  if (from.kind === "list" && isKind(by, "int")) return from.of;
-  if (from.kind === "map" && isKind(by, "text")) {
+  if (from.kind === "list" && isKind(index, "int")) return from.of;
+  if (from.kind === "map" && isKind(index, "text")) {
     const [word] = key === undefined ? [] : constantTexts(key);
     return word === undefined || map === undefined ? text : valueType(map, word, checking);
   }
-  return checking.problem(`“[]” cannot pick by ${formatCelType(by)} from ${formatCelType(from)}`);
+  return checking.problem(`“[]” cannot pick by ${formatCelType(index)} from ${formatCelType(from)}`);
 }
 
-function additionType({ types: [a = open, b = open], checking }: Taken): CelType {
+function additionType({ types: [a = open, b = open], checking }: CallArgs): CelType {
   if (a.kind === "list" && b.kind === "list" && areComparable(a, b)) return listOf(a.of.kind === "open" ? b.of : a.of);
   if (isKind(a, "int") && isKind(b, "int")) return a.kind === "open" ? b : int;
   if (isKind(a, "text") && isKind(b, "text")) return text;
@@ -131,8 +131,8 @@ function additionType({ types: [a = open, b = open], checking }: Taken): CelType
   return checking.problem(`“+” cannot take ${formatCelType(a)} and ${formatCelType(b)}`);
 }
 
-function conditionalType({ types: [asked = open, a = open, b = open], checking }: Taken): CelType {
-  if (!isKind(asked, "bool")) checking.problem(`“?” asks ${formatCelType(asked)}, but true or false is needed`);
+function conditionalType({ types: [test = open, a = open, b = open], checking }: CallArgs): CelType {
+  if (!isKind(test, "bool")) checking.problem(`“?” asks ${formatCelType(test)}, but true or false is needed`);
   if (!areComparable(a, b)) checking.problem(`“?” gives either ${formatCelType(a)} or ${formatCelType(b)}`);
   return a.kind === "open" || (a.kind === "list" && a.of.kind === "open") ? b : a;
 }

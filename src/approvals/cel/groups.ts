@@ -28,21 +28,21 @@ interface ListField {
 
 function literalsFor(field: ListField, text: string): readonly string[] | null {
   const read = readExpression(text);
-  return read.kind === "bad" ? null : askedIn(field, read.expression.root);
+  return read.kind === "bad" ? null : testedIn(field, read.expression.root);
 }
 
-function askedIn(asked: ListField, expr: Expr): readonly string[] | null {
-  const { whose, field } = asked;
+function testedIn(target: ListField, expr: Expr): readonly string[] | null {
+  const { whose, field } = target;
   const { exprKind } = expr;
   if (exprKind.case === "callExpr" && exprKind.value.function === "@in") {
     const [item, list] = exprKind.value.args;
     if (item !== undefined && list !== undefined && isField(list, whose, field) && item.exprKind.case === "constExpr")
       return constantTexts(item);
   }
-  // `who` as a whole can be handed on, so only a field of it that is not this list is harmless.
+  // `who` used as a whole may reach any field. Only reading a field other than this list is harmless.
   if (isNamed(expr, whose)) return null;
   if (isField(expr, whose)) return isField(expr, whose, field) ? null : [];
-  const parts = subexpressionsOf(expr).map((part) => askedIn(asked, part));
+  const parts = subexpressionsOf(expr).map((part) => testedIn(target, part));
   return parts.includes(null) ? null : parts.flatMap((part) => part ?? []);
 }
 
@@ -67,7 +67,7 @@ function isNamed({ exprKind }: Expr, name: PersonName): boolean {
   return exprKind.case === "identExpr" && exprKind.value.name === name;
 }
 
-/** Without a name: any field of the person. */
+/** If `name` is omitted, any field of the person matches. */
 function isField({ exprKind }: Expr, whose: PersonName, name?: string): boolean {
   if (exprKind.case !== "selectExpr") return false;
   const { operand, field } = exprKind.value;

@@ -43,7 +43,7 @@ function inferType(expr: Expr, checking: TypeCheckContext): CelType {
     case "selectExpr":
       return fieldType(exprKind.value, checking);
     case "callExpr":
-      return callType(exprKind.value, checking, (one) => inferType(one, checking));
+      return callType(exprKind.value, checking, (part) => inferType(part, checking));
     case "listExpr":
       return listType(exprKind.value.elements, checking);
     case "comprehensionExpr":
@@ -62,7 +62,7 @@ function constantType(kind: string | undefined, { problem }: TypeCheckContext): 
 
 function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
   const type = getOwn(scope, name);
-  const shown = Object.keys(scope).filter((one) => !one.startsWith("@"));
+  const shown = Object.keys(scope).filter((key) => !key.startsWith("@"));
   return type ?? problem(`it names “${name}”, which does not exist`, name, shown);
 }
 

@@ -21,7 +21,7 @@ export interface ComparedLiteral {
 export interface TypeCheckContext {
   readonly scope: Readonly<Record<string, CelType>>;
   readonly problem: (message: string, actual?: string, known?: readonly string[]) => CelType;
-  readonly ask: (asked: ComparedLiteral) => void;
+  readonly ask: (literal: ComparedLiteral) => void;
 }
 
 /** The type of a map's value. Only `args` has known keys, and some of them have known values. */

@@ -43,7 +43,7 @@ export const text: CelType = { kind: "text" };
 const map: CelType = { kind: "map" };
 export const open: CelType = { kind: "open" };
 export const listOf = (element: CelType): CelType => ({ kind: "list", of: element });
-const one = (domain: Domain): CelType => ({ kind: "text", domain });
+const enumOf = (domain: Domain): CelType => ({ kind: "text", domain });
 export const typed = (domain: Domain): CelType => ({ kind: "text", domain, isTyped: true });
 const fields = (given: Readonly<Record<string, CelType>>): CelType => ({
   kind: "object",
@@ -52,39 +52,39 @@ const fields = (given: Readonly<Record<string, CelType>>): CelType => ({
 
 const replicas = fields({ before: int, after: int });
 const place = fields({
-  cluster: one("cluster"),
-  environment: one("environment"),
+  cluster: enumOf("cluster"),
+  environment: enumOf("environment"),
   namespace: text,
-  kind: one("kind"),
+  kind: enumOf("kind"),
   name: text,
   labels: map,
-  operation: one("operation"),
+  operation: enumOf("operation"),
   replicas,
 });
 
 const person = {
   userId: text,
   subject: text,
-  groups: listOf(one("group")),
-  assurance: one("assurance"),
-  onCall: listOf(one("schedule")),
+  groups: listOf(enumOf("group")),
+  assurance: enumOf("assurance"),
+  onCall: listOf(enumOf("schedule")),
 };
 
 /** Everything that an expression may name; `environment.ts` gives the values, docs/policy/policy.md the meanings. */
 export const declared: Readonly<Record<string, CelType>> = Object.assign(
   Object.create(null) as Record<string, CelType>,
   {
-    verb: one("verb"),
-    typed: one("verb"),
-    action: one("action"),
+    verb: enumOf("verb"),
+    typed: enumOf("verb"),
+    action: enumOf("action"),
     args: map,
     who: fields({ ...person, agent: bool, client: text }),
     beneficiary: fields(person),
     places: listOf(place),
     place,
-    risks: listOf(one("risk")),
+    risks: listOf(enumOf("risk")),
     plan: fields({ objects: int, namespaces: int, deletions: int, replicas }),
-    now: fields({ date: text, weekday: one("weekday"), hour: int, minute: int, zone: text }),
+    now: fields({ date: text, weekday: enumOf("weekday"), hour: int, minute: int, zone: text }),
     reason: text,
   },
 );

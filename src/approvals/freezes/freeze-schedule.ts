@@ -14,7 +14,7 @@ const spans = [9, 40, 400] as const;
 
 export function freezeSchedule(freeze: Freeze, now: number): FreezeWindowTimes {
   if (!hasTimeConditions(freeze.match)) return freezeTimesOf(freeze.window, now);
-  const inForce = mayStop(freeze, now);
+  const inForce = mayBlock(freeze, now);
   const begins = inForce ? null : nextChange(freeze, now, true);
   const from = inForce ? now : begins;
   return { inForce, begins, ends: from === null ? null : nextChange(freeze, from, false) };
@@ -27,7 +27,7 @@ export function hasTimeConditions({ if: condition, ...match }: Match): boolean {
 }
 
 /** Whether the freeze may block anything at that time. */
-function mayStop({ match, window }: Freeze, at: number): boolean {
+function mayBlock({ match, window }: Freeze, at: number): boolean {
   if (!isInForce(window, at) || combineConditions(timeConditions(match, at)) === "no") return false;
   return match.if === undefined || mayHold(match.if, at);
 }
@@ -38,7 +38,7 @@ function nextChange(freeze: Freeze, after: number, to: boolean): number | null {
     const span = { from: after, days };
     const edges = [...edgesOfWindow(freeze.window, span), ...timeEdges(freeze.match, span)].map(({ at }) => at);
     const ahead = [...new Set(edges)].filter((at) => at > after).sort((a, b) => a - b);
-    const found = ahead.find((at) => mayStop(freeze, at) === to);
+    const found = ahead.find((at) => mayBlock(freeze, at) === to);
     if (found !== undefined) return found;
   }
   return null;

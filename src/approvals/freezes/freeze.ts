@@ -24,7 +24,7 @@ export interface HoursStatus {
   readonly at: number | null;
 }
 
-/** Hours that a change of the clocks skips come again a week later. */
+/** Over two weeks, because hours that a daylight saving change skips next occur a week later. */
 const daysAhead = 15;
 
 export function hoursStatusAt(hours: WeeklyWindow, now: number): HoursStatus {

@@ -28,7 +28,7 @@ export function localDates(zone: string, { from, days }: Span): readonly string[
   return [...new Set(dates)];
 }
 
-/** When the clocks of a zone first show that time on that day; where they jump over it, right after the jump. */
+/** The first moment at which the zone's clocks show that date and time. If they skip it, the moment after the jump. */
 export function toTimestamp(date: string, minute: number, zone: string): number {
   return firstMomentAt(Date.parse(`${date}T00:00:00Z`) + minute * minuteMs, zone);
 }

@@ -30,8 +30,8 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: Store
 }
 
 /** Keeps the policy's digest: a temporary freeze is not a policy change. */
-export function withFreezes(policy: Policy, set: readonly StoredFreeze[]): Policy {
-  return set.length === 0 ? policy : { ...policy, freezes: [...policy.freezes, ...set.map(asFreeze)] };
+export function withFreezes(policy: Policy, stored: readonly StoredFreeze[]): Policy {
+  return stored.length === 0 ? policy : { ...policy, freezes: [...policy.freezes, ...stored.map(asFreeze)] };
 }
 
 /** The first freeze that blocks this question now. A dry run is treated as a real change. */
@@ -39,5 +39,5 @@ export function frozenBy(policy: Policy, question: Question): Freeze | null {
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
   const all = expandQuestion(policy, { ...question, steps, dryRun: false });
-  return policy.freezes.find((freeze) => all.some((one) => freezes(freeze, one))) ?? null;
+  return policy.freezes.find((freeze) => all.some((part) => freezes(freeze, part))) ?? null;
 }

@@ -1,5 +1,5 @@
 // Chooses the few approvers who get a direct message at once: enough for the quorum, and some in reserve.
-// A message to a whole group is nobody's task, and one to exactly a quorum fails when one person is in a meeting.
+// Nobody feels responsible for a message to a whole group, and exactly a quorum is too few if one person is in a meeting.
 import { createHash } from "node:crypto";
 import type { PersonRef } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -22,7 +22,7 @@ export interface CallFacts {
   readonly now: number;
 }
 
-/** Pure. Only people whose approval would count now, so never the requester. */
+/** Pure. Returns only people whose approval would count now, so never the requester. */
 export function approversToCall(request: Request, facts: CallFacts): readonly PersonRef[] {
   const { requirement } = request;
   if (requirement === null || requirement.ping === "none") return [];
@@ -55,7 +55,7 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
   };
   const first = quorumFrom(pool);
   const isCovered = first.every(({ person }) => notified.has(person.userId));
-  const reserve = quorumFrom(pool.filter((one) => !first.includes(one) && !away.has(one.person.userId)));
+  const reserve = quorumFrom(pool.filter((each) => !first.includes(each) && !away.has(each.person.userId)));
   return [...first, ...(isUrgent ? reserve : reserve.slice(0, isCovered ? 0 : 1))].map(({ person }) => person);
 }
 

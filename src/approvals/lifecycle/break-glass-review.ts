@@ -30,7 +30,7 @@ function checkReviewer(review: Review, { by, reason }: GivenVerdict): Refusal | 
       `Somebody else from ${formatReviewers(review)} must review it.`,
     );
   const { group, escalateTo } = review.rule;
-  if (!by.groups.some((one) => one === group || one === escalateTo))
+  if (!by.groups.some((name) => name === group || name === escalateTo))
     return refuse(
       "not-eligible",
       `${cannot}: only ${formatReviewers(review)} can.`,

@@ -10,11 +10,11 @@ import { requestDetailsHint } from "./messages.ts";
 
 type CallEvent = Extract<LifecycleEvent, { kind: "call" }>;
 
-/** A request is called for its incident's severity once, and reminded of once. The caller has chosen people who can approve. */
+/** Approvers are called once for the incident's severity, and reminded once. The caller picks people who can approve. */
 export function call(request: Request, event: CallEvent, { now }: LifecycleContext): Applied | Refusal {
   const { people, severity, by } = event;
-  const wrong = by === undefined ? null : checkRemind(request, by, now);
-  if (wrong !== null) return wrong;
+  const refusal = by === undefined ? null : checkRemind(request, by, now);
+  if (refusal !== null) return refusal;
   const before = request.asked?.userIds ?? [];
   const isAgain = by !== undefined || (severity !== undefined && request.called?.severity === undefined);
   const userIds = people.map(({ userId }) => userId).filter((userId) => isAgain || !before.includes(userId));
@@ -40,7 +40,7 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
 
 export function withPeople(called: NotifiedApprovers | undefined, more: readonly PersonRef[]): NotifiedApprovers {
   const { skipReason: _, people, ...rest } = called ?? { people: [] };
-  return { ...rest, people: [...new Map([...people, ...more].map((one) => [one.userId, one])).values()] };
+  return { ...rest, people: [...new Map([...people, ...more].map((each) => [each.userId, each])).values()] };
 }
 
 export function checkRemind(request: Request, by: Person, now: number): Refusal | null {

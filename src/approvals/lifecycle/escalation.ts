@@ -53,6 +53,6 @@ export function parseEscalationJob(
   const [, version = "", which = ""] = jobIdParts(id);
   const ring = which.startsWith("turn-")
     ? "turn"
-    : (escalationLevels.find((one) => String(one) === which.split("-")[0]) ?? null);
+    : (escalationLevels.find((level) => String(level) === which.split("-")[0]) ?? null);
   return ring === null || !/^\d{1,9}$/.test(version) ? null : { version: Number(version), ring };
 }

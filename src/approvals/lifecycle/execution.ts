@@ -23,7 +23,7 @@ import { tallyVotes } from "./votes.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
-/** The one way from approved to executing; everything is checked once more, as of now. */
+/** The only transition from approved to executing. It checks everything again against the current state. */
 export function claim(request: Request, event: Of<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
@@ -120,7 +120,7 @@ function isOpenedByBreakGlass(request: Request, event: Of<"claim">): boolean {
   return activeBreakGlassUse(request) !== null && event.breakGlass === null;
 }
 
-interface Lacking {
+interface Shortfall {
   /** Set if its incident has stopped relaxing it as before. */
   readonly powers: IncidentPowers | null;
   readonly missing: string;
@@ -129,7 +129,7 @@ interface Lacking {
 
 function backToPending(
   request: Request,
-  { missing, event, powers }: Lacking,
+  { missing, event, powers }: Shortfall,
   { now, eligibilities }: LifecycleContext,
 ): Applied {
   const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, eligibilities) !== null);
@@ -164,14 +164,14 @@ function backToPending(
   return { request: next, effects };
 }
 
-/** Why it has not started yet, for its card; the same reason again is refused as `already-so`. */
+/** Shows on the card why the request has not started. Repeating the same reason is refused as `already-so`. */
 export function onWaits(request: Request, { message }: Of<"waits">): Applied | Refusal {
   if (request.state !== "approved" || request.says === message)
     return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
   return { request: { ...request, says: message, onHold: true }, effects: [{ kind: "card" }] };
 }
 
-/** From approved to failed without a claim: the final check found that it can't be done, and nothing was written. */
+/** Fails an approved request without a claim: the final check found that it can't be done, and nothing was written. */
 export function onAbandoned(request: Request, event: Of<"abandoned">, { now }: LifecycleContext): Applied | Refusal {
   if (request.state !== "approved")
     return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, requestDetailsHint(request));
@@ -187,7 +187,7 @@ export function onAbandoned(request: Request, event: Of<"abandoned">, { now }: L
   return { request: next, effects };
 }
 
-/** Needs no votes, since nothing is written. */
+/** Ends a request whose goal is already reached. It needs no votes, since nothing is written. */
 export function alreadyDone(
   request: Request,
   { by, digest }: Of<"already-done">,
@@ -233,11 +233,11 @@ export function stepRecorded(
       requestDetailsHint(request),
     );
   if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
-  const known = held.execution.steps.find((other) => other.index === step.index);
-  if (known?.state === step.state || (isIntent && known !== undefined && known.state !== "unknown"))
+  const prior = held.execution.steps.find((other) => other.index === step.index);
+  if (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown"))
     return refuse(
       "already-so",
-      `Change ${step.index + 1} of ${request.id} is already ${known?.state}.`,
+      `Change ${step.index + 1} of ${request.id} is already ${prior?.state}.`,
       requestDetailsHint(request),
     );
   const steps = [...held.execution.steps.filter((other) => other.index !== step.index), step].sort(
@@ -317,7 +317,7 @@ export function onHandedOver(request: Request, event: Of<"handed-over">, { now }
   return { request: next, effects: [recoverJob(next, event.fence, now)] };
 }
 
-/** Only after the lease expired. The fence goes up, so the previous holder can record nothing more. */
+/** Takes over after the lease has expired. The fence goes up, so the previous holder can record nothing more. */
 export function onRecovered(request: Request, event: Of<"recovered">, { now }: LifecycleContext): Applied | Refusal {
   const { execution } = request;
   if (execution === null || now < execution.leaseUntil)

@@ -30,7 +30,7 @@ export function digestJob(request: Request, now: number): Effect {
   return { kind: "schedule", job: "digest", id: `digest:${request.id}:${request.revision}`, dueAt: now };
 }
 
-/** It repeats until the undo is requested or no longer armed. */
+/** The job repeats until the undo is requested or no longer armed. */
 export function autoUndoJob({ id }: Request, dueAt: number): Effect {
   return { kind: "schedule", job: "auto-undo", id: `auto-undo:${id}`, dueAt };
 }

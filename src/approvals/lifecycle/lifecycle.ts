@@ -52,11 +52,11 @@ function digestEffects(
   next: Request,
   { effects, now }: { effects: readonly Effect[]; now: number },
 ): readonly Effect[] {
-  const asked = [before, next].some((request) => (request.asked?.userIds.length ?? 0) > 0);
+  const wasAsked = [before, next].some((request) => (request.asked?.userIds.length ?? 0) > 0);
   const isShown = effects.some((effect) => effect.kind === "card" || effect.kind === "ask");
-  // They list only requests that wait for votes.
+  // These messages list only requests that wait for votes.
   const waits = [before, next].some(({ state }) => state === "pending");
-  return asked && isShown && waits ? [digestJob(next, now)] : [];
+  return wasAsked && isShown && waits ? [digestJob(next, now)] : [];
 }
 
 function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Applied | Refusal {

@@ -14,7 +14,7 @@ const lookingMs = 15 * minuteMs;
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 export function isLooking(request: Request, now: number): boolean {
-  return (request.looking ?? []).some((one) => now < one.until);
+  return (request.looking ?? []).some((mark) => now < mark.until);
 }
 
 /** Allowed only for a person whose approval could count now. */
@@ -30,8 +30,8 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
       `You have already voted on ${request.id}.`,
       "To change your vote, press “Take my vote back” on its card.",
     );
-  const others = (request.looking ?? []).filter((one) => now < one.until);
-  if (others.some((one) => one.by.human === by.human))
+  const others = (request.looking ?? []).filter((mark) => now < mark.until);
+  if (others.some((mark) => mark.by.human === by.human))
     return refuse(
       "already-so",
       `The card of ${request.id} already says that you are looking.`,
@@ -51,24 +51,24 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
 }
 
 export function stopLooking(request: Request, { by }: Of<"look-away">): Applied | Refusal {
-  const own = (request.looking ?? []).find((one) => one.by.human === by.human);
+  const own = (request.looking ?? []).find((mark) => mark.by.human === by.human);
   if (own === undefined)
     return refuse(
       "already-so",
       `The card of ${request.id} does not say that you are looking.`,
       requestDetailsHint(request),
     );
-  return { request: without(request, [own]), effects: [ended(request, own, "said so", by), { kind: "card" }] };
+  return { request: without(request, [own]), effects: [auditEnd(request, own, "said so", by), { kind: "card" }] };
 }
 
 /** Removes the marks that have expired. */
 export function expireLooking(request: Request, { now }: LifecycleContext): Applied | Refusal {
-  const over = (request.looking ?? []).filter((one) => now >= one.until);
-  if (over.length === 0)
+  const expired = (request.looking ?? []).filter((mark) => now >= mark.until);
+  if (expired.length === 0)
     return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
   return {
-    request: without(request, over),
-    effects: [...over.map((one) => ended(request, one, "time is over")), { kind: "card" }],
+    request: without(request, expired),
+    effects: [...expired.map((mark) => auditEnd(request, mark, "time is over")), { kind: "card" }],
   };
 }
 
@@ -79,22 +79,22 @@ export function pruneLooking(before: Request, stepped: Applied): Applied {
   if (looking.length === 0) return stepped;
   const isGone = isOver(request) || request.version !== before.version || request.state !== "pending";
   const voted = new Set(activeVotes(request).map((vote) => vote.human));
-  const done = looking.filter((one) => isGone || voted.has(one.by.human));
+  const done = looking.filter((mark) => isGone || voted.has(mark.by.human));
   if (done.length === 0) return stepped;
   const why = (claim: ReviewClaim): string => (voted.has(claim.by.human) ? "voted" : "the request goes on");
   return {
     request: without(request, done),
-    effects: [...stepped.effects, ...done.map((one) => ended(request, one, why(one)))],
+    effects: [...stepped.effects, ...done.map((mark) => auditEnd(request, mark, why(mark)))],
   };
 }
 
 function without(request: Request, gone: readonly ReviewClaim[]): Request {
   const { looking = [], ...rest } = request;
-  const left = looking.filter((one) => !gone.includes(one));
+  const left = looking.filter((mark) => !gone.includes(mark));
   return left.length === 0 ? rest : { ...rest, looking: left };
 }
 
-function ended(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {
+function auditEnd(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {
   return audit("look.ended", request, {
     ...(actor === undefined ? {} : { by: actor }),
     details: { userId: by.userId, why },

@@ -28,23 +28,23 @@ export function notifyLevel(request: Request, event: EscalationEvent, { now }: L
         `Reminder ${event.ring} of ${request.id} was already sent.`,
         requestDetailsHint(request),
       );
-    const waits = postponeWhileLooking(request, event.ring, now);
-    if (waits !== null) return waits;
+    const postponed = postponeWhileLooking(request, event.ring, now);
+    if (postponed !== null) return postponed;
   }
-  const asked = [...event.mentioned, ...event.named];
+  const people = [...event.mentioned, ...event.named];
   // A level that notifies nobody is not stored, so the request stays unchanged.
-  if (asked.length === 0 && event.ring !== 3)
+  if (people.length === 0 && event.ring !== 3)
     return refuse("already-so", `Nobody new can approve ${request.id} now.`, requestDetailsHint(request));
   const { ring: which, mentioned, named, why } = event;
-  const userIds = new Set([...(request.asked?.userIds ?? []), ...asked.map((one) => one.userId)]);
+  const userIds = new Set([...(request.asked?.userIds ?? []), ...people.map((person) => person.userId)]);
   const reached = which === "turn" ? rung : which;
   const isCall = (which === 1 || which === "turn") && request.called !== undefined;
   const next: Request = {
     ...request,
     asked: { ...request.asked, rung: reached, userIds: [...userIds] },
-    ...(isCall ? { called: withPeople(request.called, asked) } : {}),
+    ...(isCall ? { called: withPeople(request.called, people) } : {}),
   };
-  const details = { ring: which === "turn" ? 1 : which, asked: asked.map((one) => one.userId), why };
+  const details = { ring: which === "turn" ? 1 : which, asked: people.map((person) => person.userId), why };
   return {
     request: next,
     effects: [
@@ -64,7 +64,7 @@ function postponeWhileLooking(request: Request, due: EscalationLevel, now: numbe
   }
   if (due === 1 || !isLooking(request, now)) return null;
   const until = now + postponeMs;
-  const known = request.asked ?? { rung: 0, userIds: [] };
-  const next: Request = { ...request, asked: { ...known, putOff: { ring: due, until } } };
+  const before = request.asked ?? { rung: 0, userIds: [] };
+  const next: Request = { ...request, asked: { ...before, putOff: { ring: due, until } } };
   return { request: next, effects: [escalationJob(next, `${due}-later`, until), { kind: "card" }] };
 }

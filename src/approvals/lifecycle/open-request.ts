@@ -55,22 +55,22 @@ export interface OpenRequestInput {
   readonly endsWith?: string | undefined;
 }
 
-/** Refuses without a reason that the policy asks for, and when nobody could ever give the approvals. */
+/** Refuses if a reason that the policy requires is missing, or if nobody could ever give the approvals. */
 export function openRequest(opening: OpenRequestInput): Applied | Refusal {
   const { requirement, now, requester } = opening;
   if (requester.runsAs !== undefined && opening.under === undefined) return accountReadOnlyRefusal(requester.name);
   const reason = opening.reason?.trim() === "" ? null : opening.reason;
   if (requirement !== null) {
-    const wrong =
+    const refusal =
       checkReasonToAsk(requirement.reasonToAsk, reason, opening.invocation.verb) ??
       checkTickets(requirement, reason) ??
       checkPossible(requirement, now) ??
       checkReachable(opening, requirement);
-    if (wrong !== null) return wrong;
+    if (refusal !== null) return refusal;
   }
   const free = requirement === null;
   const request: Request = {
-    ...record(opening),
+    ...baseFields(opening),
     reason,
     ...requiredTickets(requirement, reason),
     state: free ? "approved" : "planned",
@@ -87,7 +87,7 @@ function requiredTickets(requirement: Requirement | null, reason: string | null)
   return tickets.length === 0 ? {} : { tickets };
 }
 
-function record(
+function baseFields(
   opening: OpenRequestInput,
 ): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
   const { id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card } = opening;
@@ -143,12 +143,12 @@ function checkReachable(opening: OpenRequestInput, requirement: Requirement): Re
   const { access } = opening.plan;
   const gains = access === undefined ? {} : { beneficiary: access.beneficiary };
   const request = { requester: toPersonRef(opening.requester), authors: opening.authors, ...gains };
-  const known = opening.people.filter((person) => !isOwn(request, person.human));
+  const others = opening.people.filter((person) => !isOwn(request, person.human));
   // Everybody could cast their vote in any of the ways that the rules ask for.
-  const ways = listVoteModes(requirement);
-  const eligible = withAnybody(requirement.need, known).map((voter) => ({
+  const modes = listVoteModes(requirement);
+  const eligible = withAnybody(requirement.need, others).map((voter) => ({
     ...voter,
-    groups: ways.flatMap(({ as }) => as(voter.groups)),
+    groups: modes.flatMap(({ as }) => as(voter.groups)),
   }));
   if (couldEverMeet(requirement.need, eligible)) return null;
   const missing = formatMissingApprovals(solve(requirement.need, eligible).missing);

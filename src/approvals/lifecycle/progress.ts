@@ -24,7 +24,7 @@ import { tallyVotes } from "./votes.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
-/** From here on votes count. */
+/** Records that the card is posted. Votes count from then on. */
 export function onPosted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Applied | Refusal {
   if (request.postedAt !== null)
     return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
@@ -61,8 +61,8 @@ export function onReplanned(request: Request, event: Of<"replanned">, { now }: L
       `${request.id} would still do the same, so its votes count.`,
       requestDetailsHint(request),
     );
-  const [old, asked] = [request.requirement, event.requirement];
-  const requirement = old === null ? asked : asked === null ? old : requireEach(old, asked);
+  const [old, fresh] = [request.requirement, event.requirement];
+  const requirement = old === null ? fresh : fresh === null ? old : requireEach(old, fresh);
   // The objects of a restored request may have been changed by its own lost execution.
   if (requirement === null || (request.restoredAt !== undefined && !event.narrowed))
     return changedUnseen(request, event, now);
@@ -181,7 +181,7 @@ function expire(request: Request, now: number, why: string): Applied {
   };
 }
 
-/** A merge that is on its way may still land. */
+/** Whether the cluster may have changed. A merge that was already sent may still succeed. */
 const mayHaveChanged = (request: Request): boolean =>
   request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
 

@@ -10,7 +10,7 @@ import { voidedEffects, voidVotes } from "./progress.ts";
 
 const why = "the bot's store was restored from a backup";
 
-/** The nonce is new too: a version with the next number may have existed after the backup, with forms of its own. */
+/** Also renews the nonce, since the next version number may have been used after the backup, with its own vote forms. */
 export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce; readonly now: number }): Applied {
   const { requirement } = request;
   if (requirement === null) throw new Error(`${request.id} has no approvals to ask for again`);
@@ -29,7 +29,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
     startBy: null,
     says: formatRemainingNeed(requirement.need, []),
   };
-  const whom = new Map([request.requester, ...voided.map(({ voter }) => voter)].map((one) => [one.userId, one]));
+  const people = new Map([request.requester, ...voided.map(({ voter }) => voter)].map((who) => [who.userId, who]));
   const effects: Effect[] = [
     audit("request.replanned", next, { details: { before: request.plan.digest, lines: [], says: why } }),
     ...voidedEffects(next, voided, why),
@@ -38,7 +38,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
     { kind: "card" },
     {
       kind: "tell",
-      recipients: [...whom.values()],
+      recipients: [...people.values()],
       message: `${request.id} needs all its approvals again, because ${why}.`,
     },
     ...digestEffects(request, next, now),
@@ -46,7 +46,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
   return { request: next, effects };
 }
 
-/** The end gets a card of its own: the old one may show what happened after the backup. */
+/** Ends the request on a new card, since the old one may show what happened after the backup. */
 export function endedByRestore(request: Request, now: number): Applied {
   const state = request.state === "verifying" && !isUnmerged(request) ? "unconfirmed" : "unknown";
   const message =
@@ -70,7 +70,7 @@ export function endedByRestore(request: Request, now: number): Applied {
   };
 }
 
-/** Its holder can record nothing more. Its first change counts as possibly sent, so that a temporary one is undone. */
+/** Stops the holder from recording more. The first change counts as possibly sent, so that a temporary one is undone. */
 function fencedOff({ execution, plan }: Request): Request["execution"] {
   if (execution === null) return null;
   const unsure = { index: 0, object: plan.title, state: "unknown", says: "It may have been sent." } as const;

@@ -14,12 +14,12 @@ export function stepThrough(
   let reached = step(request, first, context);
   if (isRefusal(reached)) return reached;
   for (const event of later) {
-    // Together they make one revision.
+    // All the events together add one revision.
     const next = step({ ...reached.request, revision: request.revision }, event, context);
     if (isRefusal(next)) break;
-    // The claim stored the job that recovers, and that job repeats for as long as the lease is renewed.
-    const added = event.kind === "heartbeat" ? next.effects.filter((one) => !isJob(one, "recover")) : next.effects;
-    const kept: readonly Effect[] = reached.effects.filter((one) => !added.some((newer) => replaces(newer, one)));
+    // The claim already stored the recovery job, which repeats for as long as the lease is renewed.
+    const added = event.kind === "heartbeat" ? next.effects.filter((each) => !isJob(each, "recover")) : next.effects;
+    const kept: readonly Effect[] = reached.effects.filter((effect) => !added.some((newer) => replaces(newer, effect)));
     reached = { request: next.request, effects: [...kept, ...added] };
   }
   return reached;

@@ -31,13 +31,13 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
   if (refusal !== null) return refusal;
   const { by } = cast;
   const added = buildVote(request, cast, context);
-  const earlier = activeVotes(request).filter((known) => isHuman(by, known.human));
+  const earlier = activeVotes(request).filter((prior) => isHuman(by, prior.human));
   const votes = [
-    ...request.votes.map((known) => (earlier.includes(known) ? markWithdrawn(known, context) : known)),
+    ...request.votes.map((prior) => (earlier.includes(prior) ? markWithdrawn(prior, context) : prior)),
     added,
   ];
-  const effects: Effect[] = earlier.map((known) =>
-    audit("vote.withdrawn", request, { by, details: { choice: known.choice } }),
+  const effects: Effect[] = earlier.map((prior) =>
+    audit("vote.withdrawn", request, { by, details: { choice: prior.choice } }),
   );
   effects.push(audit("vote.cast", request, { by, details: castDetails(added) }));
   const stepped = tallyVotes({ ...request, votes }, effects, context);
@@ -80,14 +80,14 @@ function stagesOpen(request: Request, { eligibilities }: LifecycleContext): numb
 export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkVotable(request, context.now);
   if (refusal !== null) return refusal;
-  const own = activeVotes(request).find((known) => isHuman(by, known.human));
+  const own = activeVotes(request).find((prior) => isHuman(by, prior.human));
   if (own === undefined)
     return refuse(
       "no-vote",
       `You have not voted on version ${request.version} of ${request.id}.`,
       requestDetailsHint(request),
     );
-  const votes = request.votes.map((known) => (known === own ? markWithdrawn(known, context) : known));
+  const votes = request.votes.map((prior) => (prior === own ? markWithdrawn(prior, context) : prior));
   const taken = audit("vote.withdrawn", request, { by, details: { choice: own.choice } });
   return tallyVotes({ ...request, votes }, [taken], context);
 }
@@ -166,7 +166,7 @@ function checkVotable(request: Request, now: number): Refusal | null {
   }
 }
 
-/** Bound to request, version, digest and nonce. */
+/** Checks that the vote matches the request's id, version, digest and nonce. */
 function checkVoteBinding(request: Request, cast: VoteCast): Refusal | null {
   if (cast.request !== request.id || (cast.version === request.version && cast.nonce !== request.nonce))
     return refuse(
@@ -186,7 +186,7 @@ function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext)
   const { by, choice } = cast;
   const refusal = checkVote(request, { human: by.human, choice }, context);
   if (refusal !== null) return refusal;
-  if (activeVotes(request).some((known) => isHuman(by, known.human) && known.choice === choice))
+  if (activeVotes(request).some((prior) => isHuman(by, prior.human) && prior.choice === choice))
     return refuse(
       "already-voted",
       `You have already ${choice === "approve" ? "approved" : "denied"} ${request.id}.`,
@@ -199,6 +199,6 @@ function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext)
   );
 }
 
-function markWithdrawn(known: Vote, { now }: LifecycleContext): Vote {
-  return { ...known, withdrawnAt: now };
+function markWithdrawn(prior: Vote, { now }: LifecycleContext): Vote {
+  return { ...prior, withdrawnAt: now };
 }

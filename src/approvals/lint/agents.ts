@@ -27,10 +27,10 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
 /** A single approver is only a warning: that person may have no agent. */
 function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] {
   if (agents === undefined) return [];
-  const askedBy = (requesters: readonly GroupName[]) =>
+  const problemsFor = (requesters: readonly GroupName[]) =>
     needProblems(agents.atLeast, ["agents", "approvers"], { groups, requesters });
-  const ofOthers = askedBy([asGroupName("(no group)")]);
-  return ofOthers.length > 0 ? ofOthers : askedBy([]).map((problem) => ({ ...problem, isWarning: true }));
+  const byOthers = problemsFor([asGroupName("(no group)")]);
+  return byOthers.length > 0 ? byOthers : problemsFor([]).map((problem) => ({ ...problem, isWarning: true }));
 }
 
 const notOnlyPeople = "“agent: false” has no effect here: what stops a person stops their agent too";
@@ -43,7 +43,7 @@ function warning(path: Path, message: string | null): readonly PolicyProblem[] {
 function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] | null {
   if (agent === undefined || agent === false) return null;
   const ids = agent === true ? [] : agent;
-  // YAML reads `yes` as a text. As a client id it would match nobody, and a denial would deny nothing.
+  // YAML reads `yes` as a string. As a client id it would match nobody, so a deny rule would deny nothing.
   const word = ids.find((id) => /^(true|false|yes|no|on|off|all|any|none)$/i.test(id));
   if (word !== undefined)
     return [{ path, message: `“${word}” is no client id; write true or false, without quotes`, actual: word }];
@@ -51,7 +51,7 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
     return warning(path, "This never matches: without the section “agents”, no agent is let in");
   const { clients = [] } = facts;
   const id =
-    clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => matchesWildcard(one, known)));
+    clients.length === 0 ? undefined : ids.find((each) => !clients.some((client) => matchesWildcard(each, client)));
   if (id === undefined) return null;
   return [
     { path, message: `There is no client id “${id}” in agents.clients`, actual: id, known: clients, isWarning: true },

@@ -9,7 +9,7 @@ import { domainNames, knownValues } from "./known-values.ts";
 
 type Path = readonly (string | number)[];
 
-/** A rule about an argument that no verb of it has would match nothing, silently. */
+/** A rule about an argument that none of its verbs has would silently match nothing. */
 export function argNameProblems(
   { args, verbs }: Pick<Match, "args" | "verbs">,
   path: Path,
@@ -46,7 +46,7 @@ export function valueProblem(
   const domain = argumentDomains[name];
   const known = domain === undefined ? null : knownValues(domain, facts);
   if (domain !== undefined && known !== null)
-    return known.some((one) => matchesWildcard(normalizeArgument(name, value), one))
+    return known.some((valid) => matchesWildcard(normalizeArgument(name, value), valid))
       ? null
       : { message: `There is no ${domainNames[domain]} “${value}”`, known };
   const form = forms[name];

@@ -5,21 +5,21 @@ import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { readExpression } from "../cel/expression.ts";
 
 /** Verbs that can give access to somebody other than the requester. */
-const giving = ["grant", "extend"] as const;
+const grantVerbs = ["grant", "extend"] as const;
 
-/** `path` is the expression's. A rule's `groups` also covers the beneficiary; `who` is only the requester. */
+/** `path` points to the expression. A rule's `groups` also covers the beneficiary, but `who` is only the requester. */
 export function beneficiaryProblems(
-  { if: asked, verbs }: Match,
+  { if: condition, verbs }: Match,
   path: PolicyProblem["path"],
 ): readonly PolicyProblem[] {
-  const read = asked === undefined ? null : readExpression(asked.expression);
-  if (asked === undefined || read?.kind !== "expression") return [];
+  const read = condition === undefined ? null : readExpression(condition.expression);
+  if (condition === undefined || read?.kind !== "expression") return [];
   const { names } = read.expression;
-  const gives = verbs.length === 0 || giving.some((verb) => matchesAnyWildcard(verbs, verb));
+  const gives = verbs.length === 0 || grantVerbs.some((verb) => matchesAnyWildcard(verbs, verb));
   if (!names.has("who") || names.has("beneficiary") || !gives) return [];
   // A beneficiary is never an agent, so a test of the agent has no counterpart.
-  if (!/\bwho\b(?!\.(agent|client)\b)/.test(asked.expression)) return [];
+  if (!/\bwho\b(?!\.(agent|client)\b)/.test(condition.expression)) return [];
   const message =
     "This denies what people ask for, and not access that others ask for on their behalf: say the same of “beneficiary” if they are to have none";
-  return [{ path, message, actual: asked.expression, isWarning: true }];
+  return [{ path, message, actual: condition.expression, isWarning: true }];
 }

@@ -14,7 +14,7 @@ export function breakGlassProblems(facts: PolicyFacts): readonly PolicyProblem[]
   if (rule === undefined) return [];
   const { group, count, escalateTo } = rule.review;
   const reviewers = escalateTo === null ? [group] : [group, escalateTo];
-  const known = groups.map((one) => one.name);
+  const known = groups.map((entry) => entry.name);
   const review: Requirement = {
     need: { kind: "votes", count, groups: reviewers },
     denyThreshold: 1,

@@ -113,14 +113,14 @@ function replacementProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
       const known = names.filter((name) => name !== rule.name);
       return [{ path, message: `There is no rule “${rule.replaces}” to replace`, actual: rule.replaces, known }];
     }
-    if (!isInCircle(rule, rules)) return [];
+    if (!isInCycle(rule, rules)) return [];
     return [
       { path, message: `Rule “${rule.name}” replaces itself, by way of what it replaces`, actual: rule.replaces },
     ];
   });
 }
 
-function isInCircle(rule: Rule, rules: readonly Rule[]): boolean {
+function isInCycle(rule: Rule, rules: readonly Rule[]): boolean {
   let here: Rule | undefined = rule;
   for (let steps = 0; steps < rules.length; steps += 1) {
     const next: string | null = here?.replaces ?? null;

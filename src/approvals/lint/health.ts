@@ -1,4 +1,4 @@
-// Checks that a rule about the health of images names the verbs that set images, where they do, and a known environment.
+// Checks that a rule about image health names the verbs that set images, their destination, and a known environment.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";

@@ -27,7 +27,7 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
     );
   if (constantResult(read.expression.root) === false)
     return [{ path, message: "This CEL expression is never true, so the rule is never reached", actual: expression }];
-  return distinct(asked.flatMap((one) => literalProblems(one, path, facts)));
+  return distinct(asked.flatMap((literal) => literalProblems(literal, path, facts)));
 }
 
 /** Unknown kinds and argument values are only warnings, so that existing policies with them still load. */

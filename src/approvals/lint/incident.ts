@@ -46,16 +46,16 @@ export function isForChanges(
 ): boolean {
   if (verbKinds.length > 0) return verbKinds.every((kind) => kind === "change");
   return (
-    verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => matchesWildcard(one, verb)))
+    verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((v) => matchesWildcard(v, verb)))
   );
 }
 
-/** An exception from a rule that restricts is fine: it gives nothing that depends on an incident. */
+/** Finds a relaxing incident rule in the `replaces` chain. Replacing a restricting one is fine, since that needs no incident. */
 function relaxingBelow(rule: Rule, rules: readonly Rule[]): Rule | undefined {
   const chain = new Set([rule]);
   for (const { replaces } of chain) {
     const next = rules.find(({ name }) => name === replaces);
     if (next !== undefined) chain.add(next);
   }
-  return [...chain].find((one) => one.match.incident !== undefined && relaxes(one, rules));
+  return [...chain].find((link) => link.match.incident !== undefined && relaxes(link, rules));
 }

@@ -42,7 +42,7 @@ export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] 
 export function spelledKind(kind: string): string {
   const [word = "", ...rest] = kind.split(".");
   const right = (Object.hasOwn(short, word) ? short[word] : singular[word]) ?? word;
-  const group = rest.join(".") || (coreless[right] ?? "");
+  const group = rest.join(".") || (defaultGroups[right] ?? "");
   return group === "" || group === "v1" || group === "core" ? right : `${right}.${group}`;
 }
 
@@ -117,7 +117,7 @@ const regular: readonly string[] = [
 
 /** The plurals of Kubernetes' own kinds. */
 const singular: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
-  ...Object.fromEntries(regular.map((one) => [`${one}s`, one])),
+  ...Object.fromEntries(regular.map((kind) => [`${kind}s`, kind])),
   ingresses: "ingress",
   ingressclasses: "ingressclass",
   storageclasses: "storageclass",
@@ -128,7 +128,7 @@ const singular: Readonly<Record<string, string>> = Object.assign(Object.create(n
 });
 
 /** Kinds that people write without their group. */
-const coreless: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
+const defaultGroups: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
   deployment: "apps",
   statefulset: "apps",
   daemonset: "apps",

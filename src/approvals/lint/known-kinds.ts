@@ -38,6 +38,6 @@ export function suggestedKinds(kind: string): readonly string[] | null {
   const group = rest.join(".");
   const known = kinds[group];
   if (kind.includes("*") || known === undefined || known.includes(word)) return null;
-  const all = Object.entries(kinds).flatMap(([of, words]) => words.map((one) => (of === "" ? one : `${one}.${of}`)));
-  return group === "" ? all : known.map((one) => `${one}.${group}`);
+  const all = Object.entries(kinds).flatMap(([api, words]) => words.map((k) => (api === "" ? k : `${k}.${api}`)));
+  return group === "" ? all : known.map((k) => `${k}.${group}`);
 }

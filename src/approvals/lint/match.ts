@@ -45,13 +45,13 @@ function personProblems(match: PersonMatch, path: Path, facts: PolicyFacts): rea
   ];
 }
 
-interface Among {
+interface Lookup {
   readonly path: Path;
   readonly stars: "stars" | "exact";
   readonly facts: PolicyFacts;
 }
 
-function unknown(domain: Domain, given: readonly string[], { path, stars, facts }: Among): readonly PolicyProblem[] {
+function unknown(domain: Domain, given: readonly string[], { path, stars, facts }: Lookup): readonly PolicyProblem[] {
   const known = knownValues(domain, facts);
   if (known === null) return [];
   return given.flatMap((name, index) => {
@@ -70,12 +70,12 @@ function subjectProblems(subject: string, path: Path, facts: PolicyFacts): reado
     const known = accounts.map((name) => `${accountPrefix}${name}`);
     return known.includes(subject) ? [] : [{ path, message: `There is no “${subject}”`, actual: subject, known }];
   }
-  const of = /^https:\/\/[^#\s]+#.+$/.test(subject) ? parseSubject(subject) : null;
-  if (of === null) {
+  const parsed = /^https:\/\/[^#\s]+#.+$/.test(subject) ? parseSubject(subject) : null;
+  if (parsed === null) {
     const message = `“${subject}” is nobody: write the member id of Slack, such as U024BE7LH, or issuer#sub, such as https://login.example.com#1a2b`;
     return [{ path, message, actual: subject }];
   }
-  if (issuer === undefined || of.issuer === issuer) return [];
+  if (issuer === undefined || parsed.issuer === issuer) return [];
   return [
     { path, message: `“${subject}” is nobody's sign-in here, since people sign in at ${issuer}`, actual: subject },
   ];
@@ -94,7 +94,7 @@ function labelProblems({ labels, withoutLabels = [] }: Match, path: Path): reado
   );
 }
 
-/** RFC 1123 label, with stars. */
+/** A namespace must be an RFC 1123 label, and may contain wildcards. */
 function namespaceProblems(name: string, path: Path): readonly PolicyProblem[] {
   if (/^[a-z0-9*]([a-z0-9*-]{0,61}[a-z0-9*])?$/.test(name)) return [];
   return [

@@ -20,8 +20,8 @@ export interface NeedContext {
   readonly requesters: readonly GroupName[];
 }
 
-export function needProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
-  const { groups } = asked;
+export function needProblems(requirement: Requirement, path: Path, context: NeedContext): readonly PolicyProblem[] {
+  const { groups } = context;
   const problems = [
     ...countProblems(requirement.need, path),
     ...hoursProblems(requirement, path),
@@ -37,7 +37,7 @@ export function needProblems(requirement: Requirement, path: Path, asked: NeedCo
     });
   if (countAlternatives(requirement.need) > maxAlternatives)
     problems.push({ path, message: `It can be met in more than ${maxAlternatives} ways; write several rules instead` });
-  return problems.length > 0 ? problems : reachProblems(requirement.need, path, asked);
+  return problems.length > 0 ? problems : reachProblems(requirement.need, path, context);
 }
 
 function reminderProblems({ rings, expiresInMs }: Requirement, path: Path): readonly PolicyProblem[] {
@@ -132,9 +132,9 @@ export function reachProblems(need: Need, path: Path, { groups, requesters }: Ne
 function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter[] {
   const people = new Map<string, Set<GroupName>>();
   const join = (who: string, group: GroupName | null) => {
-    const known = people.get(who) ?? new Set<GroupName>();
-    if (group !== null) known.add(group);
-    people.set(who, known);
+    const joined = people.get(who) ?? new Set<GroupName>();
+    if (group !== null) joined.add(group);
+    people.set(who, joined);
   };
   const max = maxPeople(need) + 1;
   for (const group of groups) {

@@ -18,9 +18,9 @@ export function pairProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
 function approversOverlap(a: Rule, b: Rule): boolean {
   if (a.effect.kind !== "approvals" || b.effect.kind !== "approvals") return false;
   if (a.replaces === b.name || b.replaces === a.name || !canBothMatch(a.match, b.match)) return false;
-  const [one, other] = [a.effect.requirement, b.effect.requirement];
-  if (one.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
-  return requiredGroups(one.need).some((groups) => requiredGroups(other.need).some((more) => overlap(groups, more)));
+  const [first, other] = [a.effect.requirement, b.effect.requirement];
+  if (first.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
+  return requiredGroups(first.need).some((groups) => requiredGroups(other.need).some((more) => overlap(groups, more)));
 }
 
 /** Votes from identical groups count for both rules. */
@@ -35,12 +35,12 @@ function requiredGroups(need: Need): readonly (readonly GroupName[])[] {
 
 const lists = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
 
-/** false only where it is certain that nothing matches both. */
+/** Returns false only if it is certain that nothing matches both. */
 function canBothMatch(a: Match, b: Match): boolean {
   if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
   return lists.every((key) => {
     const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
     if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;
-    return ours.some((one) => theirs.some((other) => wildcardCovers(one, other) || wildcardCovers(other, one)));
+    return ours.some((own) => theirs.some((other) => wildcardCovers(own, other) || wildcardCovers(other, own)));
   });
 }

@@ -25,13 +25,13 @@ export function assuranceProblems(match: Match, path: Path): readonly PolicyProb
   ];
 }
 
-/** From `linked` on, or with a step-up, Slack's user groups do not count: its admins edit them. */
-export function tierProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
-  const { groups, requesters } = asked;
+/** With assurance `linked` or higher, or a step-up, Slack's user groups do not count, since Slack's admins can edit them. */
+export function tierProblems(requirement: Requirement, path: Path, context: NeedContext): readonly PolicyProblem[] {
+  const { groups, requesters } = context;
   const { assurance = "none", stepUp, need } = requirement;
   if (stepUp === undefined && assurances.indexOf(assurance) < assurances.indexOf("linked")) return [];
   const strong = groups.map((group) => ({ ...group, slackUserGroup: null }));
-  if (reachProblems(need, path, asked).length > 0) return [];
+  if (reachProblems(need, path, context).length > 0) return [];
   if (reachProblems(need, path, { groups: strong, requesters }).length === 0) return [];
   const inSlack = groups.filter((group) => group.slackUserGroup !== null && needGroups(need).includes(group.name));
   const names = inSlack.map((group) => group.name).join(", ");
@@ -46,9 +46,9 @@ export function slackGroupProblems(
   groups: readonly GroupConfig[],
 ): readonly PolicyProblem[] {
   if (effect.kind === "deny") return [];
-  const isUnsaid = effect.kind === "approvals" && effect.requirement.assurance === undefined;
+  const isDefault = effect.kind === "approvals" && effect.requirement.assurance === undefined;
   const approving =
-    isUnsaid && requiresSignIn(match) && !requiresLinkedAccount(effect.requirement)
+    isDefault && requiresSignIn(match) && !requiresLinkedAccount(effect.requirement)
       ? needGroups(effect.requirement.need).filter((name) => within(groups, name).some(hasSlackGroup))
       : [];
   const message = `Whoever Slack's admins add to the user group of ${approving.join(", ")} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`;
@@ -61,13 +61,13 @@ export function slackGroupProblems(
 
 /** Warns of groups that can never meet a demand for sign-in, since all their members come from Slack's user groups. */
 export function slackOnlyProblems(
-  wanted: Pick<PersonMatch, "groups" | "assurance">,
+  match: Pick<PersonMatch, "groups" | "assurance">,
   path: Path,
   groups: readonly GroupConfig[],
 ): readonly PolicyProblem[] {
   const isOnlySlack = (all: readonly GroupConfig[]): boolean =>
     all.some(hasSlackGroup) && all.every(({ members, idpGroups = [] }) => members.length + idpGroups.length === 0);
-  const unusable = requiresSignIn(wanted) ? wanted.groups.filter((name) => isOnlySlack(within(groups, name))) : [];
+  const unusable = requiresSignIn(match) ? match.groups.filter((name) => isOnlySlack(within(groups, name))) : [];
   const message = `This rule requires sign-in, so it allows nothing to ${unusable.join(", ")}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`;
   return unusable.length === 0 ? [] : [{ path, message, isWarning: true }];
 }

@@ -79,5 +79,5 @@ function neverComes(hours: readonly WeeklyWindow[], outside: readonly WeeklyWind
   );
 }
 
-/** No clock changes in the week after it, anywhere. */
+/** No time zone changes its clocks in the week after this day. */
 const someMonday = Date.UTC(2026, 0, 12);

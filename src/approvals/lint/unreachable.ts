@@ -25,7 +25,7 @@ const beats = (other: Rule, rule: Rule): boolean => overrules(other, rule) && ma
 
 /** Whether `other` wins where both match. */
 function overrules(other: Rule, rule: Rule): boolean {
-  // It replaces only in the incident's channel.
+  // An incident rule replaces others only in the incident's channel.
   if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
   // A rule without a system does not replace a rule with one.
   if (other.replaces === rule.name) return rule.match.system === undefined || other.match.system !== undefined;

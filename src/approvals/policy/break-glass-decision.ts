@@ -24,7 +24,7 @@ const name = "breakglass";
 /** `decision` is the rules' decision on the verb alone. The `breakglass` section may still refuse what they allow. */
 export function withBreakGlass(rule: BreakGlass | undefined, question: Question, decision: Decision): Decision {
   if (decision.kind === "deny") return decision;
-  const refusal = refused(rule, question);
+  const refusal = findRefusal(rule, question);
   const { because, policy } = decision;
   if (refusal === null && rule !== undefined) return { ...decision, because: [...because, sectionNode(rule)] };
   const { code, message, hint } = refusal ?? breakGlassNotSetUp();
@@ -38,7 +38,7 @@ export function withBreakGlass(rule: BreakGlass | undefined, question: Question,
   };
 }
 
-function refused(rule: BreakGlass | undefined, question: Question): Refusal | null {
+function findRefusal(rule: BreakGlass | undefined, question: Question): Refusal | null {
   if (rule === undefined) return breakGlassNotSetUp();
   const { who, waiting, args } = question;
   const unsure = who.unknownGroups;
@@ -50,7 +50,7 @@ function refused(rule: BreakGlass | undefined, question: Question): Refusal | nu
   const length = waiting === "grant" || waiting === "extend" ? parseLengthMs(args.for) : null;
   return (
     (length === null ? null : checkBreakGlassDuration(rule, `It gives access for ${args.for ?? "a time"}`, length)) ??
-    checkBreakGlassScope({ ...rule, match: asked(rule.match, question) }, waitingQuestion(question), "this")
+    checkBreakGlassScope({ ...rule, match: trimMatch(rule.match, question) }, waitingQuestion(question), "this")
   );
 }
 
@@ -68,7 +68,7 @@ function parseLengthMs(text: string | undefined): number {
  * Drops conditions on what the question omits: the waiting verb, its risks, beneficiary and places. A real use checks
  * all of them.
  */
-function asked(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
+function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
   const { if: condition, labels, withoutLabels, system, beneficiary: gains, ...rest } = match;
   const isWhole = waiting !== undefined && places.length > 0;
   return {

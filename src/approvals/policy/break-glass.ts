@@ -29,7 +29,7 @@ export function checkBreakGlass(
 ): Refusal | null {
   if (rule === undefined) return breakGlassNotSetUp();
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();
-  // Its steps would count as approved for hours or months, and the review would see only the start.
+  // A runbook's steps would count as approved for hours or months, and the review would see only the start.
   if (findRunbookChange(request.plan) !== undefined || request.under !== undefined)
     return forbidden(
       "Break-glass can't start a runbook, a schedule or one of their steps.",
@@ -55,17 +55,17 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
   return questions.reduce((found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title), own);
 }
 
-/** Somebody who may patch in an emergency may not therefore run a chart's hooks, so an edit through Helm needs both. */
+/** Permission to patch does not include running a chart's hooks, so an edit through Helm must be covered as both. */
 function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: Question): Refusal | null {
-  const ofTyped = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
-  const ofUpgrade =
+  const forTyped = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
+  const forUpgrade =
     checkBreakGlassScope(rule, question, title) ??
     checkBreakGlassScope(rule, { ...question, typed: helmUpgradeVerb }, title);
   const hint = "Wait for its approvals, or request the patch: type the command with `--via cluster`.";
-  return ofTyped ?? (ofUpgrade && { ...ofUpgrade, hint });
+  return forTyped ?? (forUpgrade && { ...forUpgrade, hint });
 }
 
-/** It must reach each command that nobody typed, as it would have to if that were a request of its own. */
+/** The rule must cover each command that runs as a side effect, as if that were a request of its own. */
 function checkSideEffects(rule: BreakGlass, question: Question): Refusal | null {
   const beyond = stepQuestions(question).find(
     (step) =>
@@ -91,8 +91,8 @@ function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question):
   const { clusters, environments, namespaces } = match;
   const scope: Match = { ...anything, clusters, environments, namespaces };
   const { verb, args, places } = plan.typedAs;
-  // Other workloads of the same owner go back too, so the rule must reach their rollback as well.
-  const others = changed.filter((one) => isWorkload(one) && !places.some((typed) => isSameObject(typed, one)));
+  // The owner's other workloads are rolled back too, so the rule must cover them as well.
+  const others = changed.filter((each) => isWorkload(each) && !places.some((typed) => isSameObject(typed, each)));
   const asRollback = { ...question, verb, args, places: [...places, ...others] };
   return matchesAllPlaces(scope, { ...question, places: changed }) ? asRollback : question;
 }
@@ -152,8 +152,8 @@ export function checkBreakGlassUser(
   rule: BreakGlass,
   by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups" | "unconfirmedGroups">,
 ): Refusal | null {
-  const known = Math.max(0, assurances.indexOf(by.assurance));
-  if (known < assurances.indexOf(rule.assurance))
+  const level = Math.max(0, assurances.indexOf(by.assurance));
+  if (level < assurances.indexOf(rule.assurance))
     return forbidden(
       `You can't use break-glass: ${rule.assurance === "linked-step-up" ? "you need a fresh sign-in" : "you are not signed in"}.`,
       "Sign in, then try again: `/ops login`",
@@ -200,8 +200,8 @@ export function checkBreakGlassDuration(
 
 /** Checks the form of the reason. Break-glass always needs one. */
 export function checkBreakGlassReason(rule: BreakGlass, reason: string): Refusal | null {
-  const asked = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
-  return checkReason(asked, reason, "use break-glass for");
+  const form = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
+  return checkReason(form, reason, "use break-glass for");
 }
 
 function forbidden(message: string, hint: string): Refusal {

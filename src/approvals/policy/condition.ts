@@ -34,8 +34,8 @@ export function makeCondition(what: string, given: string, wanted: readonly stri
 }
 
 /**
- * How a rule treats unknowns: an open field of a place, a failed expression, a person who has not signed in. A rule
- * that restricts or denies takes them as a match; one that permits does not. Deny rules and freezes also cover access
- * given to the people they name.
+ * How a rule treats unknowns, such as an unspecified field of a place, a failed expression or a person who has not signed in.
+ * A rule that restricts or denies takes them as a match; one that permits does not. Deny rules and freezes also cover
+ * access given to the people they name.
  */
 export type Stance = "permits" | "restricts" | "denies";

@@ -9,8 +9,8 @@ export interface ExplainOptions {
 }
 
 /**
- * Plain text, one line per node, indented by two spaces a level. The decision comes first, then the rules that match, then those
- * that do not, each with what failed alone: in a long policy that is what people look for.
+ * Returns one line per node, indented by two spaces a level: the decision, the rules that match, then those that do not.
+ * The latter show only their failed conditions, since that is what people look for in a long policy.
  */
 export function explain(decision: Decision, options: ExplainOptions = { rules: "all" }): readonly string[] {
   const matching = decision.because.filter((node) => node.holds);

@@ -13,13 +13,13 @@ type Decide = (question: Question, step?: { readonly at?: number }) => Decision;
 type Denial = Extract<Decision, { kind: "deny" }>;
 
 /**
- * The rules are asked as the agent and as its person, and both answers must be met: so no rule, replacement or expression gives an
- * agent more. Each step needs what it would need if the agent proposed it alone.
+ * Decides as the agent and as its person, and both decisions must be met, so no rule, replacement or expression can give
+ * an agent more. Each step needs what it would need if the agent proposed it alone.
  */
-export function decideForAgent(policy: Policy, asked: Question, decide: Decide): Decision {
-  const question = outsideIncident(asked);
-  const both = (one: Question, step?: { readonly at?: number }) =>
-    neverForAgents(policy, one) ?? combineDecisions(decide(one, step), decide(withoutAgent(one), step));
+export function decideForAgent(policy: Policy, original: Question, decide: Decide): Decision {
+  const question = outsideIncident(original);
+  const both = (q: Question, step?: { readonly at?: number }) =>
+    neverForAgents(policy, q) ?? combineDecisions(decide(q, step), decide(withoutAgent(q), step));
   const whole = stepQuestions(question).reduce(
     (sum, step) => withWholeStep(sum, approvedAtLeast(policy, step, both(step, step)), step.step),
     both(question),
@@ -27,7 +27,7 @@ export function decideForAgent(policy: Policy, asked: Question, decide: Decide):
   return approvedAtLeast(policy, question, whole);
 }
 
-/** Open incidents still restrict. Only the incident of the channel gives powers. */
+/** Drops the channel's incident, the only one that can relax a request. Open incidents still restrict. */
 function outsideIncident(question: Question): Question {
   return question.incidents === undefined ? question : { ...question, incidents: { open: question.incidents.open } };
 }

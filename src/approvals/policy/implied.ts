@@ -15,7 +15,7 @@ type Verbs = Pick<Policy, "verbs">;
 
 /** The question, its steps, and all that they imply. */
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepQuestions(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
+  return [question, ...stepQuestions(question)].flatMap((q) => [withIntent(policy, q), ...impliedBy(policy, q)]);
 }
 
 /** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
@@ -30,11 +30,11 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   const shown = question.verbKind === "read" ? shownBy(getOwn(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
-  const isKnown = (one: ImpliedQuestion) => !one.isTypedWord || getOwn(policy.verbs, verbNamed(one.verb)) !== undefined;
+  const isKnown = (q: ImpliedQuestion) => !q.isTypedWord || getOwn(policy.verbs, verbNamed(q.verb)) !== undefined;
   return [...implied.filter(isKnown), ...typedWordQuestions([typedVerbWord(question.verb)], question), ...shown].map(
-    (one) => {
-      const part = { ...shared, ...one, typed: one.isTypedWord ? one.verb : typed, impliedBy: question.verb };
-      return one.verb === question.verb ? withIntent(policy, part) : part;
+    (q) => {
+      const part = { ...shared, ...q, typed: q.isTypedWord ? q.verb : typed, impliedBy: question.verb };
+      return q.verb === question.verb ? withIntent(policy, part) : part;
     },
   );
 }
@@ -59,7 +59,7 @@ export function typedWordQuestions(
 export function concerns(match: Match, { verb, impliedBy: origin, isTypedWord }: Question): boolean {
   if (origin === undefined || origin === verb) return true;
   if (match.verbs.length > 0) return matchesAnyWildcard(match.verbs, verb);
-  // An expression such as `typed != "promotion"` is not about the word, and must not turn against the verb that it names.
+  // An expression applies only if it names the word. `typed != "promotion"` must not end up restricting the verb that it names.
   if (isTypedWord) return match.if?.expression.includes(verb) === true;
   if (Object.keys(match.args).length > 0) return true;
   const read = match.if === undefined ? null : readExpression(match.if.expression);
@@ -83,7 +83,7 @@ export function asGet(place: Place, resources: readonly string[]): readonly Impl
   const { cluster, namespace, kind, name } = place;
   const where = { cluster, ...(namespace === null ? {} : { namespace }) };
   if (name !== "") {
-    const resource = resources.find((one) => singularOf(one) === kind) ?? kind;
+    const resource = resources.find((r) => singularOf(r) === kind) ?? kind;
     const target = `${cluster}:${namespace === null ? "" : `${namespace}/`}${resource}/${name}`;
     return [
       { verb: "get", args: { ...where, kind: withoutGroup(resource), name }, places: [place] },

@@ -30,7 +30,7 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   return { ...decision, powers };
 }
 
-/** The rules that would give something here if their incident counted. `elsewhere`: the decision outside its channel. */
+/** The rules that would relax or permit this if their incident counted. `elsewhere` is the decision outside its channel. */
 function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
   const { rules } = policy;
   const lacksRule = elsewhere.kind === "deny" && elsewhere.code === "no-rule";

@@ -9,12 +9,12 @@ import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { reachesChange } from "./match-ci.ts";
 
-const ofDatasets = ["validate", "quarantine", "unquarantine"];
+const datasetVerbs = ["validate", "quarantine", "unquarantine"];
 
 /** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
 function counts(match: Match, question: Question): boolean {
   const verb = question.impliedBy ?? question.verb;
-  return ofDatasets.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
+  return datasetVerbs.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
 }
 
 export function gateConditions(match: Match, question: Question): readonly Condition[] {
@@ -45,7 +45,7 @@ export function gatesNeeded(policy: Policy, question: Question): readonly GateCo
   return [...needed.values()];
 }
 
-/** It denies only until the gate opens. */
+/** Whether the rule denies only until a gate opens. */
 export const isGate = ({ match }: Rule): boolean => match.quality?.is === "not-passed";
 
 /** The reason of such a rule, and the state of its gate. */

@@ -35,7 +35,7 @@ export function healthConditions(match: Match, question: Question): readonly Con
 /** The environments whose health can change the decision. Other requests read no pods. */
 export function healthNeeded(policy: Policy, question: Question): readonly string[] {
   const needed = policy.rules.flatMap(({ name, match }) => {
-    const environments = healthKeys(match).map((one) => one.in);
+    const environments = healthKeys(match).map((check) => check.in);
     const mayMatch = (part: Question) => matchQuestion(name, match, "denies", part).places.size > 0;
     return environments.length > 0 && expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)
       ? environments

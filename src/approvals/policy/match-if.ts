@@ -15,30 +15,30 @@ const searchSteps = 2_000;
 
 type PerPlace = (index: number) => readonly Condition[];
 
-/** Evaluated once where it does not look at `place`. */
+/** An expression that does not read `place` is evaluated only once. */
 export function ifConditions(match: Match, question: Question): PerPlace {
-  const asked = match.if;
-  if (asked === undefined) return () => [];
-  const read = readExpression(asked.expression);
-  if (read.kind === "bad") return always({ failed: read.message }, asked.expression);
+  const cel = match.if;
+  if (cel === undefined) return () => [];
+  const read = readExpression(cel.expression);
+  if (read.kind === "bad") return always({ failed: read.message }, cel.expression);
   const { expression } = read;
   const isPerPlace = expression.names.has("place");
   const steps = evaluationSteps(expression, question) * (isPerPlace ? Math.max(question.places.length, 1) : 1);
   if (steps > maxSteps)
-    return always({ failed: `it would look at too much, with ${question.places.length} objects` }, asked.expression);
+    return always({ failed: `it would look at too much, with ${question.places.length} objects` }, cel.expression);
   const given = (): Values => ({
     ...toCelValues(question),
-    ...withoutUnknownFields("who", question.who, asked.expression),
-    ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, asked.expression),
-    now: nowValue(question.now, asked.zone),
+    ...withoutUnknownFields("who", question.who, cel.expression),
+    ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, cel.expression),
+    now: nowValue(question.now, cel.zone),
   });
   const values = tryValues(given);
-  if ("failed" in values) return always({ failed: String(values.failed) }, asked.expression);
-  if (!isPerPlace) return always(expression.evaluate(values), asked.expression);
+  if ("failed" in values) return always({ failed: String(values.failed) }, cel.expression);
+  if (!isPerPlace) return always(expression.evaluate(values), cel.expression);
   return (index) => {
     const place = question.places[index];
     const here = place === undefined ? values : { ...values, place: placeValue(place) };
-    return [toCondition(expression.evaluate(here), asked.expression)];
+    return [toCondition(expression.evaluate(here), cel.expression)];
   };
 }
 
@@ -52,10 +52,10 @@ function withoutUnknownFields(name: PersonName, who: PolicyRequester, text: stri
   return left.groups || left.onCall || left.subject ? { [name]: whoValue(who, left) } : {};
 }
 
-function isAmong(unknown: readonly string[] | undefined, asked: () => readonly string[] | null): boolean {
+function isAmong(unknown: readonly string[] | undefined, findTested: () => readonly string[] | null): boolean {
   if (unknown === undefined || unknown.length === 0) return false;
-  const looked = asked();
-  return looked === null || unknown.some((one) => looked.includes(one));
+  const tested = findTested();
+  return tested === null || unknown.some((name) => tested.includes(name));
 }
 
 /** Estimates the cost: the node count, multiplied by the longest list once for each level of loop nesting. */

@@ -19,7 +19,7 @@ export function relaxes({ effect, replaces }: Rule, rules: readonly Rule[]): boo
   return replaced.kind === "deny" || !covers(effect.requirement, replaced.requirement);
 }
 
-/** `open` makes a rule add its demands, while it permits and replaces nothing. */
+/** An undecided result (`open`) makes a rule add its demands, but it then permits and replaces nothing. */
 export function incidentConditions(
   rule: Rule,
   rules: readonly Rule[],
@@ -33,12 +33,12 @@ export function incidentConditions(
     return () => [{ description: `incident: ${message}`, holds: isUsed ? "yes" : "no" }];
   const { incidents, places } = question;
   if (incidents === undefined) return () => [{ description: "incident: not known", holds: "open" }];
-  const asked = `the rule asks for ${wanted.length === severities.length ? "an open one" : wanted.join(" or ")}`;
+  const demand = `the rule asks for ${wanted.length === severities.length ? "an open one" : wanted.join(" or ")}`;
   return (place) => {
     // Declaring an incident must not block `halt` or `policy apply`, unless the rule names them.
     const counts = (incident: OpenIncident) => (places.length === 0 ? verbs.length > 0 : mayBeAbout(incident, place));
-    const found = incidents.open.find((one) => wanted.includes(one.severity) && counts(one));
-    return [{ description: `incident: ${found?.id ?? "none"}; ${asked}`, holds: found === undefined ? "no" : "open" }];
+    const found = incidents.open.find((each) => wanted.includes(each.severity) && counts(each));
+    return [{ description: `incident: ${found?.id ?? "none"}; ${demand}`, holds: found === undefined ? "no" : "open" }];
   };
 }
 
@@ -62,7 +62,7 @@ export function powersUnder(
   return { isUsed, message: why ?? `${formatSetter(setBy)} set ${id} to ${severity}` };
 }
 
-const outliving: ReadonlySet<string> = new Set([
+const longLivedVerbs: ReadonlySet<string> = new Set([
   "policy apply",
   "schedule",
   "reschedule",
@@ -77,7 +77,7 @@ function checkIncidentScope(
 ): string | null {
   if (!isOngoing({ state })) return `${id} is ${state}`;
   if (isDrill) return `${id} is a drill`;
-  if (outliving.has(verb)) return `“${verb}” can outlast ${id}`;
+  if (longLivedVerbs.has(verb)) return `“${verb}” can outlast ${id}`;
   if (scope === null) return `${id} names no service`;
   const isWithin = ({ cluster, namespace }: Place) =>
     cluster === scope.cluster && (scope.namespace === null || namespace === scope.namespace);

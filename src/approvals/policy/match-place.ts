@@ -13,18 +13,18 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   const conditions: Condition[] = [];
   const isScope = place.name === "";
   const areOpen = isScope || place.labelsKnown === false;
-  const ask = (what: string, wanted: readonly string[], given: string) => {
+  const check = (what: string, wanted: readonly string[], given: string) => {
     if (wanted.length === 0) return;
     const isOpen = given === "" && (isScope || place.system !== undefined);
     const holds = isOpen && !wanted.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(wanted, given));
     conditions.push(makeCondition(what, isOpen ? "any" : given || "none", wanted, holds));
   };
   conditions.push(...systemConditions(match, place));
-  ask("cluster", match.clusters, place.cluster);
-  ask("environment", match.environments, place.environment);
-  ask("namespace", match.namespaces, place.namespace ?? "");
-  ask("kind", match.kinds, place.kind);
-  ask("name", match.names, place.name);
+  check("cluster", match.clusters, place.cluster);
+  check("environment", match.environments, place.environment);
+  check("namespace", match.namespaces, place.namespace ?? "");
+  check("kind", match.kinds, place.kind);
+  check("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
     const given = getOwn(place.labels, label);
     const holds = areOpen ? "open" : yesOrNo(given !== undefined && matchesWildcard(value, given));
@@ -49,7 +49,7 @@ function systemConditions(
   const given = kind === "membership" ? cluster : system;
   if (wanted !== undefined && keptIn !== undefined && matchesAnyWildcard(wanted, keptIn))
     return [makeCondition("system", keptIn, wanted, "open")];
-  // A star in an older rule was not written with callers in mind.
+  // A wildcard in an older rule was not meant to cover the approval service's callers.
   if (system === approvalService && matchesAnyWildcard(wanted ?? [], system) && !wanted?.includes(system))
     return [{ description: `system: ${system}; the rule names it only by a star`, holds: "open" }];
   if (

@@ -7,20 +7,20 @@ import { type Condition, type Holds, yesOrNo } from "./condition.ts";
 export function timeConditions(match: Match, now: number): readonly Condition[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
   const conditions: Condition[] = [];
-  const ask = (description: string, holds: () => boolean) =>
+  const add = (description: string, holds: () => boolean) =>
     conditions.push({ description, holds: evaluateOrUnknown(holds) });
-  if (hours.length > 0) ask(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
+  if (hours.length > 0) add(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
   if (outside.length > 0)
-    ask(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
+    add(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
   const names = (list: typeof calendars) => list.map((calendar) => calendar.name).join(" or ");
   if (calendars.length > 0)
-    ask(`on a day of ${names(calendars)}`, () => calendars.some((each) => isOnCalendar(each, now)));
+    add(`on a day of ${names(calendars)}`, () => calendars.some((each) => isOnCalendar(each, now)));
   if (outsideCalendars.length > 0)
-    ask(`on no day of ${names(outsideCalendars)}`, () => !outsideCalendars.some((each) => isOnCalendar(each, now)));
+    add(`on no day of ${names(outsideCalendars)}`, () => !outsideCalendars.some((each) => isOnCalendar(each, now)));
   return conditions;
 }
 
-/** Loading refuses zones that do not exist; a policy that was stored may name one all the same. */
+/** Loading rejects unknown time zones, but a stored policy may still name one. */
 function evaluateOrUnknown(holds: () => boolean): Holds {
   try {
     return yesOrNo(holds());

@@ -9,39 +9,39 @@ import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
 import { normalizeArgument } from "./normalize-argument.ts";
 
-/** A rule about the intent restricts the verb, and allows it nothing. */
-function isOfVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
+/** A rule that names only the verb's intent can restrict the verb, but never allow it. */
+function matchesVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
   if (matchesAnyWildcard(wanted, verb)) return "yes";
   return intent !== undefined && matchesAnyWildcard(wanted, intent) ? "open" : "no";
 }
 
 export function whatConditions(match: Match, question: Question): readonly Condition[] {
   const conditions: Condition[] = [];
-  const ask = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
+  const add = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
     conditions.push(makeCondition(what, given, wanted, yesOrNo(holds)));
   if (match.verbs.length > 0)
-    conditions.push(makeCondition("verb", question.verb, match.verbs, isOfVerb(match.verbs, question)));
+    conditions.push(makeCondition("verb", question.verb, match.verbs, matchesVerb(match.verbs, question)));
   if (match.verbKinds.length > 0)
-    ask("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
-  if (match.risks.length > 0) ask("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
+    add("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
+  if (match.risks.length > 0) add("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
   const { newRisks = [] } = match;
-  const brought = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
-  if (newRisks.length > 0) ask("new risks", list(brought), newRisks, overlap(newRisks, brought));
+  const added = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
+  if (newRisks.length > 0) add("new risks", list(added), newRisks, overlap(newRisks, added));
   const { repositories } = match;
   if (repositories !== undefined) {
-    // Hosts ignore the case of a name.
+    // Git hosts ignore the case of repository names.
     const given = question.repository?.toLowerCase();
     const wanted = repositories.map((repository) => repository.toLowerCase());
-    ask("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
+    add("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
   }
   for (const [argument, values] of Object.entries(match.args)) {
     const given = getOwn(question.args, argument);
-    ask(`argument ${argument}`, given ?? "not given", values, given !== undefined && isTyped(argument, values, given));
+    add(`argument ${argument}`, given ?? "not given", values, given !== undefined && fitsArg(argument, values, given));
   }
   return conditions;
 }
 
-function isTyped(argument: string, values: readonly string[], given: string): boolean {
+function fitsArg(argument: string, values: readonly string[], given: string): boolean {
   const alike = values.map((value) => normalizeArgument(argument, value));
   return matchesAnyWildcard(values, given) || alike.includes(normalizeArgument(argument, given));
 }
@@ -52,11 +52,11 @@ function isTyped(argument: string, values: readonly string[], given: string): bo
  * the requester.
  */
 export function peopleConditions(match: Match, { who, beneficiary }: Question, denies: boolean): readonly Condition[] {
-  const ofRequester = whoConditions(match, who, "the asker");
+  const forRequester = whoConditions(match, who, "the asker");
   if (match.beneficiary !== undefined)
-    return [...ofRequester, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
-  if (!denies || beneficiary === undefined) return ofRequester;
-  return moreCertainMatch(ofRequester, whoConditions(match, beneficiary, "who gains access"));
+    return [...forRequester, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
+  if (!denies || beneficiary === undefined) return forRequester;
+  return moreCertainMatch(forRequester, whoConditions(match, beneficiary, "who gains access"));
 }
 
 /**
@@ -65,13 +65,13 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
  */
 export function withVerifiedGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
-  const requester = sureAs(match, who);
-  const grantee = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
+  const requester = verifiedAs(match, who);
+  const grantee = verifiedAs(match.beneficiary ?? {}, beneficiary ?? who);
   if (grantee === (beneficiary ?? who)) return requester === who ? question : { ...question, who: requester };
   return { ...question, who: requester, beneficiary: grantee };
 }
 
-function sureAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
+function verifiedAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
   const { groups, weakGroups = [], unknownGroups = [] } = who;
   if (weakGroups.length === 0 || !requiresSignIn(match)) return who;
   const sure = groups.filter((group) => !weakGroups.includes(group));
@@ -151,7 +151,7 @@ const assuranceNames = {
 } as const;
 
 function overlap(wanted: readonly string[], given: readonly string[]): boolean {
-  return wanted.some((one) => given.includes(one));
+  return wanted.some((name) => given.includes(name));
 }
 
 function list(names: readonly string[]): string {

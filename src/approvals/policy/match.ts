@@ -72,8 +72,8 @@ function matchAsAsked({ name, match, stance, more }: Matching, given: Question):
     ...timeConditions(match, question.now),
   ];
   const places = question.places.length === 0 ? [nowhere] : question.places;
-  const asked = ifConditions(match, question);
-  const tried = places.map((place, index) => [...placeConditions(match, place), ...asked(index), ...more(place)]);
+  const celAt = ifConditions(match, question);
+  const tried = places.map((place, index) => [...placeConditions(match, place), ...celAt(index), ...more(place)]);
   const outcomes = tried.map((conditions) => combineConditions([...general, ...conditions]));
   const where = (fits: (holds: Holds) => boolean) =>
     new Set(outcomes.flatMap((holds, index) => (fits(holds) ? [index] : [])));
@@ -94,7 +94,7 @@ function matchAsAsked({ name, match, stance, more }: Matching, given: Question):
   };
 }
 
-/** The place of a question that looks at no cluster, such as `halt`: only rules that ask for no place match it. */
+/** The placeholder for a question without a cluster, such as `halt`. Only rules without place conditions match it. */
 const nowhere: Place = { cluster: "", environment: "", namespace: null, kind: "", name: "-", labels: {} };
 
 export function describePlace(place: Place): string {

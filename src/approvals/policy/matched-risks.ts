@@ -11,7 +11,7 @@ export type IsMatched = (risk: RiskFact) => boolean;
 export function matchedRisks(policy: Policy, request: Pick<Request, "rules" | "policyDigest">): IsMatched {
   const isGone = (name: string): boolean => name !== agentsRule && !policy.rules.some((rule) => rule.name === name);
   if (policy.digest !== request.policyDigest || request.rules.some(isGone)) return () => true;
-  // A request names only the rules that ask for approvals. One that allows may have replaced a stricter one.
+  // A request names only the rules that require approvals. An allow rule may have replaced a stricter one.
   const rules = policy.rules.filter(({ name, effect }) => effect.kind === "allow" || request.rules.includes(name));
   return (risk) => rules.some((rule) => asksAbout(rule, risk));
 }

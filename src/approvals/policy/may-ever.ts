@@ -23,13 +23,13 @@ export function mayEverUse(
   if (isAboutOneself(verb)) return true;
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
-  const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
+  const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => matchesPerson(match, person));
   const deniedEverywhere = denyingRules(policy, verb, verbKind).some(
-    ({ match }) => isOneOf(match, person) && asksNothingElse(match),
+    ({ match }) => matchesPerson(match, person) && asksNothingElse(match),
   );
   return (
     !deniedEverywhere &&
-    concerned.some((rule) => allows(rule, verb, verbKind) && isSure(rule, person) && mayBeIn(rule, verb, system))
+    concerned.some((rule) => allows(rule, verb, verbKind) && hasAssurance(rule, person) && mayBeIn(rule, verb, system))
   );
 }
 
@@ -59,7 +59,7 @@ export function allowingRules(
 function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
   const { intent = verb, shows = [] } = getOwn(policy.verbs, verb) ?? {};
   return [...new Set([verb, typedVerbWord(verb), intent === "other" ? verb : intent, ...shows])]
-    .flatMap((one) => rulesAbout(policy, one, verbKind))
+    .flatMap((name) => rulesAbout(policy, name, verbKind))
     .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));
 }
 
@@ -75,7 +75,7 @@ function isForEverybody({ groups, subjects = [], agent, assurance }: Match): boo
 /** Whether a rule that requires approvals could apply. For a verb that cannot wait, that rule explains the refusal. */
 export function mayBeAskedFor(policy: Policy, verb: string, verbKind: Question["verbKind"], person: Person): boolean {
   const rules = rulesAbout(policy, verb, verbKind).filter(({ effect }) => effect.kind === "approvals");
-  return rules.some(({ match }) => isOneOf(match, person));
+  return rules.some(({ match }) => matchesPerson(match, person));
 }
 
 function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
@@ -89,23 +89,23 @@ function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]
 /** The bot's own verbs that work in outside systems: on their members, or on their stored data. */
 const inSystems: ReadonlySet<string> = new Set(["grant", "extend", "revoke", "shorten", "done", "search", "traces"]);
 
-/** Whether the rule could be about where the verb works. */
+/** Whether the rule's `system` condition could match where the verb acts. */
 function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boolean {
   if (system !== undefined)
     return matchesAnyWildcard(match.system ?? [], system) && namesSystemVerbs(system, match.verbs);
   return match.system === undefined || inSystems.has(verb);
 }
 
-function isOneOf(match: Match, person: Person): boolean {
+function matchesPerson(match: Match, person: Person): boolean {
   const { groups, subjects = [] } = match;
   if (!isOfAgent(match, person.agent?.client)) return false;
   if (groups.length > 0 && !groups.some((group) => person.groups.includes(group))) return false;
   const { subject } = person;
   const names = [person.account.userId, subject === null ? "" : `${subject.issuer}#${subject.subject}`];
-  return subjects.length === 0 || subjects.some((one) => names.includes(one));
+  return subjects.length === 0 || subjects.some((name) => names.includes(name));
 }
 
-function isSure({ match }: Rule, person: Person): boolean {
+function hasAssurance({ match }: Rule, person: Person): boolean {
   return assurances.indexOf(person.assurance) >= assurances.indexOf(match.assurance ?? "none");
 }
 

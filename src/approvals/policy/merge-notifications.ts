@@ -17,9 +17,9 @@ function mergePing(a: Requirement, b: Requirement): Pick<Requirement, "ping"> {
 }
 
 function mergeReminderTimes(a: Requirement, b: Requirement): Pick<Requirement, "rings"> {
-  const [one, other] = [a.rings ?? b.rings, b.rings ?? a.rings];
-  if (one === undefined || other === undefined) return {};
-  return { rings: [Math.min(one[0], other[0]), Math.min(one[1], other[1])] };
+  const [first, other] = [a.rings ?? b.rings, b.rings ?? a.rings];
+  if (first === undefined || other === undefined) return {};
+  return { rings: [Math.min(first[0], other[0]), Math.min(first[1], other[1])] };
 }
 
 function mergeEscalation(a: Requirement, b: Requirement): Pick<Requirement, "escalateTo"> {

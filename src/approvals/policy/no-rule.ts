@@ -42,11 +42,11 @@ export function noRule(tried: readonly MatchedRule[], question: Question, place:
     const reason = `${what} is only for giving access to ${formatPeople(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
     return { kind: "deny", code: "denied-by-policy", rule: name, reason };
   }
-  const asked = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
-  const unknown = describeUnknown(asked, who, you);
+  const whom = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
+  const unknown = describeUnknown(whom, who, you);
   const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
   const only = unknown === "" ? "only " : "";
-  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${formatPeople(asked, unknown)}.${unknown}` };
+  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${formatPeople(whom, unknown)}.${unknown}` };
 }
 
 /** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
@@ -64,12 +64,12 @@ function notAllowed({ groups, agent }: PolicyRequester): string {
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
-  const ofRequester = describeUnknown(match, who, you);
-  if (ofRequester !== "")
-    return `${ofRequester} If it is not about you, ${who.subject ? "sign in again:" : "type"} \`/ops login\`.`;
+  const forRequester = describeUnknown(match, who, you);
+  if (forRequester !== "")
+    return `${forRequester} If it is not about you, ${who.subject ? "sign in again:" : "type"} \`/ops login\`.`;
   if (beneficiary === undefined) return "";
-  const ofOther = describeUnknown(match.beneficiary ?? match, beneficiary, other);
-  return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;
+  const forOther = describeUnknown(match.beneficiary ?? match, beneficiary, other);
+  return forOther === "" ? "" : `${forOther} If it is not about them, ask them to type \`/ops login\`.`;
 }
 
 interface Pronouns {

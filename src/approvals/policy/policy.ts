@@ -23,10 +23,10 @@ import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
 
 /** Every member may see help and their own identity, and sign in and out. Otherwise nobody could link an account. */
-const aboutOneself: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
+const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
 
 export function isAboutOneself(verb: string): boolean {
-  return aboutOneself.has(verb);
+  return selfVerbs.has(verb);
 }
 
 /** A rule that allows all immediate verbs (`actions: own`) does not allow these. */
@@ -37,13 +37,11 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
   // Not even `verbs: "*"` allows a drill. The other rules still apply to the change that its fault makes.
   if (verb === drillVerb)
     return rules.filter(
-      ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => one.startsWith("drill")),
+      ({ effect, match }) => effect.kind === "deny" || match.verbs.some((v) => v.startsWith("drill")),
     );
   // A watch posts to a channel for months. No wildcard of an older policy was written with that in mind.
   if (verb === "watch")
-    return rules.filter(
-      ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => /^watch\*?$/.test(one)),
-    );
+    return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.some((v) => /^watch\*?$/.test(v)));
   if (!byNameOnly.has(verb)) return rules;
   return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.length > 0);
 }
@@ -55,10 +53,10 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
  */
 export function decidePolicy(policy: Policy, question: Question): Decision {
   if (question.who.agent !== undefined)
-    return decideForAgent(policy, question, (asked, step) =>
-      decideOne(step?.at === undefined ? policy : { ...policy, freezes: [] }, asked),
+    return decideForAgent(policy, question, (q, step) =>
+      decideOne(step?.at === undefined ? policy : { ...policy, freezes: [] }, q),
     );
-  return withPowers(policy, question, (asked) => decideWithSteps(policy, asked));
+  return withPowers(policy, question, (q) => decideWithSteps(policy, q));
 }
 
 function decideWithSteps(policy: Policy, question: Question): Decision {
@@ -111,7 +109,7 @@ function isRestricted(policy: Policy, part: Question): boolean {
   return [...restricting, ...policy.freezes].some(({ match }) => concerns(match, part));
 }
 
-/** With `origin`, the question is one that it implies: no rule needs to allow it, and the origin's own replacements hold. */
+/** If `origin` is given, it implies the question. Then no rule needs to allow it, and the origin's replacements apply. */
 function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
   if (isAboutOneself(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
   const freeze = policy.freezes.find((candidate) => freezes(candidate, question));
@@ -186,7 +184,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
 /** This lets a rule for `drain` replace one about `delete`, but only by naming it. */
 function replacingRules(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
   const { verb, args, typed = verb } = origin;
-  // Under the same verb the part has arguments of its own, and what the typed ones relax must not reach it.
+  // Under the same verb the part has its own arguments, so a rule that the typed arguments relax must still apply to it.
   if (verb === part.verb) return [];
   return rulesFor(policy, verb)
     .filter(({ replaces }) => replaces !== null)
@@ -222,13 +220,13 @@ function neverAlone(verb: string): string {
   return `“${verb}” always needs an approval, and the matching rules ask for none. An admin must add a rule that asks for one.`;
 }
 
-/** Whether a freeze stops this question now: changes of clusters only; the bot's own settings, such as halt, have no place. */
+/** Whether a freeze blocks this question now. Only cluster changes are frozen, not the bot's own settings, such as halt. */
 export function freezes(freeze: Freeze, question: Question): boolean {
   if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
   if (!isInForce(freeze.window, question.now) || !concerns(freeze.match, question)) return false;
   const { except } = freeze;
-  return bothWays(question).some((asked) => {
-    const { places } = matchQuestion(freeze.name, freeze.match, "denies", asked);
+  return bothWays(question).some((q) => {
+    const { places } = matchQuestion(freeze.name, freeze.match, "denies", q);
     if (except === undefined) return places.size > 0;
     return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
   });
@@ -239,9 +237,9 @@ type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule"
 const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as const;
 
 function matchRule(rule: Rule, { rules }: Policy, question: Question): MatchResult {
-  const ofIncidents = incidentConditions(rule, rules, question);
+  const incidentsAt = incidentConditions(rule, rules, question);
   const matched = matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
-    ...ofIncidents(place),
+    ...incidentsAt(place),
     ...ciConditions(rule.match, question),
     ...gateConditions(rule.match, question),
     ...healthConditions(rule.match, question),
@@ -250,8 +248,8 @@ function matchRule(rule: Rule, { rules }: Policy, question: Question): MatchResu
 }
 
 /**
- * Per place, the rules that count: they match, and no rule that surely matches and counts there replaces them. In a circle of
- * replacements, which loading refuses, none counts.
+ * For each place, the rules that match and are not replaced by a rule that certainly matches and counts there. In a cycle
+ * of replacements, which loading rejects, no rule counts.
  */
 function rulesInForce(
   tried: readonly MatchedRule[],
@@ -260,13 +258,13 @@ function rulesInForce(
 ): readonly ReadonlySet<Rule>[] {
   return Array.from({ length: places }, (_, place) => {
     const sure = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
-    // A rule that reaches a Rollout only as a Deployment has the exceptions that it has for Deployments.
-    const stands = ({ rule, matched }: MatchedRule): boolean => {
+    // A rule that matches a Rollout only as a Deployment keeps its exceptions for Deployments.
+    const applies = ({ rule, matched }: MatchedRule): boolean => {
       const asDeployment = matched.onlyAsDeployment?.has(place) === true;
-      const more = asDeployment ? replacing.filter((one) => one.matched.ofDeployments?.surely.has(place)) : [];
-      return counts(rule, asDeployment ? [...sure, ...more.map((one) => one.rule)] : sure, new Set());
+      const more = asDeployment ? replacing.filter((r) => r.matched.ofDeployments?.surely.has(place)) : [];
+      return counts(rule, asDeployment ? [...sure, ...more.map((r) => r.rule)] : sure, new Set());
     };
-    return new Set(tried.filter((one) => one.matched.places.has(place) && stands(one)).map(({ rule }) => rule));
+    return new Set(tried.filter((r) => r.matched.places.has(place) && applies(r)).map(({ rule }) => rule));
   });
 }
 

@@ -2,18 +2,18 @@
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 
 export interface QuestionInput extends Omit<Question, "beneficiary" | "reason"> {
-  /** Who gains access by it; null where it gives nobody any. */
+  /** The person who gains access; null if nobody does. */
   readonly beneficiary: PolicyRequester | null;
-  /** undefined where nobody was asked for one yet. */
+  /** undefined if nobody has been asked for a reason yet. */
   readonly reason?: string | null | undefined;
 }
 
-export function toQuestion({ beneficiary, reason, ...asked }: QuestionInput): Question {
+export function toQuestion({ beneficiary, reason, ...input }: QuestionInput): Question {
   return {
-    ...asked,
-    args: normalizeArgs(asked.args),
-    ...(beneficiary === null || isSame(asked.who, beneficiary) ? {} : { beneficiary }),
-    risks: [...new Set(asked.risks)],
+    ...input,
+    args: normalizeArgs(input.args),
+    ...(beneficiary === null || isSame(input.who, beneficiary) ? {} : { beneficiary }),
+    risks: [...new Set(input.risks)],
     ...(reason === undefined ? {} : { reason }),
   };
 }

@@ -31,7 +31,7 @@ export function findPattern(pattern: string, text: string): string | null {
   }
 }
 
-/** null when the reason is right; `what` is a verb such as "approve". A pattern that cannot be read refuses. */
+/** Returns null if the reason is valid. `what` is a verb such as "approve". An invalid pattern refuses every reason. */
 export function checkReason(rule: ReasonRule, reason: string | null, what: string): Refusal | null {
   const text = (reason ?? "").trim();
   if (text.length > maxReason)
@@ -61,7 +61,7 @@ function isIn(pattern: string, text: string): boolean {
   return compiled.kind === "pattern" && compiled.isIn(text);
 }
 
-/** One reason that has a match of each pattern. */
+/** Builds an example reason that matches every pattern. */
 export function formatExamples(rule: Extract<ReasonRule, { kind: "pattern" }>): string {
   return [rule, ...(rule.also ?? [])].map(({ example }) => example).join(" ");
 }

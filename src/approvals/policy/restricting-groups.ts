@@ -14,16 +14,16 @@ export function restrictingGroups({
   freezes,
   groups = [],
 }: Pick<Policy, "rules" | "freezes"> & Partial<Pick<Policy, "groups">>): ReadonlySet<GroupName> {
-  const asked = ({ if: condition }: Match): readonly GroupName[] => {
+  const testedGroups = ({ if: condition }: Match): readonly GroupName[] => {
     if (condition === undefined) return [];
-    const asked = personVariables.map((whose) => groupsAskedIn(condition.expression, whose));
-    return groups.map((group) => group.name).filter((name) => asked.some((names) => names?.includes(name) !== false));
+    const tested = personVariables.map((whose) => groupsAskedIn(condition.expression, whose));
+    return groups.map((group) => group.name).filter((name) => tested.some((names) => names?.includes(name) !== false));
   };
   return new Set([
     ...rules.flatMap(({ match, effect }) => (effect.kind === "allow" ? [] : groupsIn(match))),
     ...rules.flatMap(({ effect }) => (effect.kind === "approvals" ? effect.requirement.vetoGroups : [])),
     ...freezes.flatMap(({ match }) => groupsIn(match)),
-    ...[...rules, ...freezes].flatMap(({ match }) => asked(match)),
+    ...[...rules, ...freezes].flatMap(({ match }) => testedGroups(match)),
   ]);
 }
 

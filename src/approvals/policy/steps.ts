@@ -49,15 +49,15 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
   return {
     ...whole,
     rules: [...whole.rules, ...others],
-    because: [...whole.because.filter((one) => !isOther(one)), ...step.because.filter(isOther)],
+    because: [...whole.because.filter((node) => !isOther(node)), ...step.because.filter(isOther)],
     requirement: requireEach(whole.requirement, step.requirement),
   };
 }
 
 /** Whether the votes that met one requirement surely meet the other. */
-export function covers(met: Requirement | null, asked: Requirement): boolean {
+export function covers(met: Requirement | null, required: Requirement): boolean {
   if (met === null) return false;
-  const [have, need] = [withVoteConditions(met), withVoteConditions(asked)];
+  const [have, need] = [withVoteConditions(met), withVoteConditions(required)];
   return (need.kind === "each" ? need.of : [need]).every((part) => impliesNeed(have, part));
 }
 

@@ -16,10 +16,10 @@ export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): Vo
   };
 }
 
-/** Whether a vote that meets the conditions `one` always meets `other` too. */
-export function impliesConditions(one: VoteConditions, other: VoteConditions): boolean {
-  const both = stricterVoteConditions(one, other);
-  return minAssurance(both) === minAssurance(one) && hasSameConditions(withoutAssurance(both), withoutAssurance(one));
+/** Whether a vote that meets the conditions `met` always meets `other` too. */
+export function impliesConditions(met: VoteConditions, other: VoteConditions): boolean {
+  const both = stricterVoteConditions(met, other);
+  return minAssurance(both) === minAssurance(met) && hasSameConditions(withoutAssurance(both), withoutAssurance(met));
 }
 
 function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteConditions {
@@ -64,5 +64,5 @@ function stricterStepUp(a: StepUp | undefined, b: StepUp | undefined): StepUp | 
 
 /** Drops duplicates. */
 export function union<T extends string | ApproverHours>(a: readonly T[], b: readonly T[]): readonly T[] {
-  return [...new Map([...a, ...b].map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map([...a, ...b].map((item) => [JSON.stringify(item), item])).values()];
 }

@@ -29,7 +29,7 @@ export function stricter(a: Requirement, b: Requirement): Requirement {
   const [ours, theirs] =
     isPlain(a, b) && hasSameConditions(mergeStepUpConditions(a), mergeStepUpConditions(b))
       ? [a.need, b.need]
-      : [beside(a, b), beside(b, a)];
+      : [votesBeside(a, b), votesBeside(b, a)];
   return withoutRedundantConditions({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
 }
 
@@ -69,7 +69,7 @@ function withoutRedundantConditions(requirement: Requirement): Requirement {
  * A rule's votes when another rule also applies. A fresh sign-in is required only of the votes for its own rule; all
  * other conditions apply to every vote.
  */
-function beside(rule: Requirement, other: Requirement): Need {
+function votesBeside(rule: Requirement, other: Requirement): Need {
   return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, mergeSharedConditions(other)));
 }
 
@@ -97,8 +97,8 @@ function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
 
 /** A rule that uses the default does not tighten a value that another rule sets. */
 function minExplicit(field: Defaulted, a: Requirement, b: Requirement): number {
-  const saying = [a, b].filter(({ said }) => said === undefined || said.includes(field));
-  return Math.min(...(saying.length === 0 ? [a, b] : saying).map((one) => one[field]));
+  const explicit = [a, b].filter(({ said }) => said === undefined || said.includes(field));
+  return Math.min(...(explicit.length === 0 ? [a, b] : explicit).map((rule) => rule[field]));
 }
 
 function mergeExplicitFields(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
@@ -123,10 +123,10 @@ function stricterReason(a: ReasonRule, b: ReasonRule): ReasonRule {
 /** Fields that neither has stay absent, so that requirements stored without them still compare equal. */
 function unions(a: Requirement, b: Requirement): Pick<Requirement, "tellPeople" | "tellGroups" | "tickets"> {
   const tickets = [...(a.tickets ?? []), ...(b.tickets ?? [])];
-  const known = new Map(tickets.map((ticket) => [JSON.stringify([ticket.pattern, ticket.link]), ticket]));
+  const byKey = new Map(tickets.map((ticket) => [JSON.stringify([ticket.pattern, ticket.link]), ticket]));
   return {
     ...(a.tellPeople || b.tellPeople ? { tellPeople: union(a.tellPeople ?? [], b.tellPeople ?? []) } : {}),
     ...(a.tellGroups || b.tellGroups ? { tellGroups: union(a.tellGroups ?? [], b.tellGroups ?? []) } : {}),
-    ...(known.size > 0 ? { tickets: [...known.values()] } : {}),
+    ...(byKey.size > 0 ? { tickets: [...byKey.values()] } : {}),
   };
 }

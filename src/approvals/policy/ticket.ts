@@ -4,7 +4,7 @@ import type { Ticket } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findPattern } from "./reason.ts";
 
-/** null when every ticket is named. A pattern that cannot be read refuses. */
+/** Returns null if the reason names every ticket. An invalid pattern refuses every reason. */
 export function checkTickets(requirement: Pick<Requirement, "tickets">, reason: string | null): Refusal | null {
   const missing = (requirement.tickets ?? []).find(({ pattern }) => findPattern(pattern, reason ?? "") === null);
   if (missing === undefined) return null;

@@ -54,7 +54,7 @@ export function voteMeetsAssurance(
 /** Whether the sign-in met the step-up at the time of its vote. No sign-in meets an impossible step-up. */
 export function meetsStepUp(stepUp: StepUp, proof: StepUpProof | undefined, at: number): boolean {
   return (
-    meetsStepUpExactly(stepUp, proof, at) || (stepUp.otherwise ?? []).some((one) => meetsStepUpExactly(one, proof, at))
+    meetsStepUpExactly(stepUp, proof, at) || (stepUp.otherwise ?? []).some((alt) => meetsStepUpExactly(alt, proof, at))
   );
 }
 

@@ -18,9 +18,9 @@ interface Parts {
 }
 
 /**
- * Votes of the same groups merge with the higher count: two rules that both ask for one of platform are met by one person.
- * Choices and stages stand side by side, each with people of its own, and the same one twice is one. So it does not matter in
- * which order needs are joined, nor how often.
+ * Votes from the same groups merge to the higher count, so one person meets two rules that each need one of platform.
+ * Choices and stages stay separate, each needing its own people, and duplicates are dropped. So neither the order nor
+ * repetition of merges matters.
  */
 export function bothNeeds(a: Need, b: Need): Need {
   if (needKey(a) === needKey(b)) return a;
@@ -116,7 +116,7 @@ function flat(need: Need): readonly Need[] {
   return need.kind === "all" && need.of.length > 0 ? need.of.flatMap(flat) : [need];
 }
 
-/** Parts that are not among the known ones already; one that is asked for twice must be known twice. */
+/** The parts that are not already in `known`. A part that is required twice must be there twice. */
 function notYetIn(parts: readonly Need[], known: readonly Need[]): readonly Need[] {
   const left = known.map(needKey);
   return parts.filter((part) => {

@@ -48,14 +48,14 @@ export function invalidVoteReason(request: Request, vote: Vote, eligibilities: E
   const { all } = rightsOn(request, vote.human, eligibility);
   if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroup;
   const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const whys = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility));
-  return whys.includes(null) ? null : (whys[0] ?? notInGroup);
+  const reasons = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility));
+  return reasons.includes(null) ? null : (reasons[0] ?? notInGroup);
 }
 
 export const groupsExpired = "must sign in again, since their group membership expired";
 const notInGroup = "is no longer in a group that can approve it";
 
-/** For a requirement with the same conditions on all votes. */
+/** Returns why the approval does not count, or null. All votes of the requirement must have the same conditions. */
 function checkIsApproval(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {
   const { requirement } = request;
   const rights = rightsOn(request, vote.human, eligibility);
@@ -85,7 +85,7 @@ export function approvingVoters(request: Request, eligibilities: Eligibilities):
   });
 }
 
-/** Are the approvals enough now? A request that needs none is met. */
+/** Whether the approvals are enough now. A request that needs none is met. */
 export function solveQuorum(request: Request, eligibilities: Eligibilities): QuorumResult {
   if (request.requirement === null) return { met: true, missing: [] };
   return solve(request.requirement.need, approvingVoters(request, eligibilities));
@@ -97,7 +97,7 @@ export function stillNeeded(request: Request, eligibilities: Eligibilities): str
   return formatRemainingNeed(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
-/** Enough denials, or one by somebody with a veto. */
+/** Whether there are enough denials, or one by somebody with a veto. */
 export function isDenied(request: Request, eligibilities: Eligibilities): boolean {
   const { requirement } = request;
   if (requirement === null) return false;

@@ -20,7 +20,7 @@ export function describeDemands(requirement: Requirement): readonly string[] {
 }
 
 function formatStepUp({ maxAgeMs, acr, amr }: StepUp): string {
-  const strength = [...(acr.length === 0 ? [] : [`acr ${acr.join(" or ")}`]), ...amr.map((one) => `amr ${one}`)];
+  const strength = [...(acr.length === 0 ? [] : [`acr ${acr.join(" or ")}`]), ...amr.map((m) => `amr ${m}`)];
   return [`a fresh sign-in of at most ${formatDuration(maxAgeMs)}`, ...strength].join(", ");
 }
 

@@ -16,35 +16,35 @@ export function eachNeed(a: Need, b: Need): Need {
   return distinct.length === 1 && only !== undefined ? only : { kind: "each", of: distinct };
 }
 
-/** Whether meeting `one` always meets `other`. Returns false if that is not easy to determine. */
-export function impliesNeed(one: Need, other: Need): boolean {
-  if (needKey(one) === needKey(other)) return true;
+/** Whether meeting `met` always meets `other`. Returns false if that is not easy to determine. */
+export function impliesNeed(met: Need, other: Need): boolean {
+  if (needKey(met) === needKey(other)) return true;
   // Nobody meets an empty need.
-  if (one.kind !== "votes" && one.of.length === 0) return false;
-  if (one.kind === "any") return one.of.every((way) => impliesNeed(way, other));
-  if (other.kind === "any") return other.of.some((way) => impliesNeed(one, way));
-  if (one.kind !== "votes") return partsMeet(one, other) || one.of.some((part) => impliesNeed(part, other));
-  return other.kind === "votes" && votesMeet(one, other);
+  if (met.kind !== "votes" && met.of.length === 0) return false;
+  if (met.kind === "any") return met.of.every((way) => impliesNeed(way, other));
+  if (other.kind === "any") return other.of.some((way) => impliesNeed(met, way));
+  if (met.kind !== "votes") return partsMeet(met, other) || met.of.some((part) => impliesNeed(part, other));
+  return other.kind === "votes" && votesMeet(met, other);
 }
 
 /** Compares the two needs part by part. */
-function partsMeet(one: Exclude<Need, Votes>, other: Need): boolean {
-  if (other.kind !== one.kind || other.of.length !== one.of.length) return false;
+function partsMeet(met: Exclude<Need, Votes>, other: Need): boolean {
+  if (other.kind !== met.kind || other.of.length !== met.of.length) return false;
   return other.of.every((part, index) => {
-    const same = one.of[index];
+    const same = met.of[index];
     return same !== undefined && impliesNeed(same, part);
   });
 }
 
-function votesMeet(one: Votes, other: Votes): boolean {
-  const [groups, wider] = [new Set(one.groups), new Set(other.groups)];
-  const isWithin = wider.size === 0 || (groups.size > 0 && one.groups.every((group) => wider.has(group)));
-  const isDistinct = (other.distinctGroups ?? 1) <= (one.distinctGroups ?? 1);
+function votesMeet(met: Votes, other: Votes): boolean {
+  const [groups, wider] = [new Set(met.groups), new Set(other.groups)];
+  const isWithin = wider.size === 0 || (groups.size > 0 && met.groups.every((group) => wider.has(group)));
+  const isDistinct = (other.distinctGroups ?? 1) <= (met.distinctGroups ?? 1);
   return (
     isWithin &&
     isDistinct &&
-    one.count >= other.count &&
+    met.count >= other.count &&
     other.count > 0 &&
-    impliesConditions(one.cast ?? {}, other.cast ?? {})
+    impliesConditions(met.cast ?? {}, other.cast ?? {})
   );
 }

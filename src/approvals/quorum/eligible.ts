@@ -21,11 +21,11 @@ export interface Candidate extends Eligibility {
 export interface Waiting {
   /** "1 approval from payments-leads (4 people can approve)" */
   readonly message: string;
-  /** The first half of it: "1 approval from payments-leads". */
+  /** The first half of `message`: "1 approval from payments-leads". */
   readonly needed: string;
   /** Whether a person in no group can approve too. */
   readonly isAnybody: boolean;
-  /** How many could, once they have signed in. */
+  /** How many more people could approve once they have signed in. */
   readonly unsure: number;
   /** Members of the required groups, sorted by name. Where anybody can approve, the others are not listed. */
   readonly eligible: readonly PersonRef[];
@@ -41,7 +41,7 @@ export interface Waiting {
  * separately.
  */
 export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
-  const eligibilities = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
+  const eligibilities = new Map(candidates.map(({ person, ...rest }) => [person.human, rest]));
   const { requirement } = request;
   if (requirement === null || solveQuorum(request, eligibilities).met) return nothingMore;
   const voters = approvingVoters(request, eligibilities);
@@ -59,29 +59,29 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   const able = placed.filter(({ places }) => helps(places));
   const ways = listVoteModes(requirement);
   const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
-  const once = onePerHuman(able.map(({ one }) => one));
+  const ableHumans = onePerHuman(able.map(({ one }) => one));
   const helpingWith = (way: Need) => {
     const helpsThere = cachedCanHelp(openPart(way, voters), voters);
     return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ one }) => one));
   };
   const isForAnybody = (way: Need): boolean => canHelp(openPart(way, voters), voters, among([]));
-  const way = easiestWay(requirement.need, voters, (one) =>
-    isForAnybody(one) ? Number.POSITIVE_INFINITY : helpingWith(one).size,
+  const way = easiestWay(requirement.need, voters, (option) =>
+    isForAnybody(option) ? Number.POSITIVE_INFINITY : helpingWith(option).size,
   );
   const easiest = helpingWith(way);
   const unsure = others.filter(
-    (one) => !once.has(one.person.human) && canHelp(open, voters, among(rightsOn(request, one.person.human, one).all)),
+    (c) => !ableHumans.has(c.person.human) && canHelp(open, voters, among(rightsOn(request, c.person.human, c).all)),
   );
   const counts = {
     able: easiest.size,
-    others: once.size - easiest.size,
+    others: ableHumans.size - easiest.size,
     unsure: onePerHuman(unsure).size,
     isAnybody: isForAnybody(way),
   };
   const byName = (refs: ReadonlyMap<HumanId, PersonRef>) =>
     [...refs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const eligible = byName(once);
-  const lapsed = byName(onePerHuman(unsure.filter((one) => (one.lapsedGroups ?? one.unconfirmedGroups) !== undefined)));
+  const eligible = byName(ableHumans);
+  const lapsed = byName(onePerHuman(unsure.filter((c) => (c.lapsedGroups ?? c.unconfirmedGroups) !== undefined)));
   const needed = formatRemainingNeed(way, voters);
   const { isAnybody, unsure: later } = counts;
   const message = `${needed} (${whoCan(counts)})`;
@@ -100,11 +100,11 @@ const nothingMore: Waiting = {
 
 /** Caches the answer for each set of groups: there are many people and few groups. */
 function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
-  const known = new Map<string, boolean>();
+  const cache = new Map<string, boolean>();
   return (places) => {
     const key = JSON.stringify(places);
-    const answer = known.get(key) ?? canHelp(need, voters, places);
-    known.set(key, answer);
+    const answer = cache.get(key) ?? canHelp(need, voters, places);
+    cache.set(key, answer);
     return answer;
   };
 }

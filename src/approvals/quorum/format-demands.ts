@@ -9,15 +9,15 @@ import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
 /** Describes what an approval needs in addition to the group, for cards and forms. Empty if it needs nothing more. */
 export function formatApprovalDemands(requirement: Requirement): readonly string[] {
-  const ways = listVoteModes(requirement);
-  const words = ways.flatMap(({ asked }) =>
-    formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)),
+  const modes = listVoteModes(requirement);
+  const lines = modes.flatMap(({ asked }) =>
+    formatVoteConditions(asked, modes.length === 1 ? "Each approval" : approvalLabel(asked)),
   );
-  return [...new Set([...words, ...formatHoursOfModes(ways)])];
+  return [...new Set([...lines, ...formatHoursOfModes(modes)])];
 }
 
 /** "An approval for security" */
-function whose({ need }: Requirement): string {
+function approvalLabel({ need }: Requirement): string {
   const groups = needGroups(need);
   return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
 }
@@ -25,17 +25,17 @@ function whose({ need }: Requirement): string {
 function formatVoteConditions(asked: Requirement, each: string): readonly string[] {
   const { stepUp } = asked;
   const min = minAssurance(asked);
-  const words: string[] = [];
+  const lines: string[] = [];
   if (stepUp !== undefined)
-    words.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
-  else if (min === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
-  else if (min === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
-  if (min === "linked" || min === "linked-step-up") words.push("Slack's user groups do not count for it.");
-  return words;
+    lines.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
+  else if (min === "linked-step-up") lines.push(`${each} needs a fresh sign-in.`);
+  else if (min === "linked") lines.push("Only people who are signed in can approve (`/ops login`).");
+  if (min === "linked" || min === "linked-step-up") lines.push("Slack's user groups do not count for it.");
+  return lines;
 }
 
-function formatHoursOfModes(ways: readonly VoteMode[]): readonly string[] {
-  return ways.flatMap(({ asked: { hours = [] } }) =>
+function formatHoursOfModes(modes: readonly VoteMode[]): readonly string[] {
+  return modes.flatMap(({ asked: { hours = [] } }) =>
     hours.length === 0 ? [] : [`Approvals count ${formatApproverHours(hours)}.`],
   );
 }

@@ -31,7 +31,7 @@ function approvals(count: number): string {
   return counted(count, "approval from", "approvals from");
 }
 
-/** As in the cases of a policy, before any vote: "2 of platform", "(1 of a and 1 of b) or 1 of security", "1 of a, then 1 of b". */
+/** Formats a whole need as policy tests write it: "2 of platform", "(1 of a and 1 of b) or 1 of c", "1 of a, then 1 of b". */
 export function formatNeed(need: Need): string {
   return formatNeedWith(need, (count) => `${count} of`);
 }
@@ -50,8 +50,8 @@ function formatNeedWith(need: Need, formatCount: (count: number) => string): str
   const parts = need.of.map((part) =>
     part.kind === "votes" ? formatNeedWith(part, formatCount) : `(${formatNeedWith(part, formatCount)})`,
   );
-  const words = parts.join({ all: " and ", any: " or ", stages: ", then ", each: " and " }[need.kind]);
-  return need.kind === "each" && parts.length > 1 ? `${words} (one person may count for several)` : words;
+  const text = parts.join({ all: " and ", any: " or ", stages: ", then ", each: " and " }[need.kind]);
+  return need.kind === "each" && parts.length > 1 ? `${text} (one person may count for several)` : text;
 }
 
 function formatGroups(groups: Missing["groups"]): string {

@@ -7,12 +7,12 @@ const dayMinutes = 24 * 60;
 /** How far ahead to search. Windows of different zones and days that ever overlap do so within this time. */
 const horizonMs = 15 * dayMinutes * minuteMs;
 
-/** Whether an approval is taken at this moment; without hours it always is. */
+/** Whether approvals are accepted at this moment. Without hours, they always are. */
 export function isOpenAt(hours: readonly ApproverHours[], at: number): boolean {
   return hours.every((windows) => isOpenIn(windows, at));
 }
 
-/** The first moment from `now` on at which approvals are taken; null when the hours never meet. */
+/** The first moment from `now` on at which approvals are accepted; null if the hours never overlap. */
 export function nextOpening(hours: readonly ApproverHours[], now: number): number | null {
   let at = now;
   while (at <= now + horizonMs) {

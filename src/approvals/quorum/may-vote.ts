@@ -50,9 +50,9 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
     return refuse("not-eligible", `${cannot}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
   const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
   const refusals = ways.map((way) => {
-    const asked = { request, requirement: way.asked, now };
+    const vote = { request, requirement: way.asked, now };
     const voter = { eligibility, rights: rightsOn({ ...request, requirement: way.asked }, human, eligibility) };
-    return checkAssurance(asked, voter) ?? checkStage(asked, { ...voter, way, eligibilities }) ?? checkHours(asked);
+    return checkAssurance(vote, voter) ?? checkStage(vote, { ...voter, way, eligibilities }) ?? checkHours(vote);
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }

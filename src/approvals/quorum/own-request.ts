@@ -9,7 +9,7 @@ export function checkNotOwn(
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
 ): string | null {
-  const isThem = (one: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, one.human);
+  const isThem = (who: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, who.human);
   if (isThem(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
   if (request.beneficiary !== undefined && isThem(request.beneficiary)) return "you get the access";
   if (!request.authors.some(isThem)) return null;

@@ -43,7 +43,7 @@ export function solve(need: Need, voters: readonly Voter[]): QuorumResult {
     if (missing.length === 0) return { met: true, missing };
     if (nearest === null || total(missing) < total(nearest)) nearest = missing;
   }
-  // A choice among nothing, or a need of no approvals, can never be met; loading refuses both.
+  // An empty choice, or a need of zero approvals, can never be met. Loading rejects both.
   return { met: false, missing: nearest ?? [{ count: 1, groups: [] }] };
 }
 
@@ -54,16 +54,16 @@ function withoutImplied(missing: readonly Missing[]): readonly Missing[] {
     (outer.groups.length === 0 ||
       (inner.groups.length > 0 && inner.groups.every((group) => outer.groups.includes(group))));
   return missing.filter(
-    (one, index) =>
-      !missing.some((other, at) => at !== index && isWithin(other, one) && (at < index || !isWithin(one, other))),
+    (part, index) =>
+      !missing.some((other, at) => at !== index && isWithin(other, part) && (at < index || !isWithin(part, other))),
   );
 }
 
 /** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
-export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "delegated">): boolean {
-  if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, one));
+export function canHelp(need: Need, voters: readonly Voter[], extra: Pick<Voter, "groups" | "delegated">): boolean {
+  if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, extra));
   const waysOf = (people: readonly Voter[]) => [...voteAssignments(onePerHuman(people))].map(onePerHuman);
-  const [before, after] = [waysOf(voters), waysOf([...voters, { ...one, human: asHumanId("one more") }])];
+  const [before, after] = [waysOf(voters), waysOf([...voters, { ...extra, human: asHumanId("one more") }])];
   return [...alternatives(need)].some((leaves) => total(fillBest(leaves, after)) < total(fillBest(leaves, before)));
 }
 
@@ -157,7 +157,7 @@ function fillBest(leaves: readonly Leaf[], ways: readonly (readonly Voter[])[]):
   return best ?? [];
 }
 
-/** Kuhn's augmenting paths over slots and people; what stays empty, by leaf. */
+/** Matches people to slots with Kuhn's algorithm (augmenting paths), and returns the empty slots for each leaf. */
 function fill(leaves: readonly Leaf[], people: readonly Voter[]): readonly Missing[] {
   const slots = leaves.flatMap((leaf) => Array.from({ length: leaf.count }, () => leaf));
   const slotOf = new Map<number, number>();

@@ -22,9 +22,9 @@ export function checkFreshSignIn(
   eligibilities: Eligibilities,
 ): Refusal | null {
   if (vote.choice === "deny") return null;
-  const { lacking: ways, counts } = stepUpOptions(request, vote, eligibilities);
+  const { lacking: modes, counts } = stepUpOptions(request, vote, eligibilities);
   // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.
-  const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
+  const [lacking] = counts && modes.every(({ asked }) => isFreshFor(asked, vote)) ? [] : modes;
   if (lacking === undefined) return null;
   const why = vote.stepUp === undefined ? "has none" : formatProofProblem(lacking.asked, vote.stepUp, vote.at);
   return refuse(
@@ -62,15 +62,15 @@ function stepUpOptions(request: Request, vote: Cast, eligibilities: Eligibilitie
   const eligibility = eligibilities.get(vote.human);
   if (requirement === null || eligibility === undefined) return { lacking: [], counts: false };
   const { all } = rightsOn(request, vote.human, eligibility);
-  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const lacking = ways.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
-  if (lacking.length === ways.length) return { lacking, counts: false };
+  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const lacking = modes.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
+  if (lacking.length === modes.length) return { lacking, counts: false };
   const self = canonicalHumanId(vote.human, eligibility.alsoKnownAs);
   const others = approvingVoters(request, eligibilities).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
   const helps = (way: VoteMode): boolean =>
     canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, eligibility, ways: [way] }));
-  return { lacking: lacking.filter(helps), counts: ways.some((way) => !lacking.includes(way) && helps(way)) };
+  return { lacking: lacking.filter(helps), counts: modes.some((way) => !lacking.includes(way) && helps(way)) };
 }
 
 /** Whether the sign-in is recent enough, whatever else it lacks. */

@@ -36,10 +36,10 @@ export function* voteAssignments(voters: readonly AssignableVoter[]): Generator<
 
 /** The voter's own right comes first: most voters have no other. */
 function listVotingRights({ human, groups, delegated = [] }: AssignableVoter): readonly VotingRight[] {
-  const lenders = [...new Set(delegated.map(({ by }) => by))];
-  const others = lenders.map((by) => ({
+  const delegators = [...new Set(delegated.map(({ by }) => by))];
+  const others = delegators.map((by) => ({
     human: by,
-    groups: delegated.filter((one) => one.by === by).flatMap((one) => one.groups),
+    groups: delegated.filter((d) => d.by === by).flatMap((d) => d.groups),
   }));
   return [{ human, groups }, ...others];
 }

@@ -34,9 +34,9 @@ const keys = new WeakMap<VoteConditions, string>();
 
 /** A key that is equal for equal conditions. */
 export function voteConditionsKey(cast: VoteConditions): string {
-  const known = keys.get(cast) ?? canonicalJson(voteConditionsOf(cast) as unknown as Json);
-  keys.set(cast, known);
-  return known;
+  const key = keys.get(cast) ?? canonicalJson(voteConditionsOf(cast) as unknown as Json);
+  keys.set(cast, key);
+  return key;
 }
 
 /** Returns the need with explicit conditions on each of its votes. */

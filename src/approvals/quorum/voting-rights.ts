@@ -51,10 +51,10 @@ export function rightsOn(request: Own, human: HumanId, eligibility: Holding): Ri
 export function slotsOn(request: Own, { human, eligibility, ways }: Casts): Pick<Voter, "groups" | "delegated"> {
   const rights = ways.map(({ asked, as }) => {
     const { groups, delegated } = rightsOn({ ...request, requirement: asked }, human, eligibility);
-    return { groups: as(groups), lent: delegated.map((one) => ({ by: one.by, groups: as(one.groups) })) };
+    return { groups: as(groups), lent: delegated.map((d) => ({ by: d.by, groups: as(d.groups) })) };
   });
-  const delegated = rights.flatMap((one) => one.lent);
-  return { groups: rights.flatMap((one) => one.groups), ...(delegated.length === 0 ? {} : { delegated }) };
+  const delegated = rights.flatMap((right) => right.lent);
+  return { groups: rights.flatMap((right) => right.groups), ...(delegated.length === 0 ? {} : { delegated }) };
 }
 
 interface Casts {
@@ -75,7 +75,7 @@ export function bestSlotsOn(
 
 /** All groups that count for an approval, own or delegated. */
 export function approvingGroups({ groups, delegated }: Rights): readonly GroupName[] {
-  return [...new Set([...groups, ...delegated.flatMap((one) => one.groups)])];
+  return [...new Set([...groups, ...delegated.flatMap((d) => d.groups)])];
 }
 
 /** Where sign-in is required, the delegator must be verified as well as a direct voter. */

@@ -29,12 +29,12 @@ function lostWith(change: PreviewedChange): string | null {
   if (isKind(change, "apiextensions.k8s.io", "CustomResourceDefinition")) return "all objects of its kind are deleted";
   if (isKind(change, "snapshot.storage.k8s.io", "VolumeSnapshot", "VolumeSnapshotContent"))
     return "its snapshot may be deleted";
-  return isKind(change, "apps", "StatefulSet") && retention(change, "whenDeleted")
+  return isKind(change, "apps", "StatefulSet") && deletesClaims(change, "whenDeleted")
     ? "its claims and their volumes are deleted"
     : null;
 }
 
-function retention({ before }: PreviewedChange, when: "whenDeleted" | "whenScaled"): boolean {
+function deletesClaims({ before }: PreviewedChange, when: "whenDeleted" | "whenScaled"): boolean {
   return textAt(before ?? undefined, "spec", "persistentVolumeClaimRetentionPolicy", when) === "Delete";
 }
 
@@ -50,13 +50,13 @@ function scalingRisks(change: PreviewedChange): readonly RiskFact[] {
       fact("scale-to-zero", "high", `${nameOf(change)} goes from ${before} to 0: nothing is left running.`, change),
     );
   else facts.push(fact("scale-down", "medium", `${nameOf(change)} goes from ${before} to ${after}.`, change));
-  if (isKind(change, "apps", "StatefulSet") && retention(change, "whenScaled"))
+  if (isKind(change, "apps", "StatefulSet") && deletesClaims(change, "whenScaled"))
     facts.unshift(fact("data-loss", "high", `${nameOf(change)} deletes the claims of the pods that go.`, change));
   return facts;
 }
 
 /**
- * null where an object has none: the API server's default is one. A Scale leaves them out when they are zero
+ * Returns null if the object has no replica count; the API server then defaults to one. A Scale omits a count of zero
  * (k8s.io/api/autoscaling/v1 ScaleSpec: `omitempty`).
  */
 function replicaCount(object: PreviewedChange["after"]): number | null {

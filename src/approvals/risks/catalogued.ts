@@ -18,24 +18,24 @@ interface EffectRisk {
 }
 
 const any = ["create", "update", "delete"] as const;
-const stays = ["create", "update"] as const;
+const writes = ["create", "update"] as const;
 
 export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk>> = {
-  entrance: { kind: "network-exposure", level: "high", text: "lets traffic in from outside", on: stays },
+  entrance: { kind: "network-exposure", level: "high", text: "lets traffic in from outside", on: writes },
   traffic: { kind: "network-exposure", level: "high", text: "decides who may reach whom", on: any },
-  pods: { kind: "runs-code", level: "low", text: "runs code in pods", on: stays },
+  pods: { kind: "runs-code", level: "low", text: "runs code in pods", on: writes },
   elsewhere: {
     kind: "runs-code",
     level: "high",
-    on: stays,
+    on: writes,
     text: "brings what is kept elsewhere, which this plan does not show",
   },
-  nodes: { kind: "runs-code", level: "high", text: "decides what runs on nodes or in proxies", on: stays },
+  nodes: { kind: "runs-code", level: "high", text: "decides what runs on nodes or in proxies", on: writes },
   rights: { kind: "rbac-change", level: "high", text: "decides who may do what", on: any },
   admission: { kind: "admission-webhook", level: "high", text: "decides what the cluster admits", on: any },
   kinds: { kind: "api-extension", level: "high", text: "decides what kinds of object there are", on: any },
   certificates: { kind: "certificate-approval", level: "high", text: "decides whose certificates count", on: any },
-  secrets: { kind: "secret-change", level: "medium", text: "writes Secrets or hands them on", on: stays },
+  secrets: { kind: "secret-change", level: "medium", text: "writes Secrets or hands them on", on: writes },
   data: { kind: "data-loss", level: "high", text: "may take its data with it", on: ["delete"] },
   erases: { kind: "data-loss", level: "high", text: "deletes data", on: ["create"] },
 };
@@ -57,11 +57,11 @@ function toRiskFacts(effect: Exclude<Effect, "nothing">, change: PreviewedChange
   const { kind, level, text, on } = effectFacts[effect];
   if (!on.includes(change.operation)) return [];
   const hosts = effect === "entrance" ? formatHosts(change.after) : "";
-  const words = hosts === "" ? text : `opens ${hosts} to the outside`;
+  const effectText = hosts === "" ? text : `opens ${hosts} to the outside`;
   // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
   const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
   const known = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
-  return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true, ...known }];
+  return [{ ...fact(kind, level, `${nameOf(change)} ${effectText}.`, change), catalogued: true, ...known }];
 }
 
 /** The object without its metadata, status and replica count. */

@@ -119,7 +119,7 @@ function nodeVolume(change: PreviewedChange): readonly RiskFact[] {
   ];
 }
 
-/** A service account's own settings, and Secrets that the cluster fills with a token that never ends. */
+/** Covers a service account's own settings, and Secrets that the cluster fills with a token that never expires. */
 function accountRisks(change: PreviewedChange): readonly RiskFact[] {
   if (isKind(change, "", "ServiceAccount") && at(change.after ?? undefined, "automountServiceAccountToken") === true)
     return [

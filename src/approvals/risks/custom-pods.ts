@@ -9,7 +9,7 @@ import { risksOfPod } from "./pods.ts";
 const maxDepth = 12;
 const single = ["container", "script", "stepTemplate"] as const;
 const lists = ["steps", "sidecars", "initContainers", "extraContainers", "sidecarContainers"] as const;
-const ofPods = [
+const podFields = [
   "hostNetwork",
   "hostPID",
   "hostIPC",
@@ -19,7 +19,7 @@ const ofPods = [
   "securityContext",
 ] as const;
 
-const ofContainers = ["command", "args", "script", "env", "ports", "volumeMounts", "securityContext"] as const;
+const containerFields = ["command", "args", "script", "env", "ports", "volumeMounts", "securityContext"] as const;
 
 /** Covers what `podRisks` misses: that one treats every map with a list of `containers` as a pod spec. */
 export const customPodRisks: RiskFamily = (change) => {
@@ -29,7 +29,7 @@ export const customPodRisks: RiskFamily = (change) => {
   return findPodSpecs(change.after)
     .filter(({ path, spec }) => !sameJson(before.get(path.join("/")), spec))
     .flatMap((pod) => risksOfPod(pod, change, pods))
-    .map((one) => ({ ...one, catalogued: true }));
+    .map((risk) => ({ ...risk, catalogued: true }));
 };
 
 function findPodSpecs(object: JsonObject | null): readonly PodSpec[] {
@@ -63,11 +63,11 @@ function toPodSpec(value: JsonObject): JsonObject {
   const own = listAt(value, "volumes").filter((volume) =>
     ["hostPath", "projected"].some((type) => at(volume, type) !== undefined),
   );
-  const patch = patched(textAt(value, "podSpecPatch"));
+  const patch = readPatch(textAt(value, "podSpecPatch"));
   const volumes = [...own, ...listAt(patch, "volumes")];
   const containers = [...findContainers(value), ...listAt(patch, "containers")];
   return {
-    ...picked(value, ofPods),
+    ...pick(value, podFields),
     ...patch,
     ...(volumes.length === 0 ? {} : { volumes }),
     ...(containers.length === 0 ? {} : { containers }),
@@ -75,7 +75,7 @@ function toPodSpec(value: JsonObject): JsonObject {
 }
 
 /** Argo's `podSpecPatch` is a YAML or JSON string. Reads only the settings that give a pod access to its node. */
-function patched(patch: string): JsonObject {
+function readPatch(patch: string): JsonObject {
   const isOn = (field: string) => new RegExp(`\\b${field}["']?\\s*:\\s*true\\b`).test(patch);
   const spaces = ["hostNetwork", "hostPID", "hostIPC"].filter(isOn).map((field) => [field, true]);
   const [, path] = /\bhostPath["']?\s*:[\s{]*["']?path["']?\s*:\s*["']?([^\s"',}]+)/.exec(patch) ?? [];
@@ -90,14 +90,14 @@ function findContainers(value: JsonObject): readonly Json[] {
   const listed = lists.flatMap((field) => listAt(value, field)).filter(isContainer);
   const all = [...single.map((field) => value[field] ?? null).filter(isJsonObject), ...listed];
   // An operator's settings next to an image, such as those of a collector, become its container.
-  return isContainer(value) ? [...all, picked(value, ["image", ...ofContainers])] : all;
+  return isContainer(value) ? [...all, pick(value, ["image", ...containerFields])] : all;
 }
 
 function isContainer(value: Json): boolean {
-  return typeof at(value, "image") === "string" && ofContainers.some((field) => at(value, field) !== undefined);
+  return typeof at(value, "image") === "string" && containerFields.some((field) => at(value, field) !== undefined);
 }
 
-function picked(value: JsonObject, fields: readonly string[]): JsonObject {
+function pick(value: JsonObject, fields: readonly string[]): JsonObject {
   return Object.fromEntries(
     fields.flatMap((field) => (Object.hasOwn(value, field) ? [[field, value[field] ?? null]] : [])),
   );

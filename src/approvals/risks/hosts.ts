@@ -2,7 +2,7 @@
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 
 /** Paths below `spec`. Names of backend services are in other fields, and are not hosts. */
-const places = [
+const hostFields = [
   "host",
   "hosts",
   "hostname",
@@ -16,9 +16,9 @@ const places = [
   "routes.match",
 ].map((path) => path.split("."));
 
-/** "every host", names with commas between them, or "" where it names none. */
+/** Returns "every host", a comma-separated list, or "" if the object names no host. */
 export function formatHosts(object: JsonObject | null): string {
-  const hosts = [...new Set(places.flatMap((path) => textsAt(object?.spec ?? null, path)).flatMap(named))];
+  const hosts = [...new Set(hostFields.flatMap((path) => textsAt(object?.spec ?? null, path)).flatMap(parseHosts))];
   return hosts.includes("*") ? "every host" : hosts.join(", ");
 }
 
@@ -31,7 +31,7 @@ function textsAt(value: Json, [field, ...others]: readonly string[]): readonly s
 }
 
 /** Traefik puts hosts inside a rule, and Istio after a namespace prefix. */
-function named(text: string): readonly string[] {
+function parseHosts(text: string): readonly string[] {
   const rules = [...text.matchAll(/\bHost(?:SNI|Regexp|SNIRegexp)?\(([^)]*)\)/g)];
   if (rules.length > 0)
     return rules.flatMap(([, list = ""]) => [...list.matchAll(/[`"']([^`"']+)[`"']/g)].map(([, host = ""]) => host));

@@ -15,24 +15,24 @@ export interface PodSpec {
 /** Deeper than any pod template of a known kind; CronJob's is at 5. */
 const maxDepth = 12;
 
-/** Every map that has a list of containers: nothing else in Kubernetes looks like this. */
+/** Finds every map with a list of `containers`, since nothing else in Kubernetes has that shape. */
 export function podSpecsOf(object: JsonObject | null): readonly PodSpec[] {
   const found: PodSpec[] = [];
   if (object !== null) collect(object, [], {}, found);
   return found;
 }
 
-/** Pod specs that the change creates or alters, metadata of the template included: a restart alters it, a scaling does not. */
+/** The pod specs that the change creates or alters. Template metadata counts, so a restart alters one and scaling does not. */
 export function changedPodSpecs(change: PreviewedChange): readonly PodSpec[] {
   const before = podSpecsOf(change.before);
   return podSpecsOf(change.after).filter((spec) => {
     const old = before.find((candidate) => candidate.path.join("/") === spec.path.join("/"));
-    return old === undefined || !sameJson(around(change.before, spec), around(change.after, spec));
+    return old === undefined || !sameJson(templateAt(change.before, spec), templateAt(change.after, spec));
   });
 }
 
 /** The whole template, or for a pod its spec: an annotation on a pod restarts nothing. */
-function around(object: JsonObject | null, { path }: PodSpec): Json | undefined {
+function templateAt(object: JsonObject | null, { path }: PodSpec): Json | undefined {
   const isPod = path.length === 1;
   return at(object ?? undefined, ...(isPod ? path : path.slice(0, -1)));
 }

@@ -18,7 +18,7 @@ export const podRisks: RiskFamily = (change) => {
 /** `before`: the pods that the object had. */
 export function risksOfPod(pod: PodSpec, change: PreviewedChange, before: readonly PodSpec[]): readonly RiskFact[] {
   const was = before.find((old) => old.path.join("/") === pod.path.join("/"));
-  return podSpecRisks(pod, change, was).map((one) => markPreexisting(one, pod, was));
+  return podSpecRisks(pod, change, was).map((risk) => markPreexisting(risk, pod, was));
 }
 
 function podSpecRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
@@ -42,9 +42,9 @@ function securityLevelRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec 
   const loose = restrictedViolations(pod);
   if (loose.length === 0) return [];
 
-  const isNews = was !== undefined && [...baselineViolations(was), ...restrictedViolations(was)].length === 0;
+  const isNew = was !== undefined && [...baselineViolations(was), ...restrictedViolations(was)].length === 0;
   const message = `The restricted Pod Security level does not admit ${nameOf(change)}: ${loose.join("; ")}.`;
-  return [fact("pod-baseline", isNews ? "medium" : "low", message, change)];
+  return [fact("pod-baseline", isNew ? "medium" : "low", message, change)];
 }
 
 function accountRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] {

@@ -15,7 +15,7 @@ export const rbacRisks: RiskFamily = (change) => {
     return [];
   const done = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.object.kind.kind.startsWith("Cluster") ? "high" : "medium";
-  const facts = [fact("rbac-change", level, `${nameOf(change)} ${done}${who(change)}.`, change)];
+  const facts = [fact("rbac-change", level, `${nameOf(change)} ${done}${subjectsText(change)}.`, change)];
   const powers = change.after === null ? [] : [...escalations(change.after), ...bindingEscalations(change.after)];
   if (powers.length > 0)
     facts.push(
@@ -29,7 +29,7 @@ export const rbacRisks: RiskFamily = (change) => {
   return facts;
 };
 
-function who({ after, before }: PreviewedChange): string {
+function subjectsText({ after, before }: PreviewedChange): string {
   const subjects = listAt(after ?? before ?? undefined, "subjects").map((subject) => {
     const place = textAt(subject, "namespace");
     return `${textAt(subject, "kind")} ${place === "" ? "" : `${place}/`}${textAt(subject, "name")}`;

@@ -22,10 +22,10 @@ import { withSparkRisks } from "./spark-pods.ts";
 const families = [podRisks, rbacRisks, controlRisks, availabilityRisks, exposureRisks, secretRisks];
 const ranks = { high: 0, medium: 1, low: 2 } as const;
 
-/** More objects than people read one by one. */
+/** Above this many objects, people do not read each one. */
 const manyObjects = 10;
 
-/** Pure; each fact once, high ones first, in the order of the changes. */
+/** Pure. Returns each fact once, sorted by level and then in the order of the changes. */
 export function riskFactsOf(changes: readonly PlannedChange[], access?: PlannedAccess): readonly RiskFact[] {
   const facts = changes.flatMap(changeRisks);
   return distinct([...facts, ...accessRisks(access), ...sizeRisks(changes)]).sort(

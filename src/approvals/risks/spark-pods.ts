@@ -8,12 +8,12 @@ import { risksOfPod } from "./pods.ts";
 
 /** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */
 export function withSparkRisks(reported: readonly RiskFact[], change: PreviewedChange): readonly RiskFact[] {
-  const own = sparkRisks(change).map((one) => ({ ...one, catalogued: true }));
+  const own = sparkRisks(change).map((risk) => ({ ...risk, catalogued: true }));
   const isReplaced = (old: RiskFact) =>
     old.catalogued === true &&
     old.kind !== "runs-code" &&
     own.some(
-      (one) => one.kind === old.kind && one.level === old.level && (one.isKnown !== true || old.isKnown === true),
+      (risk) => risk.kind === old.kind && risk.level === old.level && (risk.isKnown !== true || old.isKnown === true),
     );
   return [...reported.filter((old) => !isReplaced(old)), ...own];
 }
@@ -22,15 +22,15 @@ function sparkRisks(change: PreviewedChange): readonly RiskFact[] {
   const { object, before, after } = change;
   if (object.kind.group !== "sparkoperator.k8s.io" || !object.kind.kind.endsWith("SparkApplication") || after === null)
     return [];
-  const [was, is] = [before, after].map((one) => {
-    const { suspend: _suspend, ...spec } = mapAt(one, "spec");
+  const [was, is] = [before, after].map((app) => {
+    const { suspend: _suspend, ...spec } = mapAt(app, "spec");
     return spec;
   });
-  // A suspension starts nothing. Its end starts the same pods again.
+  // Suspending starts no pods, but resuming starts the same pods again.
   const isResumed = at(before, "spec", "suspend") === true && at(after, "spec", "suspend") !== true;
   if (before !== null && sameJson(was, is) && !isResumed) return [];
-  const specOf = (one: JsonObject) =>
-    mapAt(one, "spec", ...(object.kind.kind === "SparkApplication" ? [] : ["template"]));
+  const specOf = (app: JsonObject) =>
+    mapAt(app, "spec", ...(object.kind.kind === "SparkApplication" ? [] : ["template"]));
   const old = before === null ? [] : sparkPodSpecs(specOf(before));
   const files = Object.keys(mapAt(specOf(after), "sparkConf")).filter((key) => key.endsWith(".podTemplateFile"));
   return [
@@ -64,12 +64,13 @@ function toPodSpec(spec: JsonObject, role: string): PodSpec {
       conf("container.image") ||
       textAt(spec, "image") ||
       textAt(first, "image"),
-    // Other code in a pod with powers is a new risk.
+    // The code is listed here, because different code in a privileged pod is a new risk.
     args: [mainApplicationFile, mainClass, deps, sparkConf, own.javaOptions ?? null, ...listAt(spec, "arguments")],
     env: [...listAt(first, "env"), ...listAt(own, "env"), mapAt(own, "envVars")],
     securityContext: { ...mapAt(first, "securityContext"), ...mapAt(own, "securityContext") },
   };
-  const account = (of: string) => textAt(spec, of, "serviceAccount") || conf(`authenticate.${of}.serviceAccountName`);
+  const account = (side: string) =>
+    textAt(spec, side, "serviceAccount") || conf(`authenticate.${side}.serviceAccountName`);
   return {
     path: ["spec", role],
     annotations: { ...mapAt(own, "template", "metadata", "annotations"), ...mapAt(own, "annotations") },
@@ -89,8 +90,8 @@ function toPodSpec(spec: JsonObject, role: string): PodSpec {
 /** `spark.kubernetes.driver.volumes.hostPath.NAME.options.path` */
 function confVolumes(spec: JsonObject, role: string): readonly Json[] {
   return Object.entries(mapAt(spec, "sparkConf")).flatMap(([key, path]) => {
-    const [, of, name = ""] =
+    const [, side, name = ""] =
       /^spark\.kubernetes\.(\w+)\.volumes\.hostPath\.([^.]+)\.options\.path$/.exec(key.trim()) ?? [];
-    return of === role ? [{ name, hostPath: { path } }] : [];
+    return side === role ? [{ name, hostPath: { path } }] : [];
   });
 }

@@ -10,11 +10,11 @@ export function recordedQuestion(question: Question): JsonObject {
 /** Returns null for old audit records without a question, and for anything that is not a question. */
 export function questionFrom(details: JsonObject): Question | null {
   const question = mapAt(details, "question");
-  const isOne =
+  const isQuestion =
     textAt(question, "verb") !== "" &&
     textAt(question, "who", "userId") !== "" &&
     Array.isArray(question.places) &&
     Array.isArray(question.risks) &&
     typeof question.now === "number";
-  return isOne ? (question as unknown as Question) : null;
+  return isQuestion ? (question as unknown as Question) : null;
 }

@@ -22,7 +22,7 @@ export interface Replayed {
   readonly now: string;
   /** The headline of the new decision. */
   readonly because: string;
-  /** Fewer people would have been needed than were. */
+  /** Whether the new decision is more lenient than the recorded one. */
   readonly isWeaker: boolean;
 }
 
@@ -126,17 +126,17 @@ function isWeaker(was: Outcome, now: Outcome): boolean {
   const [before, after] = [strength(was.description), strength(now.description)];
   if (after !== before) return after < before;
   return (
-    people(now.description) < people(was.description) ||
-    (was.demands ?? []).some((one) => now.demands?.includes(one) === false)
+    countVotes(now.description) < countVotes(was.description) ||
+    (was.demands ?? []).some((demand) => now.demands?.includes(demand) === false)
   );
 }
 
-function strength(words: string): number {
-  return ["allowed", "needs", "refused"].indexOf(words.split(" ")[0] ?? "");
+function strength(outcome: string): number {
+  return ["allowed", "needs", "refused"].indexOf(outcome.split(" ")[0] ?? "");
 }
 
-function people(words: string): number {
-  return [...words.matchAll(/\b(\d+) of /g)].reduce((sum, match) => sum + Number(match[1]), 0);
+function countVotes(outcome: string): number {
+  return [...outcome.matchAll(/\b(\d+) of /g)].reduce((sum, match) => sum + Number(match[1]), 0);
 }
 
 /**
@@ -144,13 +144,13 @@ function people(words: string): number {
  * name.
  */
 function withPolicyGroups(policy: Policy, question: Question): Question {
-  // A policy that asked nothing about incidents recorded none.
+  // No incidents were recorded if the old policy had no rule about them.
   const { who, incidents = noIncidents } = question;
-  const asked = { ...question, who: regrouped(policy, who), incidents };
+  const replayed = { ...question, who: regrouped(policy, who), incidents };
   const { here } = incidents;
-  if (here?.setBy.kind !== "person") return asked;
+  if (here?.setBy.kind !== "person") return replayed;
   const setBy = { ...here.setBy, who: regrouped(policy, here.setBy.who) };
-  return { ...asked, incidents: { ...incidents, here: { ...here, setBy } } };
+  return { ...replayed, incidents: { ...incidents, here: { ...here, setBy } } };
 }
 
 function regrouped(policy: Policy, who: PolicyRequester): PolicyRequester {

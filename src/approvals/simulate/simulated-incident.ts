@@ -13,16 +13,16 @@ export interface SimulationContext extends Pick<Question, "verb" | "who" | "bene
   readonly trusted: Readonly<Record<string, Severity>>;
 }
 
-export function simulatedIncidents(given: SimulatedIncident | undefined, around: SimulationContext): IncidentFacts {
+export function simulatedIncidents(given: SimulatedIncident | undefined, context: SimulationContext): IncidentFacts {
   if (given === undefined) return noIncidents;
-  const { severity, on = around.places[0], drill: isDrill = false } = given;
+  const { severity, on = context.places[0], drill: isDrill = false } = given;
   const scope = on === undefined ? null : { cluster: on.cluster, namespace: on.namespace };
   const incident = { id: "inc-1", severity, scope, isPrivate: false };
   const open = isDrill ? [] : [incident];
   if (given.elsewhere === true) return { open };
   return {
     open,
-    here: { ...incident, state: "open", isDrill, verb: around.verb, setBy: simulatedSetter(given, around) },
+    here: { ...incident, state: "open", isDrill, verb: context.verb, setBy: simulatedSetter(given, context) },
   };
 }
 
@@ -36,7 +36,7 @@ function simulatedSetter(
       : { kind: "alert", name: alert, isTrusted: trusted[alert] === severity };
   const { userId: name = "somebody else", subject } = setBy;
   const isInvolved = [who, beneficiary].some(
-    (one) => one?.userId === name || (subject !== undefined && one?.subject === subject),
+    (each) => each?.userId === name || (subject !== undefined && each?.subject === subject),
   );
   return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: simulatedRequester(people, setBy) };
 }

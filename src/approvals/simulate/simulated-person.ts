@@ -8,7 +8,7 @@ import type { SimulatedPerson } from "../../core/policy/policy-case.ts";
 
 export interface KnownPeople {
   readonly groups: readonly GroupConfig[];
-  /** Where people sign in; null where nobody does. */
+  /** The identity provider's issuer; null if no sign-in is configured. */
   readonly issuer: string | null;
 }
 
@@ -18,8 +18,8 @@ export function simulatedRequester({ groups, issuer }: KnownPeople, person: Simu
   const isSignedIn = assurances.indexOf(assurance) >= assurances.indexOf("linked");
   const listed = groups.filter(({ members }) => userId !== "" && members.includes(userId)).map(({ name }) => name);
   const mine = groupsAbove(groups, person.groups?.map(asGroupName) ?? listed);
-  const ofProvider = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
-  const unknown = isSignedIn ? [] : groupsAbove(groups, ofProvider).filter((name) => !mine.includes(name));
+  const fromIdp = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
+  const unknown = isSignedIn ? [] : groupsAbove(groups, fromIdp).filter((name) => !mine.includes(name));
   return {
     userId,
     groups: mine,

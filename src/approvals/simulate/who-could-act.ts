@@ -26,7 +26,7 @@ export type GroupMembers = ReadonlyMap<string, readonly string[]>;
 /** Stands for members of the workspace who are in no group. */
 const outsider = "somebody in no group";
 
-/** Everybody counts as signed in where they can sign in, and a group of the identity provider as large enough. */
+/** Assumes that everybody is signed in if sign-in is configured, and that every IdP group has enough members. */
 export function knownRequesters(
   { policy, identity, onCall }: Settings,
   members: GroupMembers,
@@ -87,15 +87,15 @@ export function missingApprovals(
   people: readonly PolicyRequester[],
 ): string | null {
   const others = people.filter(({ userId }) => userId !== requester.userId);
-  const known = new Map(others.map((who) => [asHumanId(who.userId), who]));
+  const byHuman = new Map(others.map((who) => [asHumanId(who.userId), who]));
   const voters = withAnybody(
     requirement.need,
-    [...known].map(([human, { groups }]) => ({ human, groups })),
+    [...byHuman].map(([human, { groups }]) => ({ human, groups })),
   );
   // All people have the same assurance here.
   const ways = listVoteModes(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
   const counted = (ways.length === 0 ? [] : voters).map(({ human, groups }) => {
-    const eligibility = { groups, weakGroups: known.get(human)?.weakGroups ?? [] };
+    const eligibility = { groups, weakGroups: byHuman.get(human)?.weakGroups ?? [] };
     return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
   });
   const { met, missing } = solve(requirement.need, counted);
@@ -124,7 +124,7 @@ export function checkPolicyCanChange(config: Settings, members: GroupMembers, no
   return reasons[0] ?? (denial === "" ? "No rule lets anybody ask for “policy apply”." : denial);
 }
 
-/** Each hour of a week, where rules have hours. */
+/** The times to try: each hour of a week if any rule has hours, else only now. */
 function momentsFrom({ policy }: Settings, now: number): readonly number[] {
   const hasHours = policy.rules.some(({ match }) => (match.hours ?? match.outside) !== undefined);
   return Array.from({ length: hasHours ? 7 * 24 : 1 }, (_, hour) => now + hour * hourMs);

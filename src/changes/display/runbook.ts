@@ -36,7 +36,7 @@ function stepInFull(step: ApprovedStep, position: number): readonly string[] {
   const manifest = step.work.kind === "command" ? step.work.command.typed.manifest : undefined;
   const details = [
     `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
-    ...step.reach.map((one) => `may change: ${one}`),
+    ...step.reach.map((scope) => `may change: ${scope}`),
     ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
     ...(manifest === undefined ? [] : JSON.stringify(JSON.parse(manifest), null, 2).split("\n")),
   ];

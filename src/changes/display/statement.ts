@@ -14,7 +14,7 @@ const linesShown = 30;
 /** In characters. */
 const longLinesShown = 2_000;
 
-/** Only what differs from other effects. */
+/** Returns only the parts of the display that differ from other effects. */
 export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff"> {
   const { input } = change;
   const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
@@ -64,11 +64,11 @@ export function parameterLines(parameters: JsonObject): readonly string[] {
 /** Values stay JSON, so that "1" is not 1. */
 function flattenValue(value: Json, path: string): readonly string[] {
   if (Array.isArray(value) && value.length > 0)
-    return value.flatMap((one: Json, index) => flattenValue(one, `${path}[${index}]`));
+    return value.flatMap((item: Json, index) => flattenValue(item, `${path}[${index}]`));
   if (!isJsonObject(value) || Object.keys(value).length === 0) return [`${path}: ${JSON.stringify(value)}`];
-  return Object.entries(value).flatMap(([key, one]) =>
+  return Object.entries(value).flatMap(([key, item]) =>
     flattenValue(
-      one,
+      item,
       /^[\w-]+$/.test(key) ? `${path}${path === "" ? "" : "."}${key}` : `${path}[${JSON.stringify(key)}]`,
     ),
   );

@@ -10,7 +10,7 @@ import { objectDisplay } from "./object.ts";
 export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
   const { objects, hooks } = change;
   const { exactName, lines } = releaseView(change);
-  const diff = () => [...objects, ...hooks].map((one) => objectDisplay(one).diff()).join("\n");
+  const diff = () => [...objects, ...hooks].map((obj) => objectDisplay(obj).diff()).join("\n");
   return {
     diff,
     card: () => ({ kind: "lines", title: exactName, lines: lines() }),
@@ -27,13 +27,13 @@ export function commitDisplay(change: CommitChange): ChangeDisplay {
   const title = commitTitle(change);
   const all = committedObjects(change);
   const diff = () =>
-    [...change.files.flatMap(fileLines), ...commitLines(change), ...all.map((one) => objectDisplay(one).diff())].join(
+    [...change.files.flatMap(fileLines), ...commitLines(change), ...all.map((obj) => objectDisplay(obj).diff())].join(
       "\n",
     );
   return {
     diff,
     card: () => ({ kind: "lines", title, lines: commitView(change).lines() }),
     text: () => [title, diff()].join("\n"),
-    json: () => ({ ...commitMeaning(change), objects: all.map((one) => objectDisplay(one).json()) }),
+    json: () => ({ ...commitMeaning(change), objects: all.map((obj) => objectDisplay(obj).json()) }),
   };
 }

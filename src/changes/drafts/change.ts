@@ -12,7 +12,7 @@ export const mergePatch = "application/merge-patch+json";
 export const jsonPatch = "application/json-patch+json";
 export const applyPatch = "application/apply-patch+yaml";
 
-/** How long a rollout is watched before its result counts as not confirmed: kubectl's progress deadline twice over. */
+/** How long a rollout is watched before it counts as unconfirmed. This is twice the default progress deadline. */
 export const rolloutWithinMs = 20 * minuteMs;
 
 /** A strategic merge patch of the live object, guarded by the uid and resourceVersion that were read. */

@@ -19,7 +19,7 @@ export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft
   };
   const change = creationFrom(cronJob, { metadata, spec: mapAt(template, "spec") }, commandContext);
   const deadline = numberAt(template, 0, "spec", "activeDeadlineSeconds");
-  const running = listAt(object, "status", "active").map((one) => textAt(one, "name"));
+  const running = listAt(object, "status", "active").map((job) => textAt(job, "name"));
   return draft({
     title: `Run CronJob ${formatObjectInProse(ref)} once, as Job ${change.object.name}`,
     changes: [change],

@@ -65,22 +65,22 @@ export function accountNames(id: RequestId, namespace: string): ClusterNames {
 }
 
 /** Returns the changes in order of creation. The binding comes last, so no access exists until all objects do. */
-export function grantChanges(granting: GrantSpec): readonly ObjectChange[] {
-  const binding = bindingChange(granting);
-  if (granting.credential === "binding") return [binding];
-  const { kinds, accountNamespace } = granting;
+export function grantChanges(spec: GrantSpec): readonly ObjectChange[] {
+  const binding = bindingChange(spec);
+  if (spec.credential === "binding") return [binding];
+  const { kinds, accountNamespace } = spec;
   return [
-    createChange(granting, kinds.serviceAccount, accountNamespace, { automountServiceAccountToken: false }),
-    createChange(granting, kinds.secret, accountNamespace, { type: secretType }),
+    createChange(spec, kinds.serviceAccount, accountNamespace, { automountServiceAccountToken: false }),
+    createChange(spec, kinds.secret, accountNamespace, { type: secretType }),
     binding,
   ];
 }
 
-function bindingChange(granting: GrantSpec): ObjectChange {
-  const { kinds, namespace, role } = granting;
-  return createChange(granting, namespace === null ? kinds.clusterRoleBinding : kinds.roleBinding, namespace, {
+function bindingChange(spec: GrantSpec): ObjectChange {
+  const { kinds, namespace, role } = spec;
+  return createChange(spec, namespace === null ? kinds.clusterRoleBinding : kinds.roleBinding, namespace, {
     roleRef: { apiGroup: rbac, kind: role.bound.kind, name: role.bound.name },
-    subjects: [bindingSubject(granting)],
+    subjects: [bindingSubject(spec)],
   });
 }
 
@@ -91,13 +91,13 @@ function bindingSubject({ credential, id, accountNamespace, subject }: GrantSpec
 }
 
 /** Uses POST, so an existing object of that name is never taken over. */
-function createChange(granting: GrantSpec, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
-  const { id, cluster, lengthMs, subject, reason } = granting;
+function createChange(spec: GrantSpec, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
+  const { id, cluster, lengthMs, subject, reason } = spec;
   const name = grantName(id);
   const metadata = {
     name,
     ...(namespace === null ? {} : { namespace }),
-    labels: { [grantLabelKey(granting.installation)]: id },
+    labels: { [grantLabelKey(spec.installation)]: id },
     annotations: {
       [expiresAfterAnnotation]: expiresAfter(lengthMs),
       [grantedToAnnotation]: subject.user,
@@ -120,7 +120,7 @@ function createChange(granting: GrantSpec, kind: Kind, namespace: string | null,
   };
 }
 
-/** `7200s`: whole seconds, rounded down, so that rounding never lengthens. */
+/** Formats as `7200s`. Seconds are rounded down, so that rounding never extends a grant. */
 export function expiresAfter(lengthMs: number): string {
   return `${Math.floor(lengthMs / 1_000)}s`;
 }

@@ -35,17 +35,17 @@ export function checkGrantLength(role: RoleConfig, { credential, lengthMs, comma
   );
 }
 
-export function credentialFor(role: RoleConfig, asked: string | undefined): Credential | Refusal {
-  if (role.bound.kind === "membership" && asked === undefined) return "membership";
+export function credentialFor(role: RoleConfig, requested: string | undefined): Credential | Refusal {
+  if (role.bound.kind === "membership" && requested === undefined) return "membership";
   const [usual = "binding"] = role.credentials;
-  if (asked === undefined) return usual;
-  const found = role.credentials.find((credential) => credential === asked);
+  if (requested === undefined) return usual;
+  const found = role.credentials.find((credential) => credential === requested);
   if (found !== undefined) return found;
   return withFixes(
     role.credentials.map((as) => ({ as })),
     refuse(
       "bad-argument",
-      `${role.name} does not support --as ${asked}.`,
+      `${role.name} does not support --as ${requested}.`,
       `Use --as ${role.credentials.join(" or ")}, or leave --as out.`,
     ),
   );
@@ -76,7 +76,7 @@ export function parseGrantStart(
   );
 }
 
-/** `2026-12-23 17:00 UTC`, whatever was typed: titles are read in every zone. */
+/** Formats as `2026-12-23 17:00 UTC`, whatever was typed, because people in every time zone read titles. */
 export function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

@@ -34,8 +34,8 @@ export function autoUndoParts(request: Request): readonly Piece[] {
   const { plan, autoUndo, undoes, endedAt, state } = request;
   if (undoes !== undefined) {
     const deadline = state === "approved" ? [" It expires ", time(undoes.until), "."] : [];
-    const how = undoes.isByBreakGlass === true ? "covered by its break-glass" : "approved with it";
-    const text = [bold("Automatic undo"), " of ", code(undoes.request), `, ${how}. ${undoes.why}`];
+    const basis = undoes.isByBreakGlass === true ? "covered by its break-glass" : "approved with it";
+    const text = [bold("Automatic undo"), " of ", code(undoes.request), `, ${basis}. ${undoes.why}`];
     return [{ kind: "text", icon: "undo", text: [...text, ...deadline] }];
   }
   if (autoUndo === undefined) return isOver(request) ? [] : plannedUndoParts(plan);
@@ -43,7 +43,7 @@ export function autoUndoParts(request: Request): readonly Piece[] {
     const verdict = request.afterChange?.verdict;
     // The check may find harm after the undo has expired.
     const isTooLate = autoUndo.says === expiredUnused && verdict?.kind === "worse";
-    // The line above it has the verdict.
+    // The card's previous line already shows the verdict.
     const message = isTooLate
       ? "NOT undone: Its window has ended."
       : autoUndo.says.replace(verdict?.brief ?? "", "").trim();

@@ -79,7 +79,7 @@ const namesShown = 20;
 export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Piece[] {
   if (eligible.length === 0) return [];
   const more = eligible.length > namesShown ? [`and ${eligible.length - namesShown} more`] : [];
-  const names = eligible.slice(0, namesShown).flatMap((one) => [person(one.userId), " "]);
+  const names = eligible.slice(0, namesShown).flatMap((who) => [person(who.userId), " "]);
   return [{ kind: "text", text: ["Can approve now: ", ...names, ...more] }];
 }
 
@@ -109,7 +109,7 @@ export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
 /** How many resources the card shows. The attached diff has them all. */
 const gainsShown = 25;
 
-const byText = {
+const credentialText = {
   binding: "with their own kubeconfig",
   token: "with a kubeconfig that the bot makes",
   membership: "as a member",
@@ -126,7 +126,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
     {
       kind: "text",
       icon: "info",
-      text: [person(beneficiary.userId), ` ${verb} in ${where}, ${byText[credential]}:`],
+      text: [person(beneficiary.userId), ` ${verb} in ${where}, ${credentialText[credential]}:`],
     },
     {
       kind: "code",
@@ -155,18 +155,18 @@ export function changeParts(
   const shown = changes.filter((change) => !isMany || change.kind !== "object").map((change) => contentOf(change));
   return [
     ...(isMany ? groupedParts(objects) : []),
-    ...linesParts(shown.filter((one) => one.kind === "lines")),
-    ...shown.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
+    ...linesParts(shown.filter((item) => item.kind === "lines")),
+    ...shown.flatMap((item) => (item.kind === "parts" ? item.parts : [])),
   ];
 }
 
-export function linesParts(told: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Piece[] {
+export function linesParts(items: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Piece[] {
   const lines: string[] = [];
   let hidden = 0;
-  for (const one of told) {
-    lines.push(one.title);
-    for (const line of one.lines) {
-      if (lines.length >= fieldsShown + told.length) hidden += 1;
+  for (const item of items) {
+    lines.push(item.title);
+    for (const line of item.lines) {
+      if (lines.length >= fieldsShown + items.length) hidden += 1;
       else lines.push(`  ${line}`);
     }
   }
@@ -246,12 +246,12 @@ export function ticketSpan({ id, url }: Ticket): Span {
 /** Shows who used break-glass, and why. It goes before the votes, because it replaces the missing ones. */
 function breakGlassParts({ brokenGlass: breakGlass }: Request): readonly Piece[] {
   if (breakGlass === undefined) return [];
-  const so =
+  const action =
     breakGlass.voidedAt === null
       ? ` used break-glass, without ${breakGlass.skipped}`
       : " used break-glass, which no longer counts";
   return [
-    { kind: "text", icon: "high", text: [person(breakGlass.by.userId), so, `: “${visible(breakGlass.reason)}”`] },
+    { kind: "text", icon: "high", text: [person(breakGlass.by.userId), action, `: “${visible(breakGlass.reason)}”`] },
   ];
 }
 
@@ -356,8 +356,8 @@ export function deadlineText(request: Request): Text {
  * word keeps its case.
  */
 export function sentence(message: string): string {
-  const large = /^[a-z]+[.,]?(?: |$)/.test(message) ? message.charAt(0).toUpperCase() + message.slice(1) : message;
-  return /[.!?…`]$/.test(large) ? large : `${large}.`;
+  const text = /^[a-z]+[.,]?(?: |$)/.test(message) ? message.charAt(0).toUpperCase() + message.slice(1) : message;
+  return /[.!?…`]$/.test(text) ? text : `${text}.`;
 }
 
 /** Like `sentence`, with the commands in it formatted as code. */
@@ -371,7 +371,7 @@ export function stepParts(request: Request): readonly Piece[] {
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Piece => {
-    const step = steps.find((one) => one.index === index);
+    const step = steps.find((entry) => entry.index === index);
     if (step === undefined) {
       const name = changeView(change).name;
       return {

@@ -8,12 +8,12 @@ export function reviewButton({ id, version }: Pick<Request, "id" | "version">): 
   return { action: "open-approve", label: "Review and approve", style: "primary", value: `${id}:${version}` };
 }
 
-/** None once the request no longer waits for approvals. */
+/** Returns no button once the request has stopped waiting for approvals. */
 export function reviewButtons(request: Pick<Request, "id" | "version" | "state">): readonly Button[] {
   return isWaiting(request) ? [reviewButton(request)] : [];
 }
 
-/** For the requester. None where it would be refused. */
+/** The requester's Remind button. It is left out if a reminder would be refused. */
 export function remindButtons(request: Request): readonly Button[] {
   const skipReason = request.called?.skipReason;
   if (!isWaiting(request) || request.remindedAt !== undefined || skipReason === "rule" || skipReason === "hours")

@@ -66,26 +66,26 @@ export const scale = defineChange({
     return scaleObject === null ? refuseGone(live.ref) : { live, scale: scaleObject };
   },
   decide: ({ live, scale: current }, args, { isAhead, declared }) => {
-    const now = numberAt(current, 0, "spec", "replicas");
+    const count = numberAt(current, 0, "spec", "replicas");
     // A migration to a Rollout ends with the removal of the Deployment's own pods.
-    const redirect = now > 0 && args.replicas === 0 ? null : redirectToRollout(live, "scale", String(args.replicas));
+    const redirect = count > 0 && args.replicas === 0 ? null : redirectToRollout(live, "scale", String(args.replicas));
     if (redirect !== null) return redirect;
-    // An owner that names no replicas leaves them as they are.
-    const from = numberAt(declared?.object, now, "spec", "replicas");
-    const most = Math.max(from, now);
+    // If the owner declares no replica count, the current one applies.
+    const from = numberAt(declared?.object, count, "spec", "replicas");
+    const most = Math.max(from, count);
     const whole = withPodTemplate(live);
     const risks = [...ownerFacts(whole, { from: most, to: args.replicas }), ...lostClaims(live, args.replicas < most)];
     const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
-    // Replicas that an autoscaler sets belong to no other owner.
+    // If an autoscaler sets the replicas, no other owner is edited.
     const forOwner = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined ? {} : { edits };
-    if (now === args.replicas && from === now && isAhead !== true) {
+    if (count === args.replicas && from === count && isAhead !== true) {
       const name = fullName(live.ref);
       const hint = `Are they ready? \`/ops status ${name}\``;
-      return { ...refuse("already-so", `${name} already has ${counted(now, "replica")}.`, hint), ...forOwner };
+      return { ...refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint), ...forOwner };
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
-    const bound = now === 0 ? { bound: boundTemplate(whole) } : {};
-    const usual = draft({
+    const bound = count === 0 ? { bound: boundTemplate(whole) } : {};
+    const base = draft({
       title: `Scale ${formatObjectInProse(live.ref)} from ${from} to ${counted(args.replicas, "replica")}`,
       changes: [
         {
@@ -117,10 +117,10 @@ export const scale = defineChange({
       notes: controllerNotes(live.object, "update"),
       observations: toObservations(live.neighbours),
     });
-    if (live.rollouts.length > 0) return ownPodsOnly(live, usual);
-    if (!isRollout(live.ref)) return usual;
+    if (live.rollouts.length > 0) return ownPodsOnly(live, base);
+    if (!isRollout(live.ref)) return base;
     const goals = [rolloutGoal(live, { after: "scale", hash: "", replicas: args.replicas })];
-    return { ...usual, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
+    return { ...base, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
   },
 });
 
@@ -133,10 +133,10 @@ function boundTemplate({ object }: Workload): Bound {
   };
 }
 
-function ownPodsOnly(live: WorkloadWithRollouts, usual: Draft): Draft {
+function ownPodsOnly(live: WorkloadWithRollouts, base: Draft): Draft {
   return {
-    ...usual,
-    title: `${usual.title}, and leave the pods of its Rollout running`,
+    ...base,
+    title: `${base.title}, and leave the pods of its Rollout running`,
     highlights: [`${formatRunBy(live)} Only the Deployment's own pods stop.`],
     undo: { kind: "none", because: "apply the Deployment with its old replicas." },
   };

@@ -53,23 +53,23 @@ export const setImage = defineChange({
     const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
     const holder = findTemplateHolder(live);
-    const seen = { ...live, past: isRefusal(holder) ? [] : await ports.pastChanges.list(fullName(holder.ref)) };
-    if (!args.undoIfWorse) return seen;
+    const observed = { ...live, past: isRefusal(holder) ? [] : await ports.pastChanges.list(fullName(holder.ref)) };
+    if (!args.undoIfWorse) return observed;
     const revisions = await listMarkedRevisions(ports, live);
     if (isRefusal(revisions)) return revisions;
-    return checkRevisionNotBad(live, await markFailedInHelm(ports, live, revisions)) ?? seen;
+    return checkRevisionNotBad(live, await markFailedInHelm(ports, live, revisions)) ?? observed;
   },
   decide: (live, args, context) => {
     const name = fullName(live.ref);
     const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
-    const wanted = parseImages(args.images, { containers: containersOf(holder.object), name });
-    if (isRefusal(wanted)) return wanted;
+    const targets = parseImages(args.images, { containers: containersOf(holder.object), name });
+    if (isRefusal(targets)) return targets;
     const planned = editDraft(
       {
         live,
         holder,
-        wanted: wanted.map(({ list, name, image }) => ({
+        wanted: targets.map(({ list, name, image }) => ({
           path: [...podSpecPath, list, { name }, "image"],
           after: image,
         })),
@@ -84,7 +84,7 @@ export const setImage = defineChange({
           const images = formatImages(inverse, "=").join(" ");
           return { invocation: { verb: "set image", args: { target: name, images } }, says: `Set ${images} again` };
         },
-        alreadySo: `${name} already runs ${wanted.map((one) => one.image).join(", ")}.`,
+        alreadySo: `${name} already runs ${targets.map((c) => c.image).join(", ")}.`,
       },
       context,
     );
@@ -122,14 +122,14 @@ interface WorkloadContainers {
 
 /** As in kubectl (pkg/cmd/set/set_image.go), `*` also covers init containers, and can't be combined with names. */
 function parseImages(text: string, { containers, name: workload }: WorkloadContainers): readonly Container[] | Refusal {
-  const wanted = new Map<string, Container>();
+  const targets = new Map<string, Container>();
   const pairs = text.split(" ").filter((pair) => pair !== "");
   for (const pair of pairs) {
     const equals = pair.indexOf("=");
     const name = pair.slice(0, Math.max(equals, 0));
     const image = pair.slice(equals + 1);
     if (equals < 1 || image === "") {
-      const container = containers.find((one) => one.name === pair || one.name === name) ?? containers[0];
+      const container = containers.find((c) => c.name === pair || c.name === name) ?? containers[0];
       const repository = container?.image.replace(/@.*$/, "").replace(/:[^/]*$/, "") ?? "IMAGE";
       const example = /[/:]/.test(pair) && equals === -1 ? pair : `${repository}:TAG`;
       return refuse(
@@ -154,11 +154,11 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
         `Its containers: ${containers.map((container) => container.name).join(", ")}`,
       );
     }
-    const earlier = [...wanted.values()].find((one) => one.name === name && one.image !== image);
+    const earlier = [...targets.values()].find((c) => c.name === name && c.image !== image);
     if (earlier !== undefined) {
-      const others = pairs.filter((one) => !one.startsWith(`${name}=`));
-      const commands = [earlier.image, image].map((one) =>
-        ["set image", workload, ...others, `${name}=${one}`].join(" "),
+      const others = pairs.filter((p) => !p.startsWith(`${name}=`));
+      const commands = [earlier.image, image].map((ref) =>
+        ["set image", workload, ...others, `${name}=${ref}`].join(" "),
       );
       return refuse(
         "bad-argument",
@@ -166,7 +166,7 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
         `Type ${orCommands(commands)}`,
       );
     }
-    for (const one of named) wanted.set(`${one.list}/${one.name}`, { ...one, image });
+    for (const c of named) targets.set(`${c.list}/${c.name}`, { ...c, image });
   }
-  return [...wanted.values()];
+  return [...targets.values()];
 }

@@ -28,11 +28,11 @@ export const helmHistory = defineRead({
     if (isRefusal(found)) return found;
     const newest = found.history.slice(0, detailsRead);
     const summaries = await readSummaries(found.helm, newest);
-    const known = {
+    const cached = {
       history: newest,
       helm: { summary: async (head: RevisionHead) => summaries[newest.indexOf(head)] ?? found.helm.summary(head) },
     };
-    const problems = await Promise.all(newest.map((head) => findProblem(known, head, ports.pastChanges)));
+    const problems = await Promise.all(newest.map((head) => findProblem(cached, head, ports.pastChanges)));
     return { ...found, summaries, problems };
   },
   revisions: ({ history, summaries, problems }, now) =>

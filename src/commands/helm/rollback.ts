@@ -29,8 +29,8 @@ export const helmRollback = defineChange({
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
     // A new plan keeps the revision: "the one deployed before" may be the broken one by now.
-    const asked = releaseIn(approved);
-    const to = findRevision(found, asked?.base ?? args.revision);
+    const earlier = releaseIn(approved);
+    const to = findRevision(found, earlier?.base ?? args.revision);
     if (isRefusal(to)) return to;
     if (to === found.newest)
       return refuse(
@@ -40,7 +40,7 @@ export const helmRollback = defineChange({
       );
     const next = await found.helm.content(to);
     if (isRefusal(next)) return next;
-    const hasMoved = asked !== undefined && asked.from.uid !== found.newest.uid;
+    const hasMoved = earlier !== undefined && earlier.from.uid !== found.newest.uid;
     if (hasMoved && found.newest.status === "deployed" && found.current.fingerprint === next.fingerprint)
       return refuse(
         "already-done",

@@ -36,9 +36,9 @@ export const helmStatus = defineRead({
     const workloads = content.objects.filter((object) =>
       /^(Deployment|StatefulSet|DaemonSet|Rollout)$/.test(textAt(object, "kind")),
     );
-    const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (one) => [
-      formatName(one),
-      await formatState(found, one),
+    const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (obj) => [
+      formatName(obj),
+      await formatState(found, obj),
     ]);
     return { found, content, states, others: workloads.length - states.length };
   },
@@ -80,7 +80,7 @@ async function formatState(found: FoundRelease, workload: KubeObject): Promise<s
   // The policy was asked about the release's namespace only.
   if (ref.namespace !== found.newest.namespace) return `in namespace ${ref.namespace}, not read`;
   const all = isDeployment(ref) ? await listReferringRollouts(found.cluster, ref.namespace, found.cluster.shared) : [];
-  const rollout = isRefusal(all) ? undefined : all.find((one) => refersTo(one, ref));
+  const rollout = isRefusal(all) ? undefined : all.find((obj) => refersTo(obj, ref));
   if (rollout !== undefined)
     return `run by Rollout ${rollout.ref.name}: ${formatRolloutState(rolloutState(rollout.object))}`;
   const live = await found.cluster.read(ref);

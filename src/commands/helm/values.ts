@@ -31,7 +31,7 @@ export const helmValues = defineRead({
     if (isRefusal(content)) return content;
     const merged = args.all ? mergedValues(content.defaults, content.values) : content.values;
     const values = await found.helm.showValues(merged);
-    // The answer walks all values again.
+    // Yield first, because formatting the answer walks all values again.
     await yieldToEventLoop();
     return { title: `Values of ${found.title}, revision ${head.revision}`, values };
   },

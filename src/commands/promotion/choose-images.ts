@@ -1,4 +1,4 @@
-// Chooses the images of a promotion from what runs in the environment before, and words that for the card.
+// Chooses the images of a promotion from what runs in the previous environment, and describes them for the card.
 
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef, resourceName } from "../../core/kube/kube.ts";
@@ -45,12 +45,12 @@ export async function chooseImages(
     readRunning(clusters, live),
   ]);
   if (isRefusal(source)) return source;
-  // A broken destination is a good reason to promote.
+  // The destination may be broken, which is a good reason to promote. Its pod template's images are used then.
   const written = imagesOfWorkload(holder.object);
-  const now = isRefusal(running) ? written : running.images;
-  const shared = [...source.images].filter(([name]) => now.has(name));
+  const current = isRefusal(running) ? written : running.images;
+  const shared = [...source.images].filter(([name]) => current.has(name));
   const images = new Map(
-    shared.filter(([name, image]) => [written, now].every((old) => !isSameImage(image, old.get(name) ?? ""))),
+    shared.filter(([name, image]) => [written, current].every((old) => !isSameImage(image, old.get(name) ?? ""))),
   );
   const [name, hint] = [fullName(live.ref), `What runs where: \`/ops versions ${live.ref.name}\``];
   if (shared.length === 0)
@@ -62,21 +62,21 @@ export async function chooseImages(
       highlights: [health],
       alreadySo: refuse("already-so", `${name} already runs what runs in ${from}.`, hint),
     };
-  // Annotations speak of the workload's own program, which is in its first container.
-  const [main] = now.keys();
+  // The annotations describe the workload's own program, which is in its first container.
+  const [main] = current.keys();
   const commits = [...images].map(([container, image]) => {
-    const build = (workload: Live, one: string): Build => ({
-      image: one,
+    const build = (workload: Live, ref: string): Build => ({
+      image: ref,
       annotations: container === main ? buildAnnotations(workload) : {},
     });
     return promotions.commitLines(live.ref, {
-      from: build(holder, now.get(container) ?? ""),
+      from: build(holder, current.get(container) ?? ""),
       to: build(source.holder, image),
     });
   });
   return {
     images,
-    highlights: [health, ...sourceWarnings(source, now, images), ...(await Promise.all(commits)).flat()],
+    highlights: [health, ...sourceWarnings(source, current, images), ...(await Promise.all(commits)).flat()],
   };
 }
 

@@ -53,7 +53,7 @@ export const promotion = defineChange({
     const chosen = approved ? asApproved(approved, holder, from) : await chooseImages(ports, { live, holder, from });
     if (isRefusal(chosen)) return chosen;
     const present = [holder.object, context.declared?.object ?? holder.object].map(imagesOfWorkload);
-    const changed = [...chosen.images].filter(([name, image]) => present.some((one) => one.get(name) !== image));
+    const changed = [...chosen.images].filter(([name, image]) => present.some((old) => old.get(name) !== image));
     const promoted = chosen.alreadySo !== undefined && changed.length > 0 ? changed : [...chosen.images];
     const images = promoted.map(([name, image]) => `${name}=${image}`).join(" ");
     const patch = setImage.decide(live, { ...plain, images }, context);
@@ -112,7 +112,7 @@ function asApproved(approved: readonly Change[], holder: Live, from: string): Ch
   const highlights = [`These images ran in ${from} when this was first requested.`];
   if (images.size > 0) return { images, highlights };
   const name = fullName(holder.ref);
-  // Where only the release lacked the images, the plan has them in its values alone.
+  // If only the Helm release lacked the images, they appear only in the plan's values.
   const running = imagesOfWorkload(holder.object);
   const runs = ({ value }: Assignment): boolean => [...running.values()].some((image) => image.includes(String(value)));
   if (releaseIn(approved)?.assignments?.every(runs)) {

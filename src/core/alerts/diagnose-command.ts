@@ -10,8 +10,8 @@ const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(tex
 /** The narrowest of workload, node, namespace and cluster that all the alerts are about. */
 function formatTarget({ cluster, namespace, workload, object }: FiredAlert, all: readonly FiredAlert[]): string {
   const on = cluster === null ? "" : `${cluster}:`;
-  if (object?.kind === "Node" && isName(object.name) && all.every((one) => one.object?.name === object.name))
+  if (object?.kind === "Node" && isName(object.name) && all.every((a) => a.object?.name === object.name))
     return `${on}node/${object.name}`;
-  if (namespace === null || !isName(namespace) || all.some((one) => one.namespace !== namespace)) return on;
-  return `${on}${namespace}/${all.every((one) => one.workload === workload) ? (workload ?? "") : ""}`;
+  if (namespace === null || !isName(namespace) || all.some((a) => a.namespace !== namespace)) return on;
+  return `${on}${namespace}/${all.every((a) => a.workload === workload) ? (workload ?? "") : ""}`;
 }

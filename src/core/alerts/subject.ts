@@ -132,7 +132,7 @@ export function alertSubject(labels: Labels): AlertSubject {
 
 /** A Probe gives its own namespace to what it probes. A ServiceMonitor gives the exporter's, with its service and pod. */
 function isOutsideNamespaces({ kind }: NamedObject, read: Reader): boolean {
-  if (kind === "Node" || kind === "Host") return isOfMachine(read) || exporters.test(findScrapeTarget(read));
+  if (kind === "Node" || kind === "Host") return isMachineAlert(read) || exporters.test(findScrapeTarget(read));
   if (kind !== "Address") return ["PersistentVolume", "APIService", "Component"].includes(kind);
   return read.text("exported_namespace") === "" && /blackbox/.test(`${read.text("service")} ${read.text("pod")}`);
 }
@@ -149,12 +149,12 @@ function findObject(read: Reader): NamedObject | null {
   // A Probe may find its addresses in Ingresses.
   if (own !== null && own.kind !== "Ingress") return own;
   const outside =
-    findProbeTarget(read) ?? own ?? findControlPlanePart(read) ?? (isOfMachine(read) ? findMachine(read) : null);
+    findProbeTarget(read) ?? own ?? findControlPlanePart(read) ?? (isMachineAlert(read) ? findMachine(read) : null);
   return outside ?? findRunningObject(read) ?? findMachine(read);
 }
 
 /** Whether the alert is about a machine, even if its other labels name a pod or service. */
-function isOfMachine(read: Reader): boolean {
+function isMachineAlert(read: Reader): boolean {
   if (/node[-_]?exporter|windows[-_]exporter/.test(read.text("job"))) return true;
   return /^(Kube(rnetes)?)?Node(?!J[Ss])[A-Z]|^Kubelet/.test(read.text("alertname")) && read.all("node").length > 0;
 }
@@ -212,7 +212,7 @@ function findControlPlanePart(read: Reader): NamedObject | null {
 
 /** A pod, or else a service or workload. */
 function findRunningObject(read: Reader): NamedObject | null {
-  const pod = read.names("pod", "pod_name").find((one) => !isExportersPod(one, read));
+  const pod = read.names("pod", "pod_name").find((found) => !isExportersPod(found, read));
   if (pod !== undefined) return { ...pod, kind: "Pod", workload: pod.name.replace(podSuffix, "") };
   const [service] = [...findOwners(read), ...findServices(read)];
   if (service === undefined) return null;
@@ -276,7 +276,7 @@ function workloadName({ kind, workload }: NamedObject, read: Reader): string | n
     isRunning
       ? kind === "Pod" && /-(metrics|headless|operated)$/.test(name)
       : controllers.test(name) || serverExporters.test(name);
-  return [...findOwners(read), ...findServices(read)].find((one) => !isExporter(one))?.name ?? workload ?? null;
+  return [...findOwners(read), ...findServices(read)].find((found) => !isExporter(found))?.name ?? workload ?? null;
 }
 
 /** An address may hold a password or a token. */
@@ -285,7 +285,7 @@ function redactAddress({ label, name }: FoundObject): FoundObject {
   return { label, name: oneLine(redact(bare), 120) };
 }
 
-const words: Readonly<Record<string, string>> = {
+const kindLabels: Readonly<Record<string, string>> = {
   HorizontalPodAutoscaler: "HPA",
   PersistentVolumeClaim: "claim",
   PersistentVolume: "volume",
@@ -299,5 +299,5 @@ const words: Readonly<Record<string, string>> = {
 /** `node worker-17`, `Job nightly-29001234`. A service, a workload and an address need no kind. */
 export function formatAlertObject({ kind, name }: AlertObject): string {
   const isPlain = ["Service", "Workload", "Address", "Component"].includes(kind);
-  return isPlain ? name : `${Object.hasOwn(words, kind) ? words[kind] : kind} ${name}`;
+  return isPlain ? name : `${Object.hasOwn(kindLabels, kind) ? kindLabels[kind] : kind} ${name}`;
 }

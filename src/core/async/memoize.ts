@@ -3,8 +3,8 @@
 export function memoizeWeak<K extends WeakKey, T>(make: (key: K) => T): (key: K) => T {
   const cache = new WeakMap<K, { readonly value: T }>();
   return (key) => {
-    const known = cache.get(key);
-    if (known !== undefined) return known.value;
+    const cached = cache.get(key);
+    if (cached !== undefined) return cached.value;
     const value = make(key);
     cache.set(key, { value });
     return value;

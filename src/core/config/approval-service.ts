@@ -56,7 +56,7 @@ export const serviceSection: s.Section<ServiceSettings> = {
 };
 
 function findDuplicates(callers: Json, key: string): readonly s.Problem[] {
-  const all = listAt(callers).map((one) => textAt(one, key));
+  const all = listAt(callers).map((entry) => textAt(entry, key));
   return all.flatMap((actual, index) =>
     all.indexOf(actual) === index
       ? []
@@ -72,8 +72,8 @@ function lengthProblems(written: Json): readonly s.Problem[] {
 }
 
 function callbackProblems(written: Json): readonly s.Problem[] {
-  return listAt(written, "callbacks").flatMap((one, index) => {
-    const [path, actual] = [["callbacks", index], String(one)];
+  return listAt(written, "callbacks").flatMap((entry, index) => {
+    const [path, actual] = [["callbacks", index], String(entry)];
     if (!URL.canParse(actual))
       return [{ path, message: "Write an address such as https://ci.example.com/countersign.", actual }];
     if (actual.startsWith("https:") || at(written, "allowPrivateNetwork") === true) return [];

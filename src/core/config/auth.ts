@@ -99,7 +99,7 @@ export function findAuthorizations(server: Json): readonly Path[] {
 export interface AuthPlace {
   /** The path of `tokenEnv` in the object that has `auth`. */
   readonly tokenEnv?: Path;
-  /** The system takes no call without a credential. */
+  /** Whether the system rejects calls without a credential. */
   readonly needsCredential?: boolean;
 }
 
@@ -151,7 +151,7 @@ function checkHeaders(written: Json): readonly s.Problem[] {
     if (!/^[a-z0-9][a-z0-9_.-]{0,99}$/.test(name))
       return [{ path, message: "That is no header name. Write it like X-Api-Key." }];
     if (ownHeaders.test(name)) return [{ path, message: "The bot sets this header itself. Leave it out." }];
-    if (all.findIndex((one) => one.name === name) < index)
+    if (all.findIndex((other) => other.name === name) < index)
       return [{ path, message: "This header is written twice. Keep one." }];
     const isSecret = path[0] === "headers" && (name === "authorization" || name === "cookie");
     return isSecret ? [{ path, message: "Its value is a secret. Name its variable under “headersEnv”." }] : [];

@@ -35,7 +35,7 @@ export function narrowToCluster(scope: ClusterScope, cluster: string | null): Cl
   const { label } = scope;
   if (label === null) return { scope, clusters: scope.clusters, matcher: null };
   const clusters = cluster !== null && scope.clusters.includes(cluster) ? [cluster] : scope.clusters;
-  return { scope, clusters, matcher: { label, values: clusters.flatMap((one) => labelValues(scope, one)) } };
+  return { scope, clusters, matcher: { label, values: clusters.flatMap((name) => labelValues(scope, name)) } };
 }
 
 /** The aliases of a cluster, then its name, unless that name is an alias itself. */
@@ -82,7 +82,7 @@ export const formatClusters = ({ clusters }: Pick<ClusterView, "clusters">): str
 
 /** Whether the answer may hold data of another cluster than this one. */
 export const hasOtherCluster = ({ clusters }: ClusterView, cluster: string): boolean =>
-  clusters.some((one) => one !== cluster);
+  clusters.some((name) => name !== cluster);
 
 /** "Prometheus (production)" where the query is narrowed. */
 export const formatServer = (title: string, view: ClusterView): string =>

@@ -66,7 +66,7 @@ export interface Config {
     readonly manifestBytes: number;
     readonly manifestObjects: number;
     readonly slackGroupCacheTtlMs: number;
-    /** The longest time for which somebody may lend their groups. */
+    /** The longest time for which somebody may delegate their groups. */
     readonly delegationMs: number;
     readonly votesPerMinute: number;
     readonly commandsPerMinute: number;
@@ -225,7 +225,7 @@ export interface ImpersonationConfig {
   readonly unlinked: { readonly user: string; readonly groups: readonly string[] } | null;
   /** The configuration has no `identity`, so nobody can sign in. */
   readonly lacksSignIn?: true;
-  /** The configuration's, which names the approved groups. */
+  /** The configuration's `installation`, which is part of the approved groups' names. */
   readonly installation?: string;
 }
 

@@ -40,10 +40,10 @@ export function webhookSenders(
 ): readonly ClusterScope[] {
   const theirs = [...new Set(alertmanagers.flatMap(({ clusters }) => clusters))];
   const scope = buildClusterScope({ ...own, clusters: own.clusters ?? theirs }, known);
-  const withDefaults = (one: ClusterScope): ClusterScope => ({
-    ...one,
+  const withDefaults = (sender: ClusterScope): ClusterScope => ({
+    ...sender,
     clusters: scope.clusters,
-    label: one.label ?? scope.label,
+    label: sender.label ?? scope.label,
   });
   const isRead = scope.label !== null || alertmanagers.length === 0;
   return [...(isRead ? [scope] : []), ...alertmanagers.map(withDefaults)];

@@ -77,8 +77,8 @@ export function kind<Value, In extends Unit = "">(
   return (description, more) => {
     const shown =
       typeof more?.default === "string" && schema.examples !== undefined ? { examples: [more.default] } : {};
-    const { was, check: held, ...rest }: More = { ...schema, description, ...shown, ...more };
-    const hidden = { ...(was && { [oldName]: was }), ...(held && { [check]: held }) };
+    const { was, check: checker, ...rest }: More = { ...schema, description, ...shown, ...more };
+    const hidden = { ...(was && { [oldName]: was }), ...(checker && { [check]: checker }) };
     return { ...rest, ...hidden, [reads]: read, [unit]: readIn } as never;
   };
 }
@@ -129,7 +129,7 @@ export function list<Value, const M extends More = object>(
   items: Setting<Value>,
   more?: M & More,
 ) {
-  const read = (written: Json): readonly Value[] => (written as readonly Json[]).map((one) => items[reads](one));
+  const read = (written: Json): readonly Value[] => (written as readonly Json[]).map((item) => items[reads](item));
   return kind({ type: "array", items, maxItems: 10_000 }, read)(description, more);
 }
 
@@ -140,7 +140,7 @@ export function map<Value, const M extends More = object>(
   more?: M & More,
 ) {
   const read = (written: Json): Readonly<Record<string, Value>> =>
-    Object.fromEntries(Object.entries(written as JsonObject).map(([key, one]) => [key, values[reads](one)]));
+    Object.fromEntries(Object.entries(written as JsonObject).map(([key, item]) => [key, values[reads](item)]));
   return kind({ type: "object", additionalProperties: values }, read)(description, more);
 }
 
@@ -166,10 +166,10 @@ export function oneOrMany<Name extends string>(more: More = {}) {
 export const names = oneOrMany<string>();
 
 /** Returns the same setting with a further conversion of its value. */
-export function readAs<Value, In extends Unit, Made>(
+export function readAs<Value, In extends Unit, Result>(
   setting: Setting<Value, In>,
-  make: (read: Value) => Made,
-): Setting<Made, In> {
+  make: (read: Value) => Result,
+): Setting<Result, In> {
   return { ...setting, [reads]: (written) => make(setting[reads](written)) };
 }
 

@@ -107,9 +107,9 @@ function readClock(text: string, after: "at" | "until"): number | Refusal {
   if (half === undefined && minutes !== undefined && hour < 24) return hour * 60 + Number(minutes);
   if (half !== undefined && hour >= 1 && hour <= 12)
     return ((hour % 12) + (half === "pm" ? 12 : 0)) * 60 + Number(minutes ?? 0);
-  const what =
+  const message =
     text === "" ? `The time after “${after}” is missing.` : `“${text}” after “${after}” is not a time of day.`;
-  return invalidTiming(what, "Write it like 06:00, 15:30 or 3pm.");
+  return invalidTiming(message, "Write it like 06:00, 15:30 or 3pm.");
 }
 
 function every(minutes: number, text: string): Starts | Refusal {
@@ -196,7 +196,7 @@ function readCron(cron: string): Starts | Refusal {
 /** Accepts only crontab(5) syntax, so that stored schedules don't depend on one library's extensions. */
 function isField(field: string, index: number): boolean {
   const item = /^(\*|(\d{1,2}|[a-z]{3})(-(\d{1,2}|[a-z]{3}))?)(\/\d{1,2})?$/;
-  if (!field.split(",").every((one) => item.test(one))) return false;
+  if (!field.split(",").every((part) => item.test(part))) return false;
   try {
     compileCron(fields.map((_, place) => (place === index ? field : "*")).join(" "));
     return true;

@@ -65,7 +65,7 @@ function oneZone(named: readonly string[], otherwise: string): string | Refusal 
   return read[0] ?? canonicalZone(otherwise);
 }
 
-/** Node takes CST for Chicago and BST for Dhaka. */
+/** Rejects abbreviations, which are ambiguous: Node reads CST as Chicago and BST as Dhaka. */
 function readZone(text: string): string | Refusal {
   if (!/^(?!utc$|gmt$)[a-z]{1,4}t$/i.test(text)) return canonicalZone(text);
   return invalidTiming(
@@ -91,9 +91,9 @@ function canonicalZone(zone: string): string | Refusal {
       `Unknown time zone “${zone}”.`,
       `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`,
     );
-  const known = new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
-  // Node answers Europe/Kyiv with the city's former name.
-  return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;
+  const resolved = new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
+  // Keep the typed name if it differs, since Node resolves Europe/Kyiv to the city's former name.
+  return zone.includes("/") && resolved.toLowerCase() !== zone.toLowerCase() ? zone : resolved;
 }
 
 /** This is more starts than one day can have. */

@@ -17,13 +17,13 @@ export function nextTime({ cron, zone }: Timing, afterMs: number): number | null
     const moment = firstMomentAt(wall, zone);
     if (moment <= afterMs) continue;
     if (!isEveryHour) return moment;
-    if (wallTimeAt(moment, zone) === wall) return Math.min(moment, byTomorrowsClocks(next, zone, afterMs) ?? moment);
+    if (wallTimeAt(moment, zone) === wall) return Math.min(moment, findRepeatedTime(next, zone, afterMs) ?? moment);
   }
   return null;
 }
 
 /** Finds the second occurrence of a time, after the clocks have gone back. */
-function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): number | null {
+function findRepeatedTime(next: NextWall, zone: string, afterMs: number): number | null {
   const tomorrow = Math.floor(afterMs / minuteMs) * minuteMs + dayMs;
   const offset = wallTimeAt(tomorrow, zone) - tomorrow;
   const wall = next(afterMs + offset);

@@ -1,4 +1,4 @@
-// Words the command `countersign accept` as the admin must type it: on a machine, or by `kubectl exec` for a pod.
+// Formats the command `countersign accept` as the admin must type it: on a machine, or by `kubectl exec` for a pod.
 
 export interface OwnPod {
   readonly namespace: string;
@@ -17,9 +17,9 @@ export function setOwnPod(pod: OwnPod | null): void {
   ownPod = pod;
 }
 
-/** `words` follow `accept`. */
-export function acceptCommand(words: string, pod = ownPod): string {
-  const accept = `accept ${words}`.trim();
+/** `args` is the text after `accept`. */
+export function acceptCommand(args: string, pod = ownPod): string {
+  const accept = `accept ${args}`.trim();
   if (pod === null) return `countersign ${accept}`;
   const deployment = pod.isMaintenance ? `${pod.deployment}-maintenance` : pod.deployment;
   return `kubectl -n ${pod.namespace} exec deployment/${deployment} -- node ${programInImage} ${accept}`;
@@ -29,7 +29,7 @@ export function acceptCommand(words: string, pod = ownPod): string {
  * The command to use when the bot does not start, so that `kubectl exec` can't reach its pod. The text follows a verb
  * such as “run”.
  */
-export function acceptCommandWhileDown(words: string, pod = ownPod): string {
-  if (pod === null || pod.isMaintenance) return `\`${acceptCommand(words, pod)}\``;
-  return `\`${acceptCommand(words, { ...pod, isMaintenance: true })}\` with the chart's maintenance.enabled=true`;
+export function acceptCommandWhileDown(args: string, pod = ownPod): string {
+  if (pod === null || pod.isMaintenance) return `\`${acceptCommand(args, pod)}\``;
+  return `\`${acceptCommand(args, { ...pod, isMaintenance: true })}\` with the chart's maintenance.enabled=true`;
 }

@@ -13,7 +13,7 @@ export type KeyName = (typeof keyNames)[number];
 export const firstKeys: readonly KeyName[] = ["requests.key", "audit.pem"];
 
 export interface KeyLocation {
-  /** The data directory: they lie under `keys/`. */
+  /** The data directory. The keys are in its `keys/` folder. */
   readonly directory: string;
   /** Several replicas write the store, each with the same keys. */
   readonly isShared: boolean;
@@ -95,7 +95,7 @@ export function formatAcceptanceMismatch({ directory }: KeyLocation, names: read
   const message = readAcceptance(directory);
   const accepted = acceptedKeys(directory);
   if (message === null || names.every((name) => accepted.includes(name))) return "";
-  // Somebody may have put a key there.
+  // Long words are masked, in case somebody pasted a key into the file.
   const shown = message.replace(/\S{30,}/g, "…").slice(0, 100);
   return ` Now accept-keys says “${shown}”, and must say “${acceptKeysLine(names)}” and nothing else.`;
 }

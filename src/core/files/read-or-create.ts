@@ -23,8 +23,8 @@ export interface NewFileOptions {
  * first one's file. A killed process leaves at most a draft file, which nobody reads.
  */
 export function readOrCreateFile(file: string, { mode, make }: NewFileOptions): string {
-  const there = read(file);
-  if (there !== null) return there;
+  const existing = read(file);
+  if (existing !== null) return existing;
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const text = make();
   const draft = writeDraft(file, { text, mode });

@@ -47,7 +47,7 @@ export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
   const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");
-    const route = served.find((one) => one.method === request.method && matchRoute(one, path) !== null);
+    const route = served.find((each) => each.method === request.method && matchRoute(each, path) !== null);
     if (route === undefined) return false;
     const gone = new AbortController();
     response.once("close", () => gone.abort());
@@ -88,7 +88,7 @@ function matchRoute(route: Route, path: string): Pick<WebRequest, "id"> | null {
 async function answerOne(
   route: Route,
   { request, sent }: { readonly request: IncomingMessage; readonly sent: RequestBody },
-  known: Omit<WebRequest, "headers" | "body">,
+  base: Omit<WebRequest, "headers" | "body">,
 ): Promise<WebResponse> {
   const headers = readHeaders(request);
   const refused = route.refuses?.(headers) ?? null;
@@ -96,7 +96,7 @@ async function answerOne(
   if (refused !== null) return refused;
   const body = route.method === "GET" ? "" : await sent.read();
   if (body === "busy") return busy;
-  if (body !== "too-large") return route.answer({ ...known, headers, body: body.toString() });
+  if (body !== "too-large") return route.answer({ ...base, headers, body: body.toString() });
   return (
     route.tooLarge ??
     plainResponse(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)

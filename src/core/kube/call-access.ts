@@ -11,9 +11,9 @@ const verbs = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" 
  * (pkg/endpoints/handlers/patch.go, withAuthorization).
  */
 export function requiredAccesses(call: Pick<Call, "method" | "path" | "guard">): readonly Access[] {
-  const asked = { verb: verbs[call.method], ...parseApiPath(call.path) };
+  const access = { verb: verbs[call.method], ...parseApiPath(call.path) };
   const creates = call.guard === "create" && call.method !== "POST";
-  return creates ? [asked, { ...asked, verb: "create" }] : [asked];
+  return creates ? [access, { ...access, verb: "create" }] : [access];
 }
 
 /** Returns the right that a GET needs: `get` for a path with a name, otherwise `list`. */

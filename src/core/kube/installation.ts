@@ -12,7 +12,7 @@ export const installationPattern = "^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$";
 export function checkInstallation(name: string): string | null {
   if (!new RegExp(installationPattern).test(name))
     return "Write up to 30 lower-case letters, digits and hyphens, beginning with a letter, such as team-b.";
-  // The bot's namespace would be that of another bot's grants.
+  // Otherwise the bot's namespace could have the same name as another bot's namespace for grants.
   return /^grants(-|$)/.test(name) ? "Write a name that does not begin with “grants”." : null;
 }
 
@@ -31,7 +31,7 @@ export const rbacManagerName = (installation: Installation): string => `counters
 export const grantLabelKey = (installation: Installation): string =>
   `countersign.dev/grant${suffix(".", installation)}`;
 
-/** The request id in the grant label of any bot, so also in this bot's from before a change of `installation`. */
+/** Reads the request id from any bot's grant label, including this bot's from before `installation` changed. */
 export function readGrantId(labels: JsonObject): string | null {
   const [, id] = Object.entries(labels).find(([key]) => /^countersign\.dev\/grant(\.|$)/.test(key)) ?? [];
   return typeof id === "string" ? id : null;

@@ -14,7 +14,7 @@ const requirement = new RegExp(
 /** Returns the text unchanged if all of its requirements are valid. */
 export function readSelector(text: string): string | Refusal {
   if (text.trim() === "") return text;
-  const wrong = splitRequirements(text).find((one) => !requirement.test(stripOperatorSpaces(one)));
+  const wrong = splitRequirements(text).find((part) => !requirement.test(stripOperatorSpaces(part)));
   if (wrong === undefined) return text;
   const where = wrong === text ? "" : wrong.trim() === "" ? ": it has a comma too many" : `: see “${wrong.trim()}”`;
   return refuse(
@@ -36,8 +36,8 @@ export function parseLabelSelector(text: string): JsonObject | Refusal {
     );
   const matchLabels = new Map<string, string>();
   const matchExpressions: JsonObject[] = [];
-  for (const one of new Set(splitRequirements(text).map(stripOperatorSpaces).toSorted())) {
-    const [, not, key = "", sign = "", rest = ""] = /^(!?)([^=! ]+)(==?|!=| in\(| notin\(|)([^)]*)/.exec(one) ?? [];
+  for (const part of new Set(splitRequirements(text).map(stripOperatorSpaces).toSorted())) {
+    const [, not, key = "", sign = "", rest = ""] = /^(!?)([^=! ]+)(==?|!=| in\(| notin\(|)([^)]*)/.exec(part) ?? [];
     if (sign === "") matchExpressions.push({ key, operator: not === "" ? "Exists" : "DoesNotExist" });
     else if (sign.startsWith("=") && !matchLabels.has(key)) matchLabels.set(key, rest);
     else

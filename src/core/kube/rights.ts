@@ -34,8 +34,8 @@ export function streamingResources(rules: readonly RightsRule[]): readonly strin
       rules.some(
         (rule) =>
           rule.verbs.some((verb) => verb === "*" || verb === "get" || verb === "create") &&
-          rule.apiGroups.some((one) => one === "*" || one === group) &&
-          rule.resources.some((one) => one === "*" || one === resource || one === `*/${resource.split("/")[1]}`),
+          rule.apiGroups.some((r) => r === "*" || r === group) &&
+          rule.resources.some((r) => r === "*" || r === resource || r === `*/${resource.split("/")[1]}`),
       ),
     )
     .map(([, resource]) => resource);

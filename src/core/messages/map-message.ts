@@ -18,13 +18,13 @@ export function mapMessage(message: Message, map: TextMap): Message {
 }
 
 function mapPicture(picture: Picture, map: TextMap): Picture {
-  const says = <T extends { readonly says: string }>(one: T): T => ({ ...one, says: map(one.says) });
+  const mapLabel = <T extends { readonly says: string }>(item: T): T => ({ ...item, says: map(item.says) });
   return {
     ...picture,
     title: map(picture.title),
     series: picture.series.map((line) => ({ ...line, name: map(line.name) })),
-    moments: picture.moments.map(says),
-    bounds: picture.bounds.map(says),
+    moments: picture.moments.map(mapLabel),
+    bounds: picture.bounds.map(mapLabel),
   };
 }
 

@@ -15,7 +15,7 @@ export function formatCovered(ms: number): string {
 export const onlyTheLast = (coveredMs: number, askedMs: number): string =>
   `only the last ${formatCovered(coveredMs)} of the ${formatDuration(askedMs)} asked for`;
 
-/** The summary gets them too, since a notification shows nothing else. */
+/** Also puts the first gap in the summary, since a notification shows nothing else. */
 export function withGapsFirst(answer: Message, gaps: readonly string[] = []): Message {
   if (gaps.length === 0) return answer;
   return {

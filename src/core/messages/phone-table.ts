@@ -41,7 +41,7 @@ export function phoneTable(table: Omit<Table, "kind">, layout: TableLayout): Tab
       : Object.groupBy(table.rows, (row) => (isProblem(row) ? "problems" : "others"));
   const rows = [...problems, ...others];
   const widths = columns.map((column, index) => columnWidth([column, ...rows.map((row) => row[index] ?? "")]));
-  const indexesOf = (names: readonly string[]) => names.map((one) => columns.indexOf(one)).filter((at) => at >= 0);
+  const indexesOf = (names: readonly string[]) => names.map((col) => columns.indexOf(col)).filter((at) => at >= 0);
   const verdict = indexesOf(layout.verdict);
   const showsVerdict = (order: readonly number[]): boolean => {
     const end = order.findLastIndex((index) => verdict.includes(index)) + 1;

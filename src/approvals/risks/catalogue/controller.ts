@@ -8,7 +8,7 @@ export type Effect =
   | "traffic"
   /** Runs containers or virtual machines. */
   | "pods"
-  /** Brings objects, packages or images that are kept elsewhere, such as in a git repository. */
+  /** Deploys objects, packages or images that are stored elsewhere, such as in a Git repository. */
   | "elsewhere"
   /** Decides what runs on nodes, or within the proxies that all traffic passes. */
   | "nodes"

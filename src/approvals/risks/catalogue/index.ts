@@ -28,7 +28,7 @@ function kindKey(group: string, kind: string): string {
   return `${group}/${kind.toLowerCase()}`;
 }
 
-/** Groups that the API server itself has (https://kubernetes.io/docs/reference/kubernetes-api/), and that no definition can add to. */
+/** The API server's built-in groups (https://kubernetes.io/docs/reference/kubernetes-api/), which no CRD can extend. */
 const ownGroups: ReadonlySet<string> = new Set([
   "",
   "apps",

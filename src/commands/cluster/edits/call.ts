@@ -11,7 +11,7 @@ import { buildMergePatch } from "../../../kubernetes/merge-patch.ts";
 
 /**
  * Each call has the same result whether or not the edits are made already, so an undo can be dry-run before its change.
- * Values are replaced as kubectl does it. What adds or removes is a merge patch, which holds whole lists.
+ * Values are replaced as kubectl does it. Edits that add or remove use a merge patch, which holds whole lists.
  */
 export function changeForEdits(live: Live, edits: readonly Edit[]): ObjectChange {
   const { object, ref } = live;

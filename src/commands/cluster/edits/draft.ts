@@ -21,13 +21,13 @@ import { changeForEdits } from "./call.ts";
 export interface EditParts {
   /** The target. Read a workload with `readWithRollouts`. */
   readonly live: Live | WorkloadWithRollouts;
-  /** The object that gets the edits, if it is another: see `holderOf`. */
+  /** The object that gets the edits, if it differs from the target. See `findTemplateHolder`. */
   readonly holder?: Live;
   readonly wanted: readonly Pick<Edit, "path" | "after">[];
   /** This and `risks` get the edits that change something. */
   readonly title: (edits: readonly Edit[]) => string;
   readonly risks?: (edits: readonly Edit[]) => readonly RiskFact[];
-  /** Spells the inverse edits as a command, and says what that does. */
+  /** Formats the inverse edits as a command, with a description of what it does. */
   readonly undo: (inverse: readonly Edit[]) => { readonly invocation: Invocation; readonly says: string };
   /** The sentence for when nothing is left to change. */
   readonly alreadySo: string;

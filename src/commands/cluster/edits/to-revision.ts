@@ -1,4 +1,4 @@
-// Lists the edits that give a workload the pods of a revision, and says which revision came before the owner's values.
+// Lists the edits that return a workload to a revision, and finds the revision before the one that its owner declares.
 
 import { formatObjectInProse } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
@@ -14,8 +14,8 @@ import { isRolledBack } from "../workloads/bad-revisions.ts";
 const podSpecIn = (template: JsonObject) => at(normalizeObject({ template }), "template", "spec");
 
 /**
- * Leaves out the template's labels and annotations: they hold restarts, checksums and copies of the version.
- * A return to the pods that run takes back what the owner declares otherwise.
+ * Leaves out the template's labels and annotations, which hold restarts, checksums and copies of the version.
+ * If the revision is the running one, the edits revert whatever the owner declares differently.
  */
 export function editsToRevision(
   { live, revisions }: { readonly live: Live; readonly revisions: readonly Revision[] },
@@ -24,7 +24,7 @@ export function editsToRevision(
 ): Edits {
   const running = { spec: { template: revisions.at(-1)?.template ?? {} } };
   const stored = valueAt(normalizeObject(live.object), podSpecPath);
-  // A ReplicaSet has defaults that a Rollout's own template lacks. Those that the running one has too are no edits.
+  // A ReplicaSet has defaults that a Rollout's own template lacks. Skip those that the running revision has too.
   const fields = editsBetween(stored, podSpecIn(template), podSpecPath).filter(
     (edit) => edit.before !== undefined || !isApplied(running, edit),
   );
@@ -43,18 +43,18 @@ const findMatching = (revisions: readonly Revision[], declared: Declared): Revis
   revisions.findLast(({ template }) => differences(template, declared).length === 0);
 
 /**
- * The edits that add what runs and the owner has removed. A manifest can't tell that from a default or an injected
- * field, but a revision can: the owner's own, or the one that the cluster was rolled back from.
+ * The edits that restore running fields which the owner has removed. In a manifest they look like defaults or injected
+ * fields, so this compares with the owner's own revision, or the one that the cluster was rolled back from.
  */
 function findRemoved(revisions: readonly Revision[], declared: Declared): readonly Edit[] {
   const [running, previous] = [revisions.at(-1), revisions.at(-2)];
   if (running === undefined || previous === undefined) return [];
   const matching = findMatching(revisions, declared);
-  const owners = matching === running ? undefined : matching;
-  if (owners === undefined && !isRolledBack(previous, revisions)) return [];
-  return editsBetween(podSpecIn((owners ?? previous).template), podSpecIn(running.template), podSpecPath)
+  const owned = matching === running ? undefined : matching;
+  if (owned === undefined && !isRolledBack(previous, revisions)) return [];
+  return editsBetween(podSpecIn((owned ?? previous).template), podSpecIn(running.template), podSpecPath)
     .filter(({ path, after }) => after !== undefined && valueAt(declared.object, path) === undefined)
-    .filter(({ before }) => owners !== undefined || before === undefined)
+    .filter(({ before }) => owned !== undefined || before === undefined)
     .map((edit) => ({ ...edit, before: undefined }));
 }
 
@@ -71,12 +71,12 @@ export function findDeclared(revisions: readonly Revision[], declared: Declared)
 export function findRunningBefore(revisions: readonly Revision[], declared: Declared): Revision | undefined {
   const [running, previous] = [revisions.at(-1), revisions.at(-2)];
   if (running === undefined || running.problem !== undefined || running.readyPods === 0) return undefined;
-  const owners = findDeclared(revisions, declared);
-  const isBefore = owners === undefined ? declared.isAhead : owners === previous && isRolledBack(owners, revisions);
+  const owned = findDeclared(revisions, declared);
+  const isBefore = owned === undefined ? declared.isAhead : owned === previous && isRolledBack(owned, revisions);
   return isBefore ? running : undefined;
 }
 
-/** What a return to the running revision says in place of an ordinary rollback. */
+/** The title, undo and highlight for a rollback to the revision that is already running. */
 export function formatReturnToRunning(
   { verb, live, name }: { readonly verb: string; readonly live: Live; readonly name: string },
   running: Revision,

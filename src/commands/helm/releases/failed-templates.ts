@@ -51,20 +51,20 @@ async function declaredTemplates(
   for (const head of heads) {
     const content = await helm.content(head);
     const workload = (isRefusal(content) ? [] : content.objects).find(
-      (one) => textAt(one, "kind") === ref.kind.kind && textAt(one, "metadata", "name") === ref.name,
+      (obj) => textAt(obj, "kind") === ref.kind.kind && textAt(obj, "metadata", "name") === ref.name,
     );
     if (workload !== undefined) declared.push({ head, template: mapAt(workload, "spec", "template") });
   }
   return declared;
 }
 
-/** The closest one, because the server adds defaults to all of them. A template that also worked is not to blame. */
+/** Picks the closest template, since the server adds defaults to all. On a tie, a revision that worked wins. */
 function originalRevision({ template }: Revision, declared: readonly Declared[]): RevisionHead | undefined {
   return declared
-    .filter((one) => templateImages(one.template).join() === templateImages(template).join())
-    .map((one) => ({
-      head: one.head,
-      distance: fieldDifferences(template, one.template).length,
+    .filter((each) => templateImages(each.template).join() === templateImages(template).join())
+    .map((each) => ({
+      head: each.head,
+      distance: fieldDifferences(template, each.template).length,
     }))
     .toSorted((a, b) => a.distance - b.distance || Number(isFailed(a.head)) - Number(isFailed(b.head)))[0]?.head;
 }

@@ -29,7 +29,7 @@ function deniedBy(why: string | null): Refusal | null {
     : refuse("denied-by-policy", `Helm releases are read from Secrets. ${why}`, "What you may do: `/ops whoami`");
 }
 
-/** Without -n: `default` if it has the release, as with Helm; else the only namespace in which `helm list` shows it. */
+/** Without -n, picks `default` if it has the release, as Helm does, or else the only namespace where `helm list` shows it. */
 async function chooseNamespace(ports: ReadPorts, args: ReleaseArgs): Promise<string | undefined | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
   if (args.namespace !== undefined || isRefusal(cluster) || checkSecretAccess(ports, cluster, null) !== null)
@@ -57,7 +57,7 @@ export async function looksAtRelease(ports: ReadPorts, args: ReleaseArgs): Promi
   return isRefusal(object) ? object : [{ kind: "object", object }];
 }
 
-/** Only for people whom the policy lets list and describe the release's Secrets. */
+/** Finds the release, if the policy lets the person list and describe its Secrets. */
 export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
   const namespace = await chooseNamespace(ports, args);
   if (isRefusal(namespace)) return namespace;
