@@ -4,13 +4,13 @@ import { at, type Json, type JsonObject, listAt, mapAt } from "../core/json/json
 /** Replaces each allocated value with "allocated". A value that one of `given` holds was not allocated, and stays. */
 export function withoutAllocated(service: JsonObject | null, given: readonly Json[]): JsonObject | null {
   if (service?.kind !== "Service" || service.apiVersion !== "v1") return service;
-  const known = given.flatMap((one) => [
-    at(one, "spec", "clusterIP"),
-    at(one, "spec", "healthCheckNodePort"),
-    ...listAt(one, "spec", "clusterIPs"),
-    ...listAt(one, "spec", "ports").map((port) => at(port, "nodePort")),
+  const fixed = given.flatMap((item) => [
+    at(item, "spec", "clusterIP"),
+    at(item, "spec", "healthCheckNodePort"),
+    ...listAt(item, "spec", "clusterIPs"),
+    ...listAt(item, "spec", "ports").map((port) => at(port, "nodePort")),
   ]);
-  const masked = (value: Json): Json => (value === "None" || known.includes(value) ? value : "allocated");
+  const masked = (value: Json): Json => (value === "None" || fixed.includes(value) ? value : "allocated");
   const within = (map: Json | undefined): JsonObject =>
     Object.fromEntries(
       Object.entries(mapAt(map)).map(([key, value]) => {

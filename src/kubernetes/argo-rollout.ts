@@ -48,7 +48,7 @@ export function rolloutState(rollout: JsonObject): RolloutState {
       : canaryWeight(rollout, isStable ? "stable" : "canary")),
     phase: textAt(status, "phase"),
     message: plainLine(textAt(status, "message")),
-    pauses: listAt(status, "pauseConditions").map((one) => textAt(one, "reason")),
+    pauses: listAt(status, "pauseConditions").map((pause) => textAt(pause, "reason")),
     isPausedByHand: at(rollout, "spec", "paused") === true,
     isAborted: status.abort === true,
     isSeen: isSeen(rollout),
@@ -67,7 +67,7 @@ function canaryWeight({ spec, status }: JsonObject, side: string): Pick<RolloutS
   return { weightOf: "traffic", weight: percent(routed, numberAt(router, 100, "maxTrafficWeight")) };
 }
 
-/** A patch of the status raises no generation, so each has its own sign (utils/rollout/rolloututil.go, rollout/pause.go). */
+/** A status patch raises no generation, so each has its own check (utils/rollout/rolloututil.go, rollout/pause.go). */
 function isSeen({ metadata, status }: JsonObject): boolean {
   const isUnpausing = at(status, "controllerPause") === true && listAt(status, "pauseConditions").length === 0;
   return (

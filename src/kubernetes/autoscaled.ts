@@ -6,7 +6,7 @@ import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json/json
 export interface Autoscalers {
   readonly horizontal: readonly JsonObject[];
   readonly scaledObjects: readonly JsonObject[];
-  /** The events `SuccessfulRescale`. */
+  /** The `SuccessfulRescale` events. */
   readonly rescales: readonly JsonObject[];
 }
 
@@ -18,7 +18,7 @@ export interface Scaling {
   readonly to: number;
   /** The field manager; null where Kubernetes names none. */
   readonly by: string | null;
-  /** It was written in this time, in ms. */
+  /** The replicas were written between these two times, in ms. */
   readonly notBefore: number;
   readonly notAfter: number;
 }
@@ -26,7 +26,7 @@ export interface Scaling {
 /** `unsure`: the autoscaler has not reported on these replicas yet, which it does within its period of 15 s. */
 export type Scaler = "autoscaler" | "somebody" | "unsure";
 
-/** They count also where the autoscaler can't be read, or is gone. */
+/** These managers count even if the autoscaler can't be read, or is gone. */
 export const isAutoscalerManager = (manager: string | null): boolean =>
   manager === "kube-controller-manager" || /^keda\b/.test(manager ?? "");
 
@@ -35,27 +35,27 @@ const slackMs = 2_000;
 
 export function findScaler(scaling: Scaling, all: Autoscalers): Scaler {
   if (isAutoscalerManager(scaling.by)) return "autoscaler";
-  const isOfIt = ({ spec }: JsonObject): boolean =>
+  const targetsIt = ({ spec }: JsonObject): boolean =>
     (textAt(spec, "scaleTargetRef", "kind") || "Deployment") === scaling.kind &&
     textAt(spec, "scaleTargetRef", "name") === scaling.name;
-  const [horizontal, scaledObjects] = [all.horizontal.filter(isOfIt), all.scaledObjects.filter(isOfIt)];
+  const [horizontal, scaledObjects] = [all.horizontal.filter(targetsIt), all.scaledObjects.filter(targetsIt)];
   if (scaling.by !== null)
     return [...horizontal, ...scaledObjects].flatMap(controllerNames).includes(scaling.by) ? "autoscaler" : "somebody";
   const ofKeda = scaledObjects.length > 0 ? scaledObjects : horizontal.flatMap(scaledObjectBehind);
-  if (ofKeda.some((one) => isByKeda(scaling, one))) return "autoscaler";
-  const found = horizontal.map((one) => scalerBy(scaling, one, all.rescales));
-  return (["autoscaler", "unsure"] as const).find((one) => found.includes(one)) ?? "somebody";
+  if (ofKeda.some((item) => isByKeda(scaling, item))) return "autoscaler";
+  const found = horizontal.map((hpa) => scalerBy(scaling, hpa, all.rescales));
+  return (["autoscaler", "unsure"] as const).find((kind) => found.includes(kind)) ?? "somebody";
 }
 
 /** A controller scales under the name with which it writes its status. */
 const controllerNames = (autoscaler: JsonObject): readonly string[] =>
   listAt(autoscaler, "metadata", "managedFields")
-    .filter((one) => textAt(one, "subresource") === "status")
-    .map((one) => textAt(one, "manager"));
+    .filter((item) => textAt(item, "subresource") === "status")
+    .map((item) => textAt(item, "manager"));
 
 /** Derives a ScaledObject that can't be read from the HorizontalPodAutoscaler that KEDA creates for it. */
 const scaledObjectBehind = (horizontal: JsonObject): readonly JsonObject[] =>
-  listAt(horizontal, "metadata", "ownerReferences").some((one) => textAt(one, "kind") === "ScaledObject")
+  listAt(horizontal, "metadata", "ownerReferences").some((ref) => textAt(ref, "kind") === "ScaledObject")
     ? [{ spec: { idleReplicaCount: 0, minReplicaCount: numberAt(horizontal, 1, "spec", "minReplicas") } }]
     : [];
 
@@ -65,7 +65,7 @@ function isByKeda({ from, to }: Scaling, { metadata, spec, status }: JsonObject)
   if (pausedAt !== "") return Number(pausedAt) === to;
   if (textAt(metadata, "annotations", "autoscaling.keda.sh/paused") === "true") return false;
   const holds = (type: string): boolean =>
-    listAt(status, "conditions").some((one) => textAt(one, "type") === type && textAt(one, "status") === "True");
+    listAt(status, "conditions").some((item) => textAt(item, "type") === type && textAt(item, "status") === "True");
   if (holds("Fallback") && at(spec, "fallback", "replicas") === to) return true;
   const min = numberAt(spec, 0, "minReplicaCount");
   if (to === numberAt(spec, min, "idleReplicaCount") && to < Math.max(1, min)) return !holds("Active");
@@ -83,17 +83,17 @@ function scalerBy(scaling: Scaling, horizontal: JsonObject, events: readonly Jso
     }));
   const scaledAt = Date.parse(textAt(horizontal, "status", "lastScaleTime")) || 0;
   const isInTime = (ms: number): boolean => ms >= notBefore - slackMs && ms <= notAfter + slackMs;
-  const [current, desired] = ["currentReplicas", "desiredReplicas"].map((one) =>
-    numberAt(horizontal, 0, "status", one),
+  const [current, desired] = ["currentReplicas", "desiredReplicas"].map((key) =>
+    numberAt(horizontal, 0, "status", key),
   );
   if (scaledAt > notAfter + slackMs) {
-    // Its status is about a later step. Events can be lost, so without any its bounds decide.
+    // The status is about a later step. Events can be lost, so if there are none, the autoscaler's bounds decide.
     const mayBe =
       to >= numberAt(horizontal, 1, "spec", "minReplicas") && to <= numberAt(horizontal, 0, "spec", "maxReplicas");
-    const isTold = rescales.some(({ size, atMs }) => size === to && atMs >= notBefore - slackMs);
-    return isTold || (rescales.length === 0 && mayBe) ? "autoscaler" : "somebody";
+    const hasEvent = rescales.some(({ size, atMs }) => size === to && atMs >= notBefore - slackMs);
+    return hasEvent || (rescales.length === 0 && mayBe) ? "autoscaler" : "somebody";
   }
-  // It also calls the replicas desired that somebody has set, if it sees no reason to change them.
+  // An autoscaler also reports replicas that somebody set as desired, if it sees no reason to change them.
   const last = rescales.filter(({ atMs }) => Math.abs(atMs - scaledAt) <= slackMs);
   const isItsSize = last.length === 0 || last.some(({ size }) => size === to);
   if (desired === to && isInTime(scaledAt) && isItsSize) return "autoscaler";

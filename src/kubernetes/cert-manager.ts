@@ -10,17 +10,17 @@ const soonMs = 14 * dayMs;
 /** A renewal that began on time gets this long. */
 const issuingMs = hourMs;
 
-/** Without a full stop. */
+/** Returns the condition's message without a full stop. */
 export function formatCondition(object: Json, type: string): string {
   const condition = findCondition(object, type);
-  const words = textAt(condition, "message") || textAt(condition, "reason") || "its controller has not reported yet";
-  return words.replace(/\.$/, "");
+  const text = textAt(condition, "message") || textAt(condition, "reason") || "its controller has not reported yet";
+  return text.replace(/\.$/, "");
 }
 
 export const statusTime = (object: Json, field: string): number | null =>
   Date.parse(textAt(object, "status", field)) || null;
 
-/** For how long cert-manager has been issuing it, if that is longer than a renewal takes. Otherwise null. */
+/** Returns how long cert-manager has been issuing it, if that is longer than a renewal takes, or else null. */
 export function stuckForMs(certificate: Json, now: number): number | null {
   const ms = now - Date.parse(textAt(findCondition(certificate, "Issuing"), "lastTransitionTime"));
   return isTrue(certificate, "Issuing") && ms > issuingMs ? ms : null;

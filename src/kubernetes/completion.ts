@@ -33,30 +33,30 @@ export function completionStatus({ group, kind }: Pick<Kind, "group" | "kind">, 
 /** The operator's error text is left out: it may quote a signed URL, and this goes into the audit log. */
 function byPhase(word: string, good: string, failures: readonly string[]): Judge {
   return (object) => {
-    const it = `${word} ${textAt(object, "metadata", "name")}`;
+    const name = `${word} ${textAt(object, "metadata", "name")}`;
     const phase = textAt(object, "status", "phase");
-    if (phase === good) return { kind: "succeeded", done: 1, total: 1, message: `${it} completed.` };
+    if (phase === good) return { kind: "succeeded", done: 1, total: 1, message: `${name} completed.` };
     if (failures.includes(phase))
-      return { kind: "failed", done: 0, total: 1, message: `${it} failed (phase ${phase}).` };
-    const message = phase === "" ? `${it} has not started yet` : `${it} is in phase ${phase}`;
+      return { kind: "failed", done: 0, total: 1, message: `${name} failed (phase ${phase}).` };
+    const message = phase === "" ? `${name} has not started yet` : `${name} is in phase ${phase}`;
     return { kind: "running", done: 0, total: 1, message };
   };
 }
 
 function databaseStatus(object: JsonObject): JobStatus {
-  const it = `PostgreSQL cluster ${textAt(object, "metadata", "name")}`;
+  const name = `PostgreSQL cluster ${textAt(object, "metadata", "name")}`;
   const phase = textAt(object, "status", "phase");
   const total = numberAt(object, 1, "spec", "instances");
   const done = Math.min(numberAt(object, 0, "status", "readyInstances"), total);
   // Versions of CloudNativePG word this phase differently.
-  if (phase.includes("unrecoverable")) return { kind: "failed", done, total, message: `${it} is unrecoverable.` };
+  if (phase.includes("unrecoverable")) return { kind: "failed", done, total, message: `${name} is unrecoverable.` };
   const ready = findCondition(object, "Ready");
   if (textAt(ready, "status") === "True" && done === total)
-    return { kind: "succeeded", done, total, message: `${it} is ready.` };
+    return { kind: "succeeded", done, total, message: `${name} is ready.` };
   return {
     kind: "running",
     done,
     total,
-    message: `${it} has ${done} of ${total} instances ready${phase === "" ? "" : `: ${phase}`}`,
+    message: `${name} has ${done} of ${total} instances ready${phase === "" ? "" : `: ${phase}`}`,
   };
 }

@@ -20,8 +20,8 @@ export function withZone(schedule: string, otherwise: string): { readonly cron: 
 }
 
 /**
- * Like `nextStart`, in a zone, and also for `@daily` and `@every 90m`. A time that the clocks skip has no start, and one
- * that comes twice is sure only of the first.
+ * Like `nextStart`, in a zone, and also for `@daily` and `@every 90m`. A time that the clocks skip has no start. For a
+ * time that occurs twice, only the first start is certain.
  */
 export function nextStartIn(cron: string, zone: string, afterMs: number): number | null {
   if (cron.startsWith("@every ")) return intervalAfter(cron.slice("@every ".length), afterMs);

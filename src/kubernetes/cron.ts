@@ -58,7 +58,7 @@ export function nextStart(schedule: string, afterMs: number): number | null {
     const [isDay, isWeekday] = [days.values.includes(date.getUTCDate()), weekdays.values.includes(date.getUTCDay())];
     const isDue = days.isStar || weekdays.isStar ? isDay && isWeekday : isDay || isWeekday;
     if (!isDue || !months.values.includes(date.getUTCMonth() + 1)) continue;
-    const time = times.find((one) => midnight + one > afterMs);
+    const time = times.find((ms) => midnight + ms > afterMs);
     if (time !== undefined) return midnight + time;
   }
   return null;

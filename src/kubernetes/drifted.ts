@@ -11,7 +11,7 @@ export function driftedFields(declared: JsonObject, live: JsonObject): readonly 
 /** A dry run allocates other addresses and ports than the write, and a restart is not drift. */
 const unstable = /^(clusterIPs?|nodePort|healthCheckNodePort|kubectl\.kubernetes\.io\/restartedAt)$/;
 
-/** The result of a dry run as a manifest: without what differs anyway, and without values that were hidden as secrets. */
+/** Turns a dry run's result into a manifest, without the fields that always differ and the values hidden as secrets. */
 export function comparable(result: JsonObject): JsonObject {
   const kept = (key: string, value: Json): Json =>
     unstable.test(key) || (typeof value === "string" && /^\*{3}$|\*{3} \(/.test(value)) ? null : value;
@@ -24,8 +24,8 @@ function differences(declared: Json | undefined, live: Json | undefined, path: s
   if (Array.isArray(declared)) return inList(listAt(declared), listAt(live), path);
   if (!isJsonObject(declared)) return isSame(declared, live, path) ? [] : [path];
   return Object.entries(declared).flatMap(([key, value]) => {
-    const there = at(live, key);
-    return differences(value, there, there === undefined ? path : `${path}.${key}`);
+    const actual = at(live, key);
+    return differences(value, actual, actual === undefined ? path : `${path}.${key}`);
   });
 }
 
@@ -37,9 +37,9 @@ function inList(declared: readonly Json[], live: readonly Json[], path: string):
       ? declared.flatMap((item, index) => differences(item, live[index], `${path}[${index}]`))
       : [path];
   const byKey = (items: readonly Json[]) => new Map(items.map((item) => [keyOf(item), item]));
-  const there = byKey(live);
+  const actual = byKey(live);
   return [...byKey(declared)].flatMap(([key, item]) =>
-    there.has(key) ? differences(item, there.get(key), `${path}[${key}]`) : [path],
+    actual.has(key) ? differences(item, actual.get(key), `${path}[${key}]`) : [path],
   );
 }
 
@@ -56,6 +56,6 @@ function isSame(declared: Json, live: Json, path: string): boolean {
   if (declared === "" || (declared === 0 && /(Port|Threshold|\.timeoutSeconds|\.periodSeconds)$/.test(path)))
     return true;
   if (!/\.resources\.|\.(sizeLimit|divisor)$/.test(path)) return false;
-  const [wanted, found] = [parseQuantity(String(declared)), parseQuantity(String(live))];
-  return wanted !== null && found !== null && Math.abs(wanted - found) <= wanted * 1e-9;
+  const [expected, found] = [parseQuantity(String(declared)), parseQuantity(String(live))];
+  return expected !== null && found !== null && Math.abs(expected - found) <= expected * 1e-9;
 }

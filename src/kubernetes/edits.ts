@@ -58,10 +58,10 @@ export function editsBetween(before: Json | undefined, after: Json | undefined, 
   return steps.flatMap((step) => editsBetween(valueAt(before, [step]), valueAt(after, [step]), [...path, step]));
 }
 
-/** null: the two can only be replaced as a whole. */
+/** Returns null if the value can only be replaced as a whole. */
 function stepsInto(before: Json | undefined, after: Json | undefined): readonly FieldStep[] | null {
   if (isJsonObject(before) && isJsonObject(after)) return [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  if (![before, after].every((one) => one === undefined || Array.isArray(one))) return null;
+  if (![before, after].every((side) => side === undefined || Array.isArray(side))) return null;
   const [old, next] = [listAt(before), listAt(after)];
   const [oldNames, nextNames] = [itemNames(old), itemNames(next)];
   if (oldNames !== null && nextNames !== null)

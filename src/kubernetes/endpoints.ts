@@ -11,10 +11,10 @@ export interface Endpoint {
 
 /** An endpoint without a ready condition counts as ready (discovery.k8s.io/v1, EndpointConditions). */
 export function listEndpoints(slice: KubeObject): readonly Endpoint[] {
-  return listAt(slice, "endpoints").map((one) => ({
-    address: textAt(one, "addresses", 0),
-    isReady: at(one, "conditions", "ready") !== false,
-    pod: textAt(one, "targetRef", "name"),
-    node: textAt(one, "nodeName"),
+  return listAt(slice, "endpoints").map((item) => ({
+    address: textAt(item, "addresses", 0),
+    isReady: at(item, "conditions", "ready") !== false,
+    pod: textAt(item, "targetRef", "name"),
+    node: textAt(item, "nodeName"),
   }));
 }

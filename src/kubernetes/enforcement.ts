@@ -40,7 +40,7 @@ const guarded: Readonly<Record<string, readonly string[]>> = {
   batch: ["jobs", "cronjobs"],
   autoscaling: ["horizontalpodautoscalers"],
   policy: ["poddisruptionbudgets"],
-  // A Rollout is promoted through its status. From the others, its exempt controller makes pods and Jobs.
+  // A Rollout is promoted through its status. Its exempt controller creates pods and Jobs from the other kinds.
   "argoproj.io": [...scaled("rollouts"), "rollouts/status", "experiments", "analysisruns", "analysistemplates"],
   // Their controllers are exempt too, and apply whatever these name.
   "kustomize.toolkit.fluxcd.io": ["kustomizations"],
@@ -53,7 +53,7 @@ const guarded: Readonly<Record<string, readonly string[]>> = {
   "security.istio.io": ["*"],
 };
 
-/** Kubernetes' own, and those of the usual installations. */
+/** Kubernetes' own controllers, and those of the usual installations. */
 const controllers = [
   "system:nodes",
   "system:serviceaccounts:kube-system",
@@ -133,7 +133,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
 function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
   const all = [...Object.entries(guarded), ...listed.map(({ group, resource }) => [group, scaled(resource)] as const)];
   return [
-    // A namespace selector skips nothing that is in no namespace, hence the scope.
+    // A namespace selector never skips cluster-scoped objects, so the scope excludes them.
     ...all.map(([group, resources]) => ({
       apiGroups: [group],
       apiVersions: ["*"],
@@ -141,7 +141,7 @@ function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
       resources,
       scope: "Namespaced",
     })),
-    // Its controller is exempt, and would delete all that is in it.
+    // The namespace controller is exempt, and would delete everything in the namespace.
     { apiGroups: [""], apiVersions: ["*"], operations: ["DELETE"], resources: ["namespaces"] },
   ];
 }

@@ -16,7 +16,7 @@ export const fillsSecret = (external: JsonObject): boolean => targetKind(externa
 
 export const formatTarget = (external: JsonObject): string => `${targetKind(external)} ${targetSecretName(external)}`;
 
-/** It is also Ready when the store returned nothing: only the reason, or for a retained Secret the message, tells. */
+/** It is also Ready when the store returned nothing. Only the reason, or the message for a retained Secret, shows that. */
 export function isSynced(external: JsonObject): boolean {
   const ready = findCondition(external, "Ready");
   return (

@@ -59,9 +59,9 @@ export function managedFieldsAfterTakeover(object: JsonObject, apiVersion: strin
     .filter((entry) => textAt(entry, "apiVersion") === version)
     .map(ownedFields)
     .reduce(union, own === undefined ? {} : ownedFields(own));
-  const { subresource: _none, ...words } = latest;
+  const { subresource: _none, ...base } = latest;
   const joined: JsonObject = {
-    ...(isJsonObject(own) ? own : { ...words, manager: applyManager, operation: "Apply", apiVersion: version }),
+    ...(isJsonObject(own) ? own : { ...base, manager: applyManager, operation: "Apply", apiVersion: version }),
     fieldsV1: fields,
   };
   const rest = others.filter((entry) => entry !== own);
@@ -129,10 +129,10 @@ function withoutGivenUp(object: JsonObject, givenUp: Fields, owned: Fields): Jso
 }
 
 function prunedList(list: readonly Json[], givenUp: Fields, owned: Fields): readonly Json[] {
-  const elements = [...new Set([...Object.keys(givenUp), ...Object.keys(owned)])].filter((one) => one !== ".");
+  const elements = [...new Set([...Object.keys(givenUp), ...Object.keys(owned)])].filter((key) => key !== ".");
   const left: Json[] = [];
   for (const [index, item] of list.entries()) {
-    const element = elements.find((one) => isElement(one, item, index));
+    const element = elements.find((key) => isElement(key, item, index));
     const kept = element === undefined ? item : prunedAt(element, item, { givenUp, owned });
     if (kept !== undefined) left.push(kept);
   }
@@ -146,7 +146,7 @@ function prunedAt(
 ): Json | undefined {
   if (!Object.hasOwn(givenUp, element)) return value;
   const below = mapAt(givenUp, element);
-  // A field is there for what is owned below it; a list item has an owner of its own.
+  // A field exists only for what is owned below it, while a list item has its own owner.
   const isItself = element.startsWith("f:") || isMember(below);
   if (!Object.hasOwn(owned, element) && isItself) return undefined;
   const others = mapAt(owned, element);

@@ -6,13 +6,13 @@ import { tryJson } from "../core/json/read-json.ts";
 
 export type Steps = readonly (string | number)[];
 
-/** The value there, or undefined. A name may hold dots, as keys of a ConfigMap do: the object itself tells where it ends. */
+/** Returns the value, or undefined. A name may hold dots, as a ConfigMap's keys do, so the object's keys decide where it ends. */
 export function fieldAt(object: JsonObject, field: string): Json | undefined {
   const steps = stepsIn(object, field);
   return steps === null ? undefined : at(object, ...steps);
 }
 
-/** The object without these fields; one that it does not have is passed over. */
+/** Returns the object without these fields. Fields that it does not have are ignored. */
 export function withoutFields(object: JsonObject, fields: readonly string[]): JsonObject {
   return fields.reduce<JsonObject>((left, field) => {
     const steps = stepsIn(left, field);

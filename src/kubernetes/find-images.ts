@@ -4,16 +4,16 @@ import { listContainers } from "../core/kube/containers.ts";
 
 /** Returns the images as they are typed after `set image`: `NAME=IMAGE`, with `*` if no container is named. */
 export function findImages(object: JsonObject): readonly string[] {
-  return [...new Set(below(object.spec, "spec"))];
+  return [...new Set(imagesIn(object.spec, "spec"))];
 }
 
-function below(value: Json | undefined, key: string): readonly string[] {
-  if (Array.isArray(value)) return listAt(value).flatMap((item) => below(item, key));
+function imagesIn(value: Json | undefined, key: string): readonly string[] {
+  if (Array.isArray(value)) return listAt(value).flatMap((item) => imagesIn(item, key));
   if (!isJsonObject(value)) return [];
-  return [...named(value, key), ...Object.entries(value).flatMap(([inner, child]) => below(child, inner))];
+  return [...ownImages(value, key), ...Object.entries(value).flatMap(([inner, child]) => imagesIn(child, inner))];
 }
 
-function named(map: JsonObject, key: string): readonly string[] {
+function ownImages(map: JsonObject, key: string): readonly string[] {
   const name = textAt(map, "name");
   const container = /containers$/i.test(key) ? name : key === "driver" || key === "executor" ? key : "*";
   const images = [
@@ -21,17 +21,17 @@ function named(map: JsonObject, key: string): readonly string[] {
     // CloudNativePG.
     textAt(map, "imageName"),
     // Helm values, in a HelmRelease or an Application.
-    key === "image" ? joined(textAt(map, "repository"), map.tag, map.digest) : "",
-    key === "parameters" && /(^|\.)image\.tag$/.test(name) ? joined("", map.value) : "",
+    key === "image" ? imageName(textAt(map, "repository"), map.tag, map.digest) : "",
+    key === "parameters" && /(^|\.)image\.tag$/.test(name) ? imageName("", map.value) : "",
     key === "parameters" && /(^|\.)image(\.repository)?$/.test(name) ? textAt(map, "value") : "",
     // Kustomize, as Flux and as Argo CD write it.
-    key === "images" ? joined(textAt(map, "newName") || name, map.newTag, map.digest) : "",
-    ...listAt(map, "images").map((one) => textAt(one).replace(/^.*=/, "")),
+    key === "images" ? imageName(textAt(map, "newName") || name, map.newTag, map.digest) : "",
+    ...listAt(map, "images").map((item) => textAt(item).replace(/^.*=/, "")),
   ];
   return images.filter((image) => image !== "").map((image) => `${container}=${image}`);
 }
 
-function joined(repository: string, tag: Json | undefined, digest?: Json): string {
+function imageName(repository: string, tag: Json | undefined, digest?: Json): string {
   const part = (sign: string, value: Json | undefined) =>
     (typeof value === "string" && value !== "") || typeof value === "number" ? `${sign}${value}` : "";
   return `${repository}${part(":", tag)}${part("@", digest)}`;

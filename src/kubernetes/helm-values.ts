@@ -42,7 +42,7 @@ export const formatValuePath = (path: ValuePath): string =>
     .join("")
     .slice(1);
 
-/** Whether it names a Secret, as under `extraEnvVarsSecret`. Outside of charts, a key that ends so holds the secret itself. */
+/** Whether the value names a Secret, as under `extraEnvVarsSecret`. Outside of charts, such a key holds the secret itself. */
 export const namesSecret = (key: string, value: Json): boolean =>
   /(?:env(?:vars|from)?|certificates|certs|configuration|config|scripts)secret$/i.test(key) &&
   typeof value === "string" &&

@@ -47,12 +47,12 @@ export function deploymentRevisions(
 /** A StatefulSet's or DaemonSet's revisions, oldest first, among the ControllerRevisions of its namespace. */
 export function controllerRevisions(workload: JsonObject, kept: readonly JsonObject[]): readonly Revision[] {
   const revisions: Revision[] = [];
-  for (const one of kept) {
-    const number = at(one, "revision");
-    if (typeof number !== "number" || !isControlledBy(one, workload)) continue;
-    const data = mapAt(one, "data");
+  for (const rev of kept) {
+    const number = at(rev, "revision");
+    if (typeof number !== "number" || !isControlledBy(rev, workload)) continue;
+    const data = mapAt(rev, "data");
     const template = Object.entries(mapAt(data, "spec", "template")).filter(([key]) => key !== "$patch");
-    revisions.push({ ...toRevision(one, number, Object.fromEntries(template), data), ...readyPodCount(workload, one) });
+    revisions.push({ ...toRevision(rev, number, Object.fromEntries(template), data), ...readyPodCount(workload, rev) });
   }
   return revisions.sort((a, b) => a.revision - b.revision);
 }

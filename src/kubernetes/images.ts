@@ -28,9 +28,9 @@ export function fullRepository(image: string): string {
 }
 
 /** With a digest, the tag does not count: the runtime ignores it. A tag alone is never the same as a digest. */
-export function isSameImage(one: string, other: string): boolean {
+export function isSameImage(a: string, b: string): boolean {
   const version = ({ tag, digest }: ImageName): string => digest || tag || "latest";
-  return fullRepository(one) === fullRepository(other) && version(parseImage(one)) === version(parseImage(other));
+  return fullRepository(a) === fullRepository(b) && version(parseImage(a)) === version(parseImage(b));
 }
 
 /** For a sentence: `checkout:v2`, or `checkout@sha256:` with twelve digits where it has no tag. */

@@ -15,7 +15,7 @@ export function jobStatus(job: JsonObject): JobStatus {
   const done = numberAt(job, 0, "status", "succeeded");
   const total = numberAt(job, 1, "spec", "completions");
   const condition = (type: string) =>
-    listAt(job, "status", "conditions").find((one) => textAt(one, "type") === type && textAt(one, "status") === "True");
+    listAt(job, "status", "conditions").find((c) => textAt(c, "type") === type && textAt(c, "status") === "True");
   if (condition("Complete") !== undefined) return { kind: "succeeded", done, total, message: `Job ${name} succeeded.` };
   const failed = condition("Failed");
   if (failed !== undefined) {
@@ -23,6 +23,6 @@ export function jobStatus(job: JsonObject): JobStatus {
     return { kind: "failed", done, total, message: `Job ${name} failed: ${why.replace(/\.$/, "")}.` };
   }
   const failures = numberAt(job, 0, "status", "failed");
-  const so = failures === 0 ? "" : `, ${counted(failures, "pod has", "pods have")} failed`;
-  return { kind: "running", done, total, message: `Job ${name} is running: ${done} of ${total} done${so}` };
+  const suffix = failures === 0 ? "" : `, ${counted(failures, "pod has", "pods have")} failed`;
+  return { kind: "running", done, total, message: `Job ${name} is running: ${done} of ${total} done${suffix}` };
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from "../core/kube/kube.ts";
 
 export function isNodeReady(node: KubeObject): boolean {
   return listAt(node, "status", "conditions").some(
-    (one) => textAt(one, "type") === "Ready" && textAt(one, "status") === "True",
+    (item) => textAt(item, "type") === "Ready" && textAt(item, "status") === "True",
   );
 }
 

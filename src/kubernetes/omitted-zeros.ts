@@ -7,7 +7,7 @@ import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
 import { displayedChange } from "../core/records/plan.ts";
 import { redactSide } from "./redact-diff.ts";
 
-/** Numbers and booleans of Kubernetes' own kinds that are `omitempty` and no pointers in Go: left out they are 0 or false. */
+/** These numbers and booleans of built-in kinds are `omitempty` and not pointers in Go, so absent means 0 or false. */
 const leftOutWhenZero: ReadonlySet<string> = new Set([
   "replicas",
   "minReadySeconds",
@@ -49,10 +49,10 @@ function filled(value: Json, other: Json | undefined): Json {
   return value;
 }
 
-function filledMap(one: JsonObject, other: JsonObject): JsonObject {
-  const own = Object.entries(one).map(([key, value]) => [key, filled(value, at(other, key))] as const);
+function filledMap(side: JsonObject, other: JsonObject): JsonObject {
+  const own = Object.entries(side).map(([key, value]) => [key, filled(value, at(other, key))] as const);
   const zeros = Object.entries(other).flatMap(([key, value]) => {
-    const zero = Object.hasOwn(one, key) || !leftOutWhenZero.has(key) ? undefined : zeroLike(value);
+    const zero = Object.hasOwn(side, key) || !leftOutWhenZero.has(key) ? undefined : zeroLike(value);
     return zero === undefined ? [] : [[key, zero] as const];
   });
   return Object.fromEntries([...own, ...zeros]);
@@ -63,8 +63,8 @@ function zeroLike(value: Json): Json | undefined {
   return typeof value === "boolean" ? false : undefined;
 }
 
-function filledList(one: readonly Json[], others: readonly Json[]): readonly Json[] {
-  return one.map((item) => {
+function filledList(side: readonly Json[], others: readonly Json[]): readonly Json[] {
+  return side.map((item) => {
     const other = others.find((candidate) => itemKey(candidate) !== "" && itemKey(candidate) === itemKey(item));
     if (!isJsonObject(item) || !isJsonObject(other)) return item;
     return withEmptyValue(filledMap(item, other), other);

@@ -29,7 +29,7 @@ export function onlyOwned(value: Json, owned: Fields): Json {
   if (elements.length === 0 && !isJsonObject(value)) return value;
   if (Array.isArray(value))
     return listAt(value).flatMap((item, index) => {
-      const element = elements.find((one) => one !== "." && isElement(one, item, index));
+      const element = elements.find((key) => key !== "." && isElement(key, item, index));
       return element === undefined ? [] : [onlyOwned(item, mapAt(owned, element))];
     });
   // Selectors are atomic: their manager owns all of their labels without listing them.

@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { parseQuantity } from "./quantity.ts";
 
-/** Containers together, or the largest init container with the sidecars before it, whichever is more; and the overhead. */
+/** Returns the overhead plus the larger of all containers together and the largest init container with the sidecars before it. */
 export function podRequestTotal(pod: JsonObject, resource: string): number {
   const amount = (value: Json | undefined): number =>
     typeof value === "string" || typeof value === "number" ? (parseQuantity(String(value)) ?? 0) : 0;
@@ -13,10 +13,10 @@ export function podRequestTotal(pod: JsonObject, resource: string): number {
   if (ofPod !== undefined) return amount(ofPod) + overhead;
   let sidecars = 0;
   let starting = 0;
-  for (const one of listAt(pod, "spec", "initContainers")) {
-    if (at(one, "restartPolicy") === "Always") sidecars += requested(one);
-    else starting = Math.max(starting, sidecars + requested(one));
+  for (const item of listAt(pod, "spec", "initContainers")) {
+    if (at(item, "restartPolicy") === "Always") sidecars += requested(item);
+    else starting = Math.max(starting, sidecars + requested(item));
   }
-  const running = listAt(pod, "spec", "containers").reduce<number>((sum, one) => sum + requested(one), sidecars);
+  const running = listAt(pod, "spec", "containers").reduce<number>((sum, item) => sum + requested(item), sidecars);
   return Math.max(running, starting, sidecars) + overhead;
 }

@@ -42,7 +42,7 @@ export const startFailures: ReadonlySet<string> = new Set([
 export function podState(pod: JsonObject): PodState {
   const phase = parsePhase(textAt(pod, "status", "phase"));
   const containers = containerStatuses(pod, "init-first");
-  const restarts = containers.reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
+  const restarts = containers.reduce<number>((sum, item) => sum + numberAt(item, 0, "restartCount"), 0);
   const ready = isTrue(condition(pod, "Ready"));
   return { phase, ready: ready && phase === "Running", restarts, trouble: podProblem(pod, phase, ready, containers) };
 }
@@ -88,7 +88,7 @@ function podProblem(
   if (phase === "Pending") {
     const waiting = containers
       .map((container) => textAt(container, "state", "waiting", "reason"))
-      .find((one) => one !== "");
+      .find((item) => item !== "");
     return { reason: waiting ?? "Pending", since: created, rank: 3, graceMs: startingGraceMs };
   }
   const crashed = lastReason(containers.filter((container) => at(container, "ready") !== true));
@@ -114,9 +114,9 @@ function lastChange(pod: JsonObject, created: number): number {
 }
 
 const condition = (pod: JsonObject, type: string): Json | undefined =>
-  listAt(pod, "status", "conditions").find((one) => textAt(one, "type") === type);
+  listAt(pod, "status", "conditions").find((item) => textAt(item, "type") === type);
 
-const isTrue = (one: Json | undefined): boolean => textAt(one, "status") === "True";
+const isTrue = (item: Json | undefined): boolean => textAt(item, "status") === "True";
 
 const time = (text: string): number => {
   const ms = Date.parse(text);

@@ -7,7 +7,7 @@ import { rolloutHash } from "./argo-rollout.ts";
  * and the template's hash, which the pod has as a label.
  */
 export function podWorkloadKey(pod: JsonObject): string {
-  const owner = listAt(pod, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  const owner = listAt(pod, "metadata", "ownerReferences").find((ref) => at(ref, "controller") === true);
   if (owner === undefined) return "";
   const kind = textAt(owner, "kind");
   const name = textAt(owner, "name");

@@ -6,7 +6,7 @@ import { type BotAccount, botSubject, mergeRules } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding, type Rule, scopedRbacObjects } from "./rbac-objects.ts";
 import type { ReadRule } from "./rbac-own.ts";
 
-/** That of the bot without `installation`. */
+/** The watches user of a bot that has no `installation`. */
 export const watchesUser = watchesUserName(undefined);
 
 export function watchAccountObjects(
@@ -37,7 +37,7 @@ const listAndWatch = (group: string, resources: readonly string[]): Rule => ({
   verbs: ["list", "watch"],
 });
 
-/** A change of these makes the topic `jobs` look. Without them it looks every five minutes. */
+/** A change of these kinds makes the topic `jobs` run its check. Without these rights it checks every five minutes. */
 const jobRules: readonly Rule[] = [
   listAndWatch("batch", ["cronjobs", "jobs"]),
   listAndWatch("sparkoperator.k8s.io", ["scheduledsparkapplications", "sparkapplications"]),

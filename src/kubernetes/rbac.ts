@@ -181,18 +181,18 @@ export function catalogueRules({ granted }: Pick<RbacInput, "granted">): readonl
 /** The bot ends grants with its own rights, so that this also works for people who have left. */
 export function endRules({ granted }: Pick<RbacInput, "granted">): ScopedRules {
   const verbs = ["get", "delete"];
-  const one = (group: string, resources: readonly string[]): readonly Rule[] => [
+  const rules = (group: string, resources: readonly string[]): readonly Rule[] => [
     { apiGroups: [group], resources, verbs },
   ];
   const isInNamespaces = granted.clusterRoles.length + granted.roles.length > 0;
   return {
-    namespaces: isInNamespaces ? one(rbac, ["rolebindings"]) : [],
-    accounts: granted.accounts === null ? [] : one("", ["serviceaccounts", "secrets"]),
-    cluster: granted.wide.length === 0 ? [] : one(rbac, ["clusterrolebindings"]),
+    namespaces: isInNamespaces ? rules(rbac, ["rolebindings"]) : [],
+    accounts: granted.accounts === null ? [] : rules("", ["serviceaccounts", "secrets"]),
+    cluster: granted.wide.length === 0 ? [] : rules(rbac, ["clusterrolebindings"]),
   };
 }
 
-/** Binding a role is a right and no call; reads are in the bot's own role. */
+/** Leaves out `bind`, which is a right and not a call, and reads, which are in the bot's own role. */
 function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRules {
   const acts = (pick: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
     const called = roles.flatMap(({ rules }) => pick(rules)).filter(({ verbs }) => !verbs.includes("bind"));
@@ -263,10 +263,10 @@ export function mergeRules(rules: readonly Rule[]): readonly Rule[] {
     [...verbsOf].sort(),
     ([key, verbs]) => `${key.split(" ")[0]} ${[...verbs].sort().join(",")}`,
   );
-  const general = [...alike.values()].map((some) => ({
-    apiGroups: [some[0]?.[0].split(" ")[0] ?? ""],
-    resources: some.map(([key]) => key.split(" ")[1] ?? ""),
-    verbs: [...(some[0]?.[1] ?? [])].sort(),
+  const general = [...alike.values()].map((group) => ({
+    apiGroups: [group[0]?.[0].split(" ")[0] ?? ""],
+    resources: group.map(([key]) => key.split(" ")[1] ?? ""),
+    verbs: [...(group[0]?.[1] ?? [])].sort(),
   }));
   return [...general, ...named.values()];
 }

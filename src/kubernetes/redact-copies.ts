@@ -16,7 +16,7 @@ const kindSecret = new RegExp(`${key("kind")}\\s*\\\\*["']?Secret(?:List)?(?![A-
 const values = new RegExp(key("(?:data|stringData)"));
 /** A step of a patch that a tool keeps, to repeat or to undo it (RFC 6902). */
 const patchOfValues = new RegExp(`${key("path")}\\s*\\\\*["']?/(?:data|stringData)(?![A-Za-z])`);
-/** Matches it in one line, or wrapped as `base64` wraps it. */
+/** Matches base64 on one line, or wrapped as the `base64` command wraps it. */
 const packed = /(?:[A-Za-z0-9+/_-]{60,}(?:\s|\\+[nr])+)+[A-Za-z0-9+/_-]*={0,2}|[A-Za-z0-9+/_-]{24,}={0,2}/g;
 
 /** Returns the text and every text packed in it as base64, compressed or not. null if that exceeds the limits. */
@@ -75,7 +75,7 @@ function unpack(run: string): { readonly text: string } | "too large" | null {
   }
 }
 
-/** gzip as Helm and Rancher keep it, zlib and zstd as libraries write it, zip as some operators do; null of anything else. */
+/** Reads gzip (Helm and Rancher), zlib and zstd (libraries) and zip (some operators). Returns null for anything else. */
 function decompress(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
   // Truncated data is read as far as it goes.

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { tagFields, tagSecret } from "./redact.ts";
 
-/** A process has one, so that no code can show a difference without it. It is random until the bot sets its own. */
+/** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
 let processKey: Uint8Array | null = null;
 
 /** With the bot's kept key, a card and its form have the same tags on every replica and after a restart. */

@@ -41,7 +41,7 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   const learn = (value: Json): void => {
     for (const object of Array.isArray(value) ? listAt(value) : [value])
       for (const field of ["name", "namespace"]) names.add(textAt(object, "metadata", field));
-    for (const one of collectSecretValues(value)) search.add(one);
+    for (const secret of collectSecretValues(value)) search.add(secret);
   };
 
   const found = (text: string): readonly Found[] =>
@@ -68,7 +68,7 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
     return others.slice(1).some((layer) => found(layer).length > 0) ? whole(text) : shown;
   };
 
-  /** Of a text that may name what a Secret holds, and may be no copy of one. */
+  /** For a text that may contain a Secret's value and stay readable. It is hidden only if it may be a copy of a Secret. */
   const hideCopy = (text: string): string => (decodeLayers(text)?.some(isSecretText) === false ? text : whole(text));
 
   const hideIn = (value: Json, place: Place): Json => {
@@ -122,9 +122,9 @@ const outcomeKinds: ReadonlySet<unknown> = new Set(["refusal", "refused", "stale
 const unexpected = /(Kind=Secret\b.*?: expected [^,;]+, got )[^;]+/gs;
 
 /** Hides secret values in a refusal or outcome. Webhooks and validation quote the values that they refuse. */
-export function hideSecretsInOutcome<T>({ hide }: Pick<KnownSecrets, "hide">, said: T): T {
-  if (typeof said !== "object" || said === null || !("kind" in said) || !outcomeKinds.has(said.kind)) return said;
-  const words = Object.entries(said).map(([field, value]): [string, unknown] => {
+export function hideSecretsInOutcome<T>({ hide }: Pick<KnownSecrets, "hide">, data: T): T {
+  if (typeof data !== "object" || data === null || !("kind" in data) || !outcomeKinds.has(data.kind)) return data;
+  const fields = Object.entries(data).map(([field, value]): [string, unknown] => {
     if (field === "refusal") return [field, hideSecretsInOutcome({ hide }, value)];
     if (field === "faults") return [field, hide(value as Json)];
     return [
@@ -134,5 +134,5 @@ export function hideSecretsInOutcome<T>({ hide }: Pick<KnownSecrets, "hide">, sa
         : value,
     ];
   });
-  return Object.fromEntries(words) as T;
+  return Object.fromEntries(fields) as T;
 }

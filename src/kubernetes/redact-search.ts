@@ -44,7 +44,7 @@ export class SecretSearch {
     }
   }
 
-  /** From left to right, the longest at each place; none overlap. */
+  /** Finds matches from left to right, the longest at each position, without overlaps. */
   in(text: string): readonly Found[] {
     const found: Found[] = [];
     if (this.#needles.size === 0) return found;
@@ -79,11 +79,11 @@ function matchEnd(text: string, at: number, { text: needle, isPacked }: Needle):
 function buildNeedles(value: Buffer): readonly Needle[] {
   const text = value.toString("utf8");
   const plain = Buffer.from(text, "utf8").equals(value) ? textEncodings(text) : [];
-  const unique = (texts: readonly string[]) => [...new Set(texts)].filter((one) => one.length >= head);
+  const unique = (texts: readonly string[]) => [...new Set(texts)].filter((form) => form.length >= head);
   return [
-    ...unique(plain).map((one) => ({ text: one, value, isPacked: false })),
-    ...unique(base64Encodings(value)).map((one) => ({ text: one, value, isPacked: true })),
-    ...unique(hex(value)).map((one) => ({ text: one, value, isPacked: false })),
+    ...unique(plain).map((form) => ({ text: form, value, isPacked: false })),
+    ...unique(base64Encodings(value)).map((form) => ({ text: form, value, isPacked: true })),
+    ...unique(hex(value)).map((form) => ({ text: form, value, isPacked: false })),
   ];
 }
 
@@ -95,16 +95,16 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** As it is, and as JSON, Go's JSON, JSON within JSON, JSON in ASCII, YAML's single quotes, HTML, shells and URLs write it. */
+/** Returns the text as is, and encoded for JSON, Go's JSON, nested JSON, ASCII JSON, YAML's single quotes, HTML, shells and URLs. */
 function textEncodings(text: string): readonly string[] {
-  const inJson = (one: string): string => JSON.stringify(one).slice(1, -1);
-  const inGo = (one: string): string =>
-    inJson(one).replace(/[<>&]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`);
-  // Files, which nobody puts into a URL.
+  const inJson = (form: string): string => JSON.stringify(form).slice(1, -1);
+  const inGo = (form: string): string =>
+    inJson(form).replace(/[<>&]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`);
+  // A text this long is a file, which nobody puts into a URL.
   if (text.length > 10_000) return [text, inJson(text), inGo(text)];
   const url = encodeURIComponent(text.toWellFormed());
-  const inAscii = (one: string): string =>
-    one.replace(/[^ -~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  const inAscii = (form: string): string =>
+    form.replace(/[^ -~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
   const inHtml = text.replace(/[&<>"']/g, (letter) => entities[letter] ?? letter);
   return [
     text,
@@ -142,5 +142,5 @@ function base64Encodings(value: Buffer): readonly string[] {
     const whole = Math.floor(((before + value.length) * 8) / 6);
     return packed.slice(Math.ceil((before * 8) / 6), whole);
   });
-  return all.flatMap((one) => [one, one.replaceAll("+", "-").replaceAll("/", "_")]);
+  return all.flatMap((form) => [form, form.replaceAll("+", "-").replaceAll("/", "_")]);
 }

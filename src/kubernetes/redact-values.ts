@@ -56,12 +56,12 @@ function flowValues(layer: string): readonly Buffer[] {
     .matchAll(/\b(data|stringData)["']?\s*:\s*\{([^{}]*)\}/g);
   return [...maps].flatMap(([, field, pairs = ""]) =>
     [...pairs.matchAll(/:\s*(?:"([^"]*)"|'([^']*)'|([^\s"',][^,]*))/g)].flatMap(([, ...found]) =>
-      fieldValues(field, found.find((one) => one !== undefined) ?? ""),
+      fieldValues(field, found.find((part) => part !== undefined) ?? ""),
     ),
   );
 }
 
-/** `data:` with its values on lines of their own. No reader of YAML: what it misses is hidden with the copy itself. */
+/** Reads `data:` with one value per line. It is not a YAML parser: what it misses is hidden with the copy itself. */
 function yamlValues(layer: string): readonly Buffer[] {
   const found: Buffer[] = [];
   // Where the map begins and where its present value does; -1 outside of one.

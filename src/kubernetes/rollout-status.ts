@@ -3,7 +3,7 @@ import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json/json
 
 export interface RolloutStatus {
   readonly kind: "progressing" | "done" | "failed" | "unsupported";
-  /** Pods that are as they shall be, of `total`. */
+  /** The pods that are in the desired state, out of `total`. */
   readonly done: number;
   readonly total: number;
   readonly message: string;
@@ -30,11 +30,11 @@ export function rolloutStatus(object: JsonObject): RolloutStatus {
 
 function deploymentStatus(object: JsonObject): RolloutStatus {
   const name = JSON.stringify(textAt(object, "metadata", "name"));
-  const wanted = numberAt(object, 1, "spec", "replicas");
+  const desired = numberAt(object, 1, "spec", "replicas");
   const updated = status(object, "updatedReplicas");
   const available = status(object, "availableReplicas");
   const replicas = status(object, "replicas");
-  const counts = { done: Math.min(available, updated), total: wanted };
+  const counts = { done: Math.min(available, updated), total: desired };
   if (generation(object) > status(object, "observedGeneration")) {
     return { kind: "progressing", ...counts, message: "Waiting for deployment spec update to be observed..." };
   }
@@ -42,8 +42,8 @@ function deploymentStatus(object: JsonObject): RolloutStatus {
     return { kind: "failed", ...counts, message: `deployment ${name} exceeded its progress deadline` };
   }
   const waits = `Waiting for deployment ${name} rollout to finish:`;
-  if (updated < wanted) {
-    const message = `${waits} ${updated} out of ${wanted} new replicas have been updated...`;
+  if (updated < desired) {
+    const message = `${waits} ${updated} out of ${desired} new replicas have been updated...`;
     return { kind: "progressing", ...counts, message };
   }
   if (replicas > updated) {
@@ -66,51 +66,51 @@ function hasTimedOut(object: JsonObject): boolean {
 
 function daemonSetStatus(object: JsonObject): RolloutStatus {
   const name = JSON.stringify(textAt(object, "metadata", "name"));
-  const wanted = status(object, "desiredNumberScheduled");
+  const desired = status(object, "desiredNumberScheduled");
   const updated = status(object, "updatedNumberScheduled");
   const available = status(object, "numberAvailable");
-  const counts = { done: Math.min(available, updated), total: wanted };
+  const counts = { done: Math.min(available, updated), total: desired };
   if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
   if (generation(object) > status(object, "observedGeneration")) {
     return { kind: "progressing", ...counts, message: "Waiting for daemon set spec update to be observed..." };
   }
   const waits = `Waiting for daemon set ${name} rollout to finish:`;
-  if (updated < wanted) {
+  if (updated < desired) {
     return {
       kind: "progressing",
       ...counts,
-      message: `${waits} ${updated} out of ${wanted} new pods have been updated...`,
+      message: `${waits} ${updated} out of ${desired} new pods have been updated...`,
     };
   }
-  if (available < wanted) {
+  if (available < desired) {
     return {
       kind: "progressing",
       ...counts,
-      message: `${waits} ${available} of ${wanted} updated pods are available...`,
+      message: `${waits} ${available} of ${desired} updated pods are available...`,
     };
   }
   return { kind: "done", ...counts, message: `daemon set ${name} successfully rolled out` };
 }
 
 function statefulSetStatus(object: JsonObject): RolloutStatus {
-  const wanted = numberAt(object, 1, "spec", "replicas");
+  const desired = numberAt(object, 1, "spec", "replicas");
   const ready = status(object, "readyReplicas");
   const updated = status(object, "updatedReplicas");
-  const counts = { done: ready, total: wanted };
+  const counts = { done: ready, total: desired };
   if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
   const observed = status(object, "observedGeneration");
   if (observed === 0 || generation(object) > observed) {
     return { kind: "progressing", ...counts, message: "Waiting for statefulset spec update to be observed..." };
   }
-  if (ready < wanted) {
-    return { kind: "progressing", ...counts, message: `Waiting for ${wanted - ready} pods to be ready...` };
+  if (ready < desired) {
+    return { kind: "progressing", ...counts, message: `Waiting for ${desired - ready} pods to be ready...` };
   }
-  if (at(object, "spec", "updateStrategy", "rollingUpdate") !== undefined) return partitioned(object, wanted, updated);
+  if (at(object, "spec", "updateStrategy", "rollingUpdate") !== undefined) return partitioned(object, desired, updated);
   const newest = textAt(object, "status", "updateRevision");
   const current = textAt(object, "status", "currentRevision");
   if (newest !== current) {
     const message = `waiting for statefulset rolling update to complete ${updated} pods at revision ${newest}...`;
-    return { kind: "progressing", done: updated, total: wanted, message };
+    return { kind: "progressing", done: updated, total: desired, message };
   }
   const atRevision = status(object, "currentReplicas");
   return {
@@ -120,9 +120,9 @@ function statefulSetStatus(object: JsonObject): RolloutStatus {
   };
 }
 
-function partitioned(object: JsonObject, wanted: number, updated: number): RolloutStatus {
+function partitioned(object: JsonObject, desired: number, updated: number): RolloutStatus {
   const partition = at(object, "spec", "updateStrategy", "rollingUpdate", "partition");
-  const total = typeof partition === "number" ? wanted - partition : wanted;
+  const total = typeof partition === "number" ? desired - partition : desired;
   const counts = { done: updated, total };
   if (typeof partition === "number" && updated < total) {
     const message = `Waiting for partitioned roll out to finish: ${updated} out of ${total} new pods have been updated...`;

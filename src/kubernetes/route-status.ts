@@ -4,7 +4,7 @@ import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../
 
 interface Trouble {
   readonly message: string;
-  /** Its controller reports, and only has not got to the latest change. */
+  /** The controller does report, but has not reached the latest change yet. */
   readonly isBehind?: true;
 }
 
@@ -25,7 +25,7 @@ function routeTroubles(route: JsonObject): readonly Trouble[] {
 function findTrouble(route: JsonObject, parent: Json): Trouble | null {
   const name = `${textAt(parent, "kind") || "Gateway"} ${textAt(parent, "name")}`;
   const reports = reportsOn(route, parent)
-    .map((one) => listAt(one, "conditions").filter((it) => ["Accepted", "ResolvedRefs"].includes(textAt(it, "type"))))
+    .map((item) => listAt(item, "conditions").filter((it) => ["Accepted", "ResolvedRefs"].includes(textAt(it, "type"))))
     .filter((conditions) => conditions.some((condition) => textAt(condition, "type") === "Accepted"));
   if (reports.length === 0) return { message: `${name} has not accepted the route.` };
   const generationOf = (conditions: readonly Json[]): number =>
@@ -37,7 +37,7 @@ function findTrouble(route: JsonObject, parent: Json): Trouble | null {
   const refusing = reports
     .filter((conditions) => generationOf(conditions) === latest)
     .flat()
-    .find((one) => textAt(one, "status") !== "True");
+    .find((item) => textAt(item, "status") !== "True");
   if (refusing !== undefined) return { message: `${name} rejects the route (${textAt(refusing, "reason")}).` };
   if (isCurrent) return null;
   return {
@@ -55,10 +55,10 @@ function reportsOn(route: JsonObject, parent: Json): readonly Json[] {
     ].join("/");
   const wanted = mapAt(parent);
   const onParent = listAt(route, "status", "parents").filter(
-    (one) => identity(mapAt(one, "parentRef")) === identity(parent),
+    (item) => identity(mapAt(item, "parentRef")) === identity(parent),
   );
   const where = (fits: (reported: Json | undefined, named: Json | undefined) => boolean) =>
-    onParent.filter((one) => ["sectionName", "port"].every((key) => fits(mapAt(one, "parentRef")[key], wanted[key])));
+    onParent.filter((item) => ["sectionName", "port"].every((key) => fits(mapAt(item, "parentRef")[key], wanted[key])));
   const exact = where((reported, named) => reported === named);
   return exact.length > 0 ? exact : where((reported, named) => reported === named || !reported || !named);
 }

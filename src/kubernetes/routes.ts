@@ -24,22 +24,22 @@ export const rulesPath = (route: JsonObject): readonly string[] => ["spec", isIs
 export const routeRules = (route: JsonObject): readonly Json[] => listAt(route, ...rulesPath(route));
 
 export function ruleBackends(route: JsonObject, rule: Json): readonly Backend[] {
-  return listAt(rule, backendsKey(route)).map((one, _index, all) => {
+  return listAt(rule, backendsKey(route)).map((item, _index, all) => {
     if (!isIstio(route)) {
-      const kind = textAt(one, "kind") || "Service";
-      const name = [textAt(one, "name"), textAt(one, "namespace")].filter(Boolean).join(".");
+      const kind = textAt(item, "kind") || "Service";
+      const name = [textAt(item, "name"), textAt(item, "namespace")].filter(Boolean).join(".");
       const host = kind === "Service" ? name : `${kind}:${name}`;
-      return { id: host, host, subset: "", weight: numberAt(one, 1, "weight") };
+      return { id: host, host, subset: "", weight: numberAt(item, 1, "weight") };
     }
-    const [host, subset] = [textAt(one, "destination", "host"), textAt(one, "destination", "subset")];
+    const [host, subset] = [textAt(item, "destination", "host"), textAt(item, "destination", "subset")];
     // Istio sends everything to a single destination, whatever its weight.
-    const weight = all.length === 1 ? 100 : numberAt(one, 0, "weight");
+    const weight = all.length === 1 ? 100 : numberAt(item, 0, "weight");
     return { id: subset === "" ? host : `${host}/${subset}`, host, subset, weight };
   });
 }
 
 export function weightPercent({ weight }: Backend, all: readonly Backend[]): number {
-  return weight === 0 ? 0 : (100 * weight) / all.reduce((sum, one) => sum + one.weight, 0);
+  return weight === 0 ? 0 : (100 * weight) / all.reduce((sum, item) => sum + item.weight, 0);
 }
 
 /** A rule with a single backend, such as a preview by header, is not part of a canary. */

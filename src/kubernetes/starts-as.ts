@@ -12,9 +12,9 @@ export function startsAs(set: JsonObject): string {
   const template = withoutHash(mapAt(set, "spec", "template"));
   const annotations = Object.entries(mapAt(template, "metadata", "annotations"));
   const { [rolloutHash]: _, ...labels } = mapAt(template, "metadata", "labels");
-  const containers = listAt(template, "spec", "containers").map((one) => ({
-    ...mapAt(one),
-    env: listAt(one, "env").filter((variable) => !textAt(variable, "name").startsWith("STAKATER_")),
+  const containers = listAt(template, "spec", "containers").map((item) => ({
+    ...mapAt(item),
+    env: listAt(item, "env").filter((variable) => !textAt(variable, "name").startsWith("STAKATER_")),
   }));
   return canonicalJson({
     labels,

@@ -38,13 +38,13 @@ function oneHunk(old: readonly string[], now: readonly string[]): string {
   const from = Math.max(0, start - context);
   const lead = old.slice(from, start);
   const tail = old.slice(old.length - end, old.length - end + context);
-  const gone = old.slice(start, old.length - end);
-  const come = now.slice(start, now.length - end);
+  const removed = old.slice(start, old.length - end);
+  const added = now.slice(start, now.length - end);
   const span = (lines: readonly string[]): string => {
     const count = lead.length + lines.length + tail.length;
     return `${count === 0 ? 0 : from + 1},${count}`;
   };
   const marked = (sign: string, lines: readonly string[]) => lines.map((line) => `${sign}${line}\n`).join("");
-  const body = `${marked(" ", lead)}${marked("-", gone)}${marked("+", come)}${marked(" ", tail)}`;
-  return `@@ -${span(gone)} +${span(come)} @@\n${body}`;
+  const body = `${marked(" ", lead)}${marked("-", removed)}${marked("+", added)}${marked(" ", tail)}`;
+  return `@@ -${span(removed)} +${span(added)} @@\n${body}`;
 }

@@ -4,11 +4,11 @@ import { at, isJsonObject, type Json, listAt, textAt } from "../core/json/json.t
 
 /** The names of a list's items, if each has one of its own. */
 export function itemNames(list: readonly Json[]): readonly string[] | null {
-  const names = list.map((one) => textAt(one, "name"));
+  const names = list.map((item) => textAt(item, "name"));
   return names.includes("") || new Set(names).size < names.length ? null : names;
 }
 
-/** Makes in the live value the changes from `old` to `next`, and keeps what the server and others have added. */
+/** Applies the changes from `old` to `next` to the live value, and keeps what the server and others have added. */
 export function mergeValue(live: Json | undefined, old: Json | undefined, next: Json | undefined): Json | undefined {
   if (old !== undefined && next !== undefined && canonicalJson(old) === canonicalJson(next)) return live;
   if (old === undefined && next === undefined) return live;
@@ -22,7 +22,7 @@ export function mergeValue(live: Json | undefined, old: Json | undefined, next: 
   if (!Array.isArray(live) || !Array.isArray(next)) return next;
   const [ofLive, ofNext] = [itemNames(listAt(live)), itemNames(listAt(next))];
   if (ofLive === null || ofNext === null) return next;
-  const named = (list: Json | undefined, name: string) => listAt(list).find((one) => textAt(one, "name") === name);
+  const named = (list: Json | undefined, name: string) => listAt(list).find((item) => textAt(item, "name") === name);
   return [...new Set([...ofLive, ...ofNext])].flatMap((name) => {
     const item = mergeValue(named(live, name), named(old, name), named(next, name));
     return item === undefined ? [] : [item];

@@ -57,7 +57,7 @@ export interface ComparedVersions {
   readonly where: readonly { readonly version: string; readonly clusters: readonly string[] }[];
 }
 
-/** A promotion adds the digest to a tag, which makes no other version of it. */
+/** A promotion adds the digest to a tag, which does not make it another version. */
 export function isOneVersion(images: readonly string[]): boolean {
   const names = images.map((image) => parseImage(shortImage(image)));
   const digests = new Set(names.map(({ digest }) => digest).filter(Boolean));
@@ -67,7 +67,7 @@ export function isOneVersion(images: readonly string[]): boolean {
 /** Differences first, and Kubernetes before workloads. Registries don't count: clusters often pull from their own mirror. */
 export function compareVersions(running: readonly RunningVersion[]): readonly ComparedVersions[] {
   const minor = (version: string): string => version.split(".", 2).join(".");
-  const planes = new Map(running.filter(({ what }) => what === controlPlane).map((one) => [one.cluster, one.version]));
+  const planes = new Map(running.filter(({ what }) => what === controlPlane).map((row) => [row.cluster, row.version]));
   const lags = ({ what, cluster, version }: RunningVersion): boolean =>
     what === allNodes && minor(planes.get(cluster) ?? version) !== minor(version);
   const rank = ({ differs, what }: ComparedVersions): number => (differs ? 0 : 2) + (what.includes("/") ? 1 : 0);
@@ -75,12 +75,12 @@ export function compareVersions(running: readonly RunningVersion[]): readonly Co
     .map(([what, all]) => {
       const alike = Map.groupBy(
         Map.groupBy(all, ({ cluster }) => cluster),
-        ([, some]) => versionText(some),
+        ([, rows]) => versionText(rows),
       );
       return {
         what,
-        differs: !isOneVersion(all.map(({ version }) => version)) || all.some((one) => one.isRolling || lags(one)),
-        where: [...alike].map(([version, some]) => ({ version, clusters: some.map(([cluster]) => cluster).sort() })),
+        differs: !isOneVersion(all.map(({ version }) => version)) || all.some((row) => row.isRolling || lags(row)),
+        where: [...alike].map(([version, rows]) => ({ version, clusters: rows.map(([cluster]) => cluster).sort() })),
       };
     })
     .sort((a, b) => rank(a) - rank(b) || a.what.localeCompare(b.what));

@@ -34,11 +34,11 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
     const role = roles.get(`${kind === "ClusterRole" ? "" : namespace}/${name}`);
     if (role === undefined) unknown.add(`${kind} ${name}`);
     if (role === undefined || !rulesOf(role).some((rule) => covers(rule, access))) return [];
-    const by = { binding: textAt(binding, "metadata", "name"), role: name, namespace: namespace || null };
+    const via = { binding: textAt(binding, "metadata", "name"), role: name, namespace: namespace || null };
     return listAt(binding, "subjects").map((subject): Holder => {
       const account = textAt(subject, "kind") === "ServiceAccount";
       const place = account ? `${textAt(subject, "namespace") || namespace}/` : "";
-      return { kind: textAt(subject, "kind"), name: `${place}${textAt(subject, "name")}`, ...by };
+      return { kind: textAt(subject, "kind"), name: `${place}${textAt(subject, "name")}`, ...via };
     });
   });
   return { holders, unknownRoles: [...unknown].sort() };
@@ -47,7 +47,7 @@ export function findHolders(access: Access, bindings: readonly JsonObject[], rol
 function covers(rule: RightsRule, { verb, group, resource, subresource, name }: Access): boolean {
   const whole = subresource === undefined ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
   const has = (list: readonly string[], ...wanted: readonly string[]): boolean =>
-    list.some((one) => one === "*" || wanted.includes(one));
+    list.some((item) => item === "*" || wanted.includes(item));
   const isNamed = rule.resourceNames.length === 0 || (name !== undefined && rule.resourceNames.includes(name));
   return has(rule.verbs, verb) && has(rule.apiGroups, group) && has(rule.resources, ...whole) && isNamed;
 }

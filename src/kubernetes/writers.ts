@@ -10,7 +10,7 @@ export const secondsAt = (value: Json, ...path: readonly string[]): number =>
 /** Leaves out status updates, which are not changes, and the second manager that holds the last-applied annotation. */
 export const managedWrites = (object: JsonObject): readonly Json[] =>
   listAt(object, "metadata", "managedFields").filter(
-    (one) => textAt(one, "subresource") !== "status" && textAt(one, "manager") !== annotationManager,
+    (item) => textAt(item, "subresource") !== "status" && textAt(item, "manager") !== annotationManager,
   );
 
 /** Returns the manager of a spec field, for writes without a time such as `scale`. null if it has none or several. */
@@ -19,7 +19,7 @@ export const findManager = (object: JsonObject, field: string): string | null =>
 
 /** The same for any path, written as managedFields do. */
 export function ownerAt(object: JsonObject, path: readonly string[]): string | null {
-  const owners = managedWrites(object).filter((one) => at(one, "fieldsV1", ...path) !== undefined);
+  const owners = managedWrites(object).filter((item) => at(item, "fieldsV1", ...path) !== undefined);
   const [first, ...others] = new Set(owners.map((owner) => textAt(owner, "manager")));
   return others.length > 0 ? null : first || null;
 }

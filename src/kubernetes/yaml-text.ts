@@ -12,7 +12,7 @@ export function yamlText(value: Json): string {
   return exactYaml(maskFields(value, () => "***"));
 }
 
-/** Hides nothing. YAML with sorted keys, unseen characters as escapes, and strings of several lines as blocks; ends in a line end. */
+/** Renders YAML with sorted keys, escaped invisible characters, multi-line strings as blocks and a final newline. Hides nothing. */
 export function exactYaml(value: Json): string {
   const lines = yamlLines(value, "");
   return `${lines.join("\n")}\n`;

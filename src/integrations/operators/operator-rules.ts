@@ -27,7 +27,7 @@ export function checkCanRegister(registry: Registry, next: RegisteredOperator): 
       );
   }
   const routeOf = (operator: RegisteredOperator | null, name: string) => {
-    const type = operator?.types.find((one) => one.name === name);
+    const type = operator?.types.find((entry) => entry.name === name);
     return `${type?.stream} ${type?.command} ${type?.query}`;
   };
   const before = findOperator(registry, next.name);
@@ -46,13 +46,13 @@ export function checkCanDelete(registry: Registry, name: string, listed: readonl
   return hasDependents(`The operator ${name} can't be deleted`, [...ids]);
 }
 
-function hasDependents(what: string, ids: readonly string[]): Refusal | null {
+function hasDependents(prefix: string, ids: readonly string[]): Refusal | null {
   const [workspace, name] = ids[0]?.split("/") ?? [];
   if (workspace === undefined || name === undefined) return null;
   const named = `${ids.slice(0, 5).join(", ")}${ids.length > 5 ? ", …" : ""}`;
   return refuse(
     "target-refuses",
-    `${what}: it has ${counted(ids.length, "dependent resource")} (${named}).`,
+    `${prefix}: it has ${counted(ids.length, "dependent resource")} (${named}).`,
     `Delete ${ids.length === 1 ? "it" : "them"} first: \`/ops ${commandOn("delete", { workspace, name })}\``,
   );
 }

@@ -53,7 +53,7 @@ export function stillRuns({ state }: FoundResource): Refusal {
   return refuse("target-locked", message, `Wait for its end, or stop it: \`/ops ${commandOn("stop", state)}\``);
 }
 
-/** null where the spec may be sent. `hint` says how to correct it. */
+/** Returns null if the spec may be sent. `hint` says how to correct it. */
 export async function specRefusal(
   on: Connected,
   server: Server,
@@ -79,23 +79,23 @@ export async function specRefusal(
 export async function placeFor(
   on: Connected,
   registry: Registry,
-  wanted: Server & Place,
+  target: Server & Place,
 ): Promise<FoundResource | Refusal> {
-  const { operator, type, workspace } = wanted;
+  const { operator, type, workspace } = target;
   if (!serves(operator, workspace))
     return refuse(
       "no-such-namespace",
       `The operator ${operator.name} is not enabled in the workspace ${workspace}.`,
       `Add -w ${operator.workspaces.slice(0, 5).join(" or -w ")}.`,
     );
-  const owner = claimedBy(registry, wanted);
+  const owner = claimedBy(registry, target);
   if (owner !== null && owner.type !== type)
     return refuse(
       "duplicate-object",
-      `${resourceId(wanted)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
-      `Choose another name, or delete it first: \`/ops ${commandOn("delete", wanted)}\``,
+      `${resourceId(target)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
+      `Choose another name, or delete it first: \`/ops ${commandOn("delete", target)}\``,
     );
-  const state = await askState(on, wanted, wanted);
+  const state = await askState(on, target, target);
   return isRefusal(state) ? state : { operator, type, state };
 }
 
@@ -121,7 +121,7 @@ export function applyDraft(found: FoundResource, declared: Declared, verb: strin
     plan: {
       ...draft.plan,
       decidedAs: asVerb(verb, found),
-      alsoDecidedAs: [{ verb: "apply", args: {} }, ...also.map((one) => asVerb(one, found))],
+      alsoDecidedAs: [{ verb: "apply", args: {} }, ...also.map((other) => asVerb(other, found))],
     },
   };
 }

@@ -30,9 +30,9 @@ async function ask({ broker }: Connected, server: Server, query: JsonObject): Pr
 
 export async function askState(on: Connected, server: Server, place: wire.Place): Promise<wire.State | Refusal> {
   const { workspace, name } = place;
-  const asked = await ask(on, server, { query: "get", workspace, name });
-  if (isRefusal(asked)) return asked;
-  const { state } = asked.reply;
+  const answer = await ask(on, server, { query: "get", workspace, name });
+  if (isRefusal(answer)) return answer;
+  const { state } = answer.reply;
   if (!isState(state) || state.workspace !== workspace || state.name !== name) return notUnderstood(server);
   const { status, generation, resource, run, commands, doubt } = state;
   return { workspace, name, status, generation, resource, run, commands, doubt };
@@ -44,9 +44,9 @@ export async function askRows(
   server: Server,
   workspace: string | null,
 ): Promise<readonly wire.Row[] | Refusal> {
-  const asked = await ask(on, server, { query: "list", workspace });
-  if (isRefusal(asked)) return asked;
-  const rows = asked.reply.resources;
+  const answer = await ask(on, server, { query: "list", workspace });
+  if (isRefusal(answer)) return answer;
+  const rows = answer.reply.resources;
   const isAskedFor = (row: Json): row is wire.Row => isRow(row) && (workspace === null || row.workspace === workspace);
   return Array.isArray(rows) && rows.every(isAskedFor) ? rows : notUnderstood(server);
 }

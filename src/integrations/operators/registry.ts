@@ -29,7 +29,7 @@ export type RegisteredOperator = {
   readonly owner: string;
   readonly description: string;
   readonly tags: readonly string[];
-  /** Empty: all. */
+  /** An empty list means all workspaces. */
   readonly workspaces: readonly string[];
   readonly types: readonly ResourceType[];
 };

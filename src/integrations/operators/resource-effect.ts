@@ -104,7 +104,7 @@ export function resourceEffect(
     async readState() {
       const now = await state();
       if (isRefusal(now)) return now;
-      if (now.commands.some((one) => one.key === key)) return "done";
+      if (now.commands.some((entry) => entry.key === key)) return "done";
       return now.generation === command.after ? "undone" : "other";
     },
     send,

@@ -36,22 +36,22 @@ export function listResources(
 }
 
 /** The type may be left out where the operator has only one. */
-export function serverNamed(registry: Registry, name: string, typed: string | undefined): Server | Refusal {
+export function serverNamed(registry: Registry, name: string, typeName: string | undefined): Server | Refusal {
   const operator = operatorNamed(registry, name);
   if (isRefusal(operator)) return operator;
   const { types } = operator;
-  const type = typed === undefined && types.length === 1 ? types[0] : types.find((one) => one.name === typed);
+  const type = typeName === undefined && types.length === 1 ? types[0] : types.find((entry) => entry.name === typeName);
   if (type !== undefined) return { operator, type };
-  const names = types.map((one) => one.name).join(", ");
-  if (typed === undefined)
+  const names = types.map((entry) => entry.name).join(", ");
+  if (typeName === undefined)
     return refuse("ambiguous-target", `The operator ${name} has several types: ${names}.`, "Name one with --type.");
-  return refuse("no-such-kind", `The operator ${name} has no type “${typed}”.`, `Its types: ${names}.`);
+  return refuse("no-such-kind", `The operator ${name} has no type “${typeName}”.`, `Its types: ${names}.`);
 }
 
 export function claimedBy(registry: Registry, place: Place): Server | null {
-  const [name = "", typed] = registry.claims[resourceId(place)] ?? [];
+  const [name = "", typeName] = registry.claims[resourceId(place)] ?? [];
   const operator = findOperator(registry, name);
-  const type = operator?.types.find((one) => one.name === typed);
+  const type = operator?.types.find((entry) => entry.name === typeName);
   return operator === null || type === undefined ? null : { operator, type };
 }
 
@@ -73,7 +73,7 @@ export async function findResource(on: Connected, place: Place): Promise<FoundRe
 async function findUnclaimed(on: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
   const listed = await listResources(on, operators, place.workspace);
   const namesIn = ({ rows }: ListedResource) => (isRefusal(rows) ? [] : rows.map(({ name }) => name));
-  const found = listed.find((one) => namesIn(one).includes(place.name));
+  const found = listed.find((entry) => namesIn(entry).includes(place.name));
   if (found !== undefined) return found.server;
   const [name] = nearest(place.name, listed.flatMap(namesIn));
   return refuse(

@@ -25,7 +25,7 @@ export const system = defineNatsSystem<Connected>({
   effects: (on) => ({
     open(change, key) {
       if (change.effect === "operator-apply" || change.effect === "operator-delete") return operatorEffect(on, change);
-      const action = actions.find((one) => change.effect === `resource-${one}`);
+      const action = actions.find((name) => change.effect === `resource-${name}`);
       return action === undefined ? null : resourceEffect(on, change, { action, key });
     },
   }),

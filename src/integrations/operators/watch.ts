@@ -26,29 +26,29 @@ interface WatchOptions {
 }
 
 export function watchCommand(command: Sent, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
-  async function look(): Promise<PollResult> {
+  async function pollOnce(): Promise<PollResult> {
     const now = await state();
     if (isRefusal(now)) return { kind: "silent", message: now.message };
-    const seen = judge(command, now);
-    const isGone = now.status === "deleted" && (seen.kind === "reached" || seen.kind === "failed");
+    const result = judge(command, now);
+    const isGone = now.status === "deleted" && (result.kind === "reached" || result.kind === "failed");
     const freed = isGone ? await release() : null;
-    if (freed === null || (!isRefusal(freed) && freed.kind === "written")) return seen;
-    return { kind: "silent", message: `${seen.message} Its name is still in the registry.` };
+    if (freed === null || (!isRefusal(freed) && freed.kind === "written")) return result;
+    return { kind: "silent", message: `${result.message} Its name is still in the registry.` };
   }
   return async (signal, progress, { clock }) => {
     let last = "The operator was not asked.";
-    let heardAt = clock.now();
+    let lastAnswerAt = clock.now();
     const unconfirmed = (): GoalOutcome => ({
       kind: "aborted",
       message: `${last} Its state: \`/ops ${commandOn("get", command)}\``,
     });
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
-      const { kind, message } = await look();
+      const { kind, message } = await pollOnce();
       if (kind !== "going" && kind !== "silent") return { kind, message };
-      if (kind === "going") heardAt = clock.now();
+      if (kind === "going") lastAnswerAt = clock.now();
       if (message !== last) progress({ done: 0, total: 1, message });
       last = message;
-      return clock.now() - heardAt > silentForMs ? unconfirmed() : null;
+      return clock.now() - lastAnswerAt > silentForMs ? unconfirmed() : null;
     });
     return outcome ?? unconfirmed();
   };
@@ -57,7 +57,7 @@ export function watchCommand(command: Sent, { state, release }: WatchOptions): N
 function judge(command: Sent, { commands, status, run, doubt, generation }: State): PollResult {
   const id = resourceId(command);
   const { action, key } = command;
-  const received = commands.find((one) => one.key === key);
+  const received = commands.find((entry) => entry.key === key);
   if (received === undefined)
     return { kind: "silent", message: `The operator ${command.operator} has not received the command.` };
   if (received.refused !== null)
@@ -72,10 +72,10 @@ function judge(command: Sent, { commands, status, run, doubt, generation }: Stat
     return { kind: "going", message: `${id} is ${run.runtime}.${formatRunDetails(run)}` };
   if (run.runtime === "unknown")
     return { kind: "aborted", message: `The run of ${id} may have started.${formatRunDetails(run)}` };
-  const wanted = action === "stop" ? "stopped" : "succeeded";
-  const ended = action === "stop" && run.runtime !== wanted ? "ended before it was stopped" : "ended";
+  const expected = action === "stop" ? "stopped" : "succeeded";
+  const ended = action === "stop" && run.runtime !== expected ? "ended before it was stopped" : "ended";
   return {
-    kind: run.runtime === wanted ? "reached" : "failed",
+    kind: run.runtime === expected ? "reached" : "failed",
     message: `The run of ${id} ${ended}: ${run.runtime}.${formatRunDetails(run)}`,
   };
 }

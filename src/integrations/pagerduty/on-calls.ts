@@ -30,8 +30,8 @@ interface ShiftQuery extends PagerDutySettings {
   readonly api: JsonApi;
 }
 
-export function onCalls(api: JsonApi, of: PagerDutySettings): ShiftSource {
-  const settings: ShiftQuery = { ...of, api };
+export function onCalls(api: JsonApi, options: PagerDutySettings): ShiftSource {
+  const settings: ShiftQuery = { ...options, api };
   return {
     async between(from, until) {
       const escalated = await fromPolicies(settings, { from, until });
@@ -117,13 +117,13 @@ function responseBody(answer: JsonAnswer, settings: ShiftQuery): Json | Refusal 
 }
 
 /** Returns null if the entry is not an on-call entry. An entry without a start or an end is permanent. */
-function toShift(entry: Json, { people }: PagerDutySettings, asked: Time): Shift | null {
+function toShift(entry: Json, { people }: PagerDutySettings, range: Time): Shift | null {
   const id = textAt(entry, "user", "id");
   if (id === "") return null;
   const moment = (key: "start" | "end", permanent: number): number =>
     at(entry, key) === null ? permanent : Date.parse(textAt(entry, key));
-  const from = moment("start", asked.from);
-  const until = moment("end", asked.until);
+  const from = moment("start", range.from);
+  const until = moment("end", range.until);
   if (Number.isNaN(from) || Number.isNaN(until)) return null;
   return { userId: people.get(id) ?? null, label: textAt(entry, "user", "summary") || id, from, until };
 }

@@ -34,7 +34,7 @@ export function placeLabels({ moments, fromMs, untilMs }: Picture): readonly Pla
       const align = at < width ? "left" : "right";
       const [left, right] = align === "left" ? [at, at + width] : [at - width, at];
       const near = taken.filter((other) => other.left < right && left < other.right);
-      const row = rows.find((one) => near.every((other) => other.row !== one)) ?? null;
+      const row = rows.find((index) => near.every((other) => other.row !== index)) ?? null;
       taken.push({ row, left, right });
       return { atMs, text, row, align };
     });

@@ -8,7 +8,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { DrawRequest, DrawResult } from "./worker.ts";
 
 export interface Pictures {
-  /** PNG. Rejects when it can't be drawn in time. */
+  /** Resolves to a PNG. Rejects if it can't be drawn in time. */
   draw(picture: Picture): Promise<Uint8Array>;
   close(): Promise<void>;
 }
@@ -36,22 +36,22 @@ export function openPictures(clock: Clock): Pictures {
   };
   const begin = (): Worker => {
     const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
-    const begun = new Worker(new URL(file, import.meta.url), {
+    const thread = new Worker(new URL(file, import.meta.url), {
       env: threadEnv(),
       resourceLimits: { maxOldGenerationSizeMb: 192 },
     });
-    const lost = (error?: unknown): void => {
-      if (worker === begun) void end(error instanceof Error ? error.message : "the thread that draws ended");
+    const onLost = (error?: unknown): void => {
+      if (worker === thread) void end(error instanceof Error ? error.message : "the thread that draws ended");
     };
-    begun.on("error", lost).on("exit", () => lost());
-    begun.on("message", (drawn: DrawResult) => {
-      const asked = waiting.get(drawn.id);
+    thread.on("error", onLost).on("exit", () => onLost());
+    thread.on("message", (drawn: DrawResult) => {
+      const pending = waiting.get(drawn.id);
       waiting.delete(drawn.id);
-      if ("png" in drawn) asked?.resolve(drawn.png);
-      else asked?.reject(new Error(drawn.why));
+      if ("png" in drawn) pending?.resolve(drawn.png);
+      else pending?.reject(new Error(drawn.why));
     });
-    begun.unref();
-    return begun;
+    thread.unref();
+    return thread;
   };
   const endWhenIdle = async (id: number): Promise<void> => {
     await clock.wait(idleMs, closing.signal);

@@ -1,6 +1,6 @@
-// A plot as SVG text, drawn by echarts without a browser. Readable on a phone, on Slack's light and dark background alike.
+// Draws a plot as SVG with echarts, without a browser. It is readable on a phone, in Slack's light and dark themes.
 /// <reference path="./echarts.d.ts" />
-// One file in place of three hundred: the thread is up in a ninth of the time.
+// The one-file build replaces three hundred files, so the thread starts in a ninth of the time.
 import { init } from "echarts/dist/echarts.esm.min.mjs";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import { valueText } from "../../core/text/value-text.ts";
@@ -72,7 +72,7 @@ function chartOption(picture: Picture) {
       type: "value",
       splitNumber: 4,
       max: bound > highest ? bound * 1.15 : null,
-      // 64 MiB and 128 MiB, where powers of ten give 95.4 MiB.
+      // Puts ticks at 64 MiB and 128 MiB, where powers of ten would give 95.4 MiB.
       ...(unit === "bytes" && highest > 0
         ? { interval: 2 ** Math.round(Math.log2(Math.max(highest, bound) / 4)) }
         : {}),
@@ -82,7 +82,7 @@ function chartOption(picture: Picture) {
       splitLine: { lineStyle: { color: ink.grid } },
     },
     series: shown.map((line, index) => ({
-      // Lines of one name would get one colour.
+      // Series are named by index, because lines with the same name would get the same colour.
 
       type: "line",
       name: String(index),
@@ -97,7 +97,7 @@ function chartOption(picture: Picture) {
   };
 }
 
-/** In two columns, each name at a place of its own: echarts would wrap them over the axis. */
+/** Lays the names out in two columns at fixed positions, because echarts would wrap them over the axis. */
 function buildLegend(lines: readonly Line[]) {
   if (lines.length < 2) return [];
   const lastRow = Math.ceil(lines.length / 2) - 1;
@@ -136,7 +136,7 @@ function buildMarks(picture: Picture) {
   const label = { fontFamily, fontSize: 13, distance: 4 };
   return {
     silent: true,
-    // Under the lines, which often rise or fall exactly at a mark.
+    // Marks are drawn under the lines, which often rise or fall exactly at a mark.
     z: 1,
     // By default echarts rounds to two decimals: a threshold of 0.1 % would lie at 0.
     precision: -1,

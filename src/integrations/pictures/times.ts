@@ -10,10 +10,10 @@ const dayMinutes = 1_440;
 const stepsInMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
 const maxTicks = 7;
 
-/** Round times, or midnights where it spans more than a few days. */
+/** Chooses round times, or midnights if the plot spans more than a few days. */
 export function chooseTicks({ fromMs, untilMs, zone }: Span): readonly number[] {
   const min = (untilMs - fromMs) / minuteMs / maxTicks;
-  const step = stepsInMinutes.find((one) => one >= min) ?? Math.ceil(min / dayMinutes) * dayMinutes;
+  const step = stepsInMinutes.find((minutes) => minutes >= min) ?? Math.ceil(min / dayMinutes) * dayMinutes;
   const { year, month, day, minute } = toZonedTime(fromMs, zone);
   const first = Math.ceil(minute / step);
   const ticks = Array.from({ length: maxTicks + 1 }, (_, index) =>

@@ -23,8 +23,8 @@ export async function callPrometheus(
   path: string,
   { query, headers, signal }: CallOptions,
 ): Promise<ApiResult | Refusal> {
-  const ofTime = signal === undefined ? {} : { signal };
-  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...ofTime });
+  const withSignal = signal === undefined ? {} : { signal };
+  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...withSignal });
   // 400: the query can't be read. 422: it can't be carried out.
   if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
     return wrongQuery(api, query.query, answer.says);

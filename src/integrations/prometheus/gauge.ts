@@ -11,22 +11,22 @@ import type { Prometheus, PromqlResult } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 import { readTraffic } from "./traffic.ts";
 
-/** Holds two samples at Prometheus's default scrape interval of a minute. */
+/** This window holds two samples at Prometheus's default scrape interval of a minute. */
 const recentSeconds = 150;
 
 export function gauge(port: Prometheus): Gauge {
   return {
     async values(query, atMs) {
-      const answered = await portForQuery(port, query).at(query, atMs);
-      if (isRefusal(answered)) return answered;
-      if (answered.series.some(({ samples }) => samples.length > 1))
+      const result = await portForQuery(port, query).at(query, atMs);
+      if (isRefusal(result)) return result;
+      if (result.series.some(({ samples }) => samples.length > 1))
         return refuse(
           "bad-argument",
           `“${query}” gives several values for one series.`,
           "Put its range in a function such as max_over_time(…).",
         );
       // A native histogram has no number, and must not pass as within bounds.
-      return answered.series.map(({ samples }) => samples[0]?.[1] ?? Number.NaN);
+      return result.series.map(({ samples }) => samples[0]?.[1] ?? Number.NaN);
     },
     async served(object, range) {
       const place = toPlace({ kind: "object", object });
@@ -34,9 +34,9 @@ export function gauge(port: Prometheus): Gauge {
       if (place === null || seconds < 1) return null;
       const mixed = checkOneCluster(port.title, port.view);
       if (mixed !== null) return mixed;
-      const known = await port.names(requestSelectors(place), range);
-      if (isRefusal(known)) return known;
-      const queries = requestQueries(place, known, `${seconds}s`);
+      const metrics = await port.names(requestSelectors(place), range);
+      if (isRefusal(metrics)) return metrics;
+      const queries = requestQueries(place, metrics, `${seconds}s`);
       if (queries.rate === undefined || queries.errors === undefined) return null;
       const [all, failed] = await Promise.all([
         port.at(queries.rate, range.untilMs),
@@ -45,11 +45,11 @@ export function gauge(port: Prometheus): Gauge {
       if (isRefusal(all)) return all;
       if (isRefusal(failed)) return failed;
       // Metrics that stopped halfway still give a rate over the whole time.
-      const { rate: recent = queries.rate } = requestQueries(place, known, `${recentSeconds}s`);
+      const { rate: recent = queries.rate } = requestQueries(place, metrics, `${recentSeconds}s`);
       const lately = seconds > recentSeconds ? await port.at(recent, range.untilMs) : all;
       if (isRefusal(lately)) return lately;
-      if (Number.isNaN(sureValue(lately))) return null;
-      const served = { count: sureValue(all) * seconds, errors: sureValue(failed) };
+      if (Number.isNaN(completeValue(lately))) return null;
+      const served = { count: completeValue(all) * seconds, errors: completeValue(failed) };
       return Object.values(served).every(Number.isFinite) ? served : null;
     },
     traffic: (object, query) => readTraffic(port, object, query),
@@ -57,8 +57,8 @@ export function gauge(port: Prometheus): Gauge {
     async errorPlot(object, { zone, ...times }) {
       const place = toPlace({ kind: "object", object });
       if (place === null || checkOneCluster(port.title, port.view) !== null) return null;
-      const known = await port.names(requestSelectors(place), times);
-      const query = isRefusal(known) ? undefined : requestQueries(place, known, `${recentSeconds}s`).errors;
+      const metrics = await port.names(requestSelectors(place), times);
+      const query = isRefusal(metrics) ? undefined : requestQueries(place, metrics, `${recentSeconds}s`).errors;
       const range = { ...times, stepMs: 15_000 * Math.ceil((times.untilMs - times.fromMs) / hourMs) };
       const found = query === undefined ? null : await port.over(query, range);
       if (found === null || isRefusal(found) || found.series.length === 0) return null;
@@ -68,5 +68,5 @@ export function gauge(port: Prometheus): Gauge {
   };
 }
 
-const sureValue = ({ series, warnings }: PromqlResult): number =>
+const completeValue = ({ series, warnings }: PromqlResult): number =>
   (warnings.length === 0 ? series[0]?.samples[0]?.[1] : undefined) ?? Number.NaN;

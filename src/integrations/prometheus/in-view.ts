@@ -12,7 +12,7 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
   const { label, values } = matcher;
   const narrowed = (query: string): string => addMatcher(query, `${label}=~${quote(valuesPattern(values))}`);
   // Where only one cluster is possible, a target without the label belongs to it.
-  const ofTargets = scope.clusters.length === 1 ? [...values, ""] : values;
+  const targetValues = scope.clusters.length === 1 ? [...values, ""] : values;
   return {
     ...port,
     view,
@@ -22,7 +22,7 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
     names: (selectors, range, signal) => port.names(selectors.map(narrowed), range, signal),
     async targets() {
       const all = await port.targets();
-      return isRefusal(all) ? all : all.filter(({ labels }) => ofTargets.includes(labels[label] ?? ""));
+      return isRefusal(all) ? all : all.filter(({ labels }) => targetValues.includes(labels[label] ?? ""));
     },
     async rules(signal) {
       const all = await port.rules(signal);
@@ -33,7 +33,7 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
 
 /** A rule that names no cluster applies to all. */
 function appliesTo({ labels, query }: Rule, { label, values }: ClusterMatcher): boolean {
-  const inQuery = matchersOn(query, label).flatMap(([how, value]) => (how === "=" ? [value] : []));
+  const inQuery = matchersOn(query, label).flatMap(([operator, value]) => (operator === "=" ? [value] : []));
   const named = labels[label] ? [labels[label]] : inQuery;
   return named.length === 0 || named.some((value) => values.includes(value));
 }

@@ -19,8 +19,8 @@ import { checkPointCount, overOrStep, type TypedQuery } from "./too-many-points.
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
 
-const usualMs = hourMs;
-/** Enough that a peak of a few minutes is seen in a day. */
+const defaultSinceMs = hourMs;
+/** Enough samples to show a peak of a few minutes within a day. */
 const maxSamples = 240;
 /** Prometheus rarely scrapes its targets more often. */
 const minStepMs = 15_000;
@@ -68,39 +68,41 @@ export const metrics = system.read({
   },
   observe: async (prometheus, typed, { requestedAt, person }) => {
     const { query, target, since: given, step: every } = typed;
-    const isOfNone = target === undefined || target.kind === "everything";
-    const place = isOfNone ? null : toPlace(target);
-    if (!isOfNone && place === null) return needsPlace(query);
-    const time = given ?? (place === null && every === undefined ? null : usualMs);
+    const hasNoTarget = target === undefined || target.kind === "everything";
+    const place = hasNoTarget ? null : toPlace(target);
+    if (!hasNoTarget && place === null) return needsPlace(query);
+    const time = given ?? (place === null && every === undefined ? null : defaultSinceMs);
     const stepMs = every ?? Math.max(minStepMs, Math.ceil((time ?? 0) / maxSamples / 1_000) * 1_000);
     const range = { fromMs: requestedAt - (time ?? 0), untilMs: requestedAt, stepMs };
     const tooMany = time === null ? null : checkPointCount(prometheus, range, typed);
     if (tooMany !== null) return tooMany;
     const shown = time === null ? null : { ...range, zone: person.zone };
-    if (place !== null) return aboutPlace(prometheus, typed, { place, range, shown });
+    if (place !== null) return runNamedQuery(prometheus, typed, { place, range, shown });
     const port = portForQuery(prometheus, query);
     const found = time === null ? await port.at(query, requestedAt) : await overOrStep(port, query, { range, typed });
     if (isRefusal(found)) return found;
-    // A metric may be called like a named query.
+    // A metric may have the same name as a named query.
     if (found.series.length === 0 && isNamed(prometheus, query)) return needsPlace(query);
     return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
-  answer: (seen, { query, target, since: askedMs }, on, { isForProgram = false }) => {
-    const { view, named } = seen;
+  answer: (result, { query, target, since: askedMs }, on, { isForProgram = false }) => {
+    const { view, named } = result;
     const cluster = target === undefined ? null : targetCluster(target);
     const isPlain =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
     const clusters = isPlain ? "" : ` (${formatClusters(view)})`;
     const noted = withClusterNote(
-      seriesMessage({ ...seen, query: named?.query ?? query, clusters, on, isForProgram }),
+      seriesMessage({ ...result, query: named?.query ?? query, clusters, on, isForProgram }),
       {
         title: on.title,
         view,
       },
     );
-    const answer = withGapsFirst(noted, askedMs === undefined ? [] : coverageGaps(seen, on.title));
+    const answer = withGapsFirst(noted, askedMs === undefined ? [] : coverageGaps(result, on.title));
     // A lone word that is no metric may be a workload. Metrics have underscores.
-    return seen.series.length === 0 && named === null && !/[\s_({]/.test(query) ? { ...answer, isEmpty: true } : answer;
+    return result.series.length === 0 && named === null && !/[\s_({]/.test(query)
+      ? { ...answer, isEmpty: true }
+      : answer;
   },
 });
 
@@ -113,7 +115,7 @@ function coverageGaps({ series, range }: MetricsResult, title: string): readonly
   return [`This covers ${onlyTheLast(range.untilMs - first, askedMs)}: ${title} has no earlier values for it.`];
 }
 
-async function aboutPlace(
+async function runNamedQuery(
   prometheus: Prometheus,
   typed: TypedQuery,
   { place, range, shown }: { readonly place: Place; readonly range: Range; readonly shown: MetricsResult["range"] },

@@ -13,7 +13,7 @@ import { unitOfQuery } from "./unit.ts";
 
 export interface NamedQuery {
   readonly query: string;
-  /** "failed requests" */
+  /** For example "failed requests". */
   readonly description: string;
   readonly unit: Unit;
   /** The query for the limits of these values, by the same labels. */
@@ -24,7 +24,7 @@ export interface NamedQuery {
 
 type QueryDescription = Pick<NamedQuery, "description" | "unit">;
 
-const ofRequests: Readonly<Record<keyof RequestQueries, QueryDescription>> = {
+const requestMetrics: Readonly<Record<keyof RequestQueries, QueryDescription>> = {
   errors: { description: "failed requests", unit: "share" },
   rate: { description: "requests per second", unit: "" },
   latency: { description: "response time, 95th percentile", unit: "seconds" },
@@ -34,7 +34,7 @@ const running = ['container!=""', 'image!=""'];
 const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
 
 /** For several pods the highest value counts, because that pod reaches its limit first. */
-const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
+const containerMetrics: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
     description: "CPU cores, the busiest pod",
     unit: "",
@@ -66,9 +66,9 @@ const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "
 const limitQuery = (place: Place, resource: string): string =>
   `max by (container) (kube_pod_container_resource_limits${selector(place, `resource="${resource}"`)})`;
 
-const isOfRequests = (name: string): name is keyof typeof ofRequests => Object.hasOwn(ofRequests, name);
+const isRequestMetric = (name: string): name is keyof typeof requestMetrics => Object.hasOwn(requestMetrics, name);
 
-const builtIn = [...Object.keys(ofRequests), ...Object.keys(ofContainers)];
+const builtIn = [...Object.keys(requestMetrics), ...Object.keys(containerMetrics)];
 
 export const isNamed = ({ queries }: Pick<Prometheus, "queries">, name: string): boolean =>
   Object.hasOwn(queries, name) || builtIn.includes(name);
@@ -80,14 +80,14 @@ export async function namedQuery(
   { place, range }: { readonly place: Place; readonly range: Omit<Range, "stepMs"> },
 ): Promise<NamedQuery | Refusal> {
   if (Object.hasOwn(prometheus.queries, name)) return ownQuery(prometheus.queries[name] ?? "", name, place);
-  if (isOfRequests(name)) {
-    const known = await prometheus.names(requestSelectors(place), range);
-    if (isRefusal(known)) return known;
-    const query = requestQueries(place, known)[name];
+  if (isRequestMetric(name)) {
+    const metrics = await prometheus.names(requestSelectors(place), range);
+    if (isRefusal(metrics)) return metrics;
+    const query = requestQueries(place, metrics)[name];
     if (query === undefined) return noRequests(prometheus, name, place);
-    return { ...ofRequests[name], query, limit: null, needs: "It needs requests in this time." };
+    return { ...requestMetrics[name], query, limit: null, needs: "It needs requests in this time." };
   }
-  const make = Object.hasOwn(ofContainers, name) ? ofContainers[name] : undefined;
+  const make = Object.hasOwn(containerMetrics, name) ? containerMetrics[name] : undefined;
   return make === undefined ? noQuery(prometheus, name, place) : { limit: null, ...make(place) };
 }
 
@@ -110,11 +110,11 @@ function noRequests({ title }: Prometheus, name: string, place: Place): Refusal 
 function noQuery({ queries }: Prometheus, name: string, place: Place): Refusal {
   const all = [...builtIn, ...Object.keys(queries)];
   const near = nearest(name, all);
-  const meant = near.map((one) => `metrics ${one} ${placeText(place)}`);
+  const suggestions = near.map((similar) => `metrics ${similar} ${placeText(place)}`);
   return refuse(
     "bad-argument",
     `There is no query called “${name}”.`,
-    meant.length > 0 ? `Did you mean ${orCommands(meant)}?` : `There are ${all.join(", ")}.`,
+    suggestions.length > 0 ? `Did you mean ${orCommands(suggestions)}?` : `There are ${all.join(", ")}.`,
   );
 }
 

@@ -19,16 +19,16 @@ export async function readNeighbours(
   const own = toPlace({ kind: "object", object });
   if (own === null) return [];
   const place: Place = { namespace: own.namespace, workload: null, pods: null };
-  const known = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), after));
-  if (isRefusal(known)) return known;
+  const metrics = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), after));
+  if (isRefusal(metrics)) return metrics;
   const read = async (family: Family): Promise<readonly BeforeAndAfter<Requests>[] | Refusal> => {
     const { counter, where = selector, by } = family;
     const others = where(place, by === undefined ? `pod!~${quote(own.pods ?? "")}` : `${by}!=${quote(object.name)}`);
     const lengthOf = ({ fromMs, untilMs }: TimeRange): number => Math.ceil((untilMs - fromMs) / 1_000);
     const rate = (range: TimeRange): string => withWorkload(`rate(${counter}${others}[${lengthOf(range)}s])`, by);
     const sum = `sum by (${by ?? "workload"}, ${statusLabels(family)})`;
-    const asked = [before, after].map((range) => port.at(`${sum} (${rate(range)})`, range.untilMs));
-    const found = await requireComplete(port, asked);
+    const pending = [before, after].map((range) => port.at(`${sum} (${rate(range)})`, range.untilMs));
+    const found = await requireComplete(port, pending);
     if (isRefusal(found)) return found;
     const [earlier, later] = found.map((all) => Map.groupBy(all, ({ labels }) => labels[by ?? "workload"]));
     const counted = (series: readonly Series[] | undefined, range: TimeRange): Requests =>
@@ -38,6 +38,6 @@ export async function readNeighbours(
       after: counted(series, after),
     }));
   };
-  const all = await Promise.all(countedFamilies(known).map(read));
-  return all.find(isRefusal) ?? all.flatMap((one) => (isRefusal(one) ? [] : one));
+  const all = await Promise.all(countedFamilies(metrics).map(read));
+  return all.find(isRefusal) ?? all.flatMap((result) => (isRefusal(result) ? [] : result));
 }

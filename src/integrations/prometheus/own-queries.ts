@@ -36,11 +36,13 @@ function findQueryProblems(query: string): readonly { readonly message: string; 
     if (piece.startsWith("`") && piece.search(inText) !== -1)
       return [{ message: "Nothing is put into text in backticks. Write it in double quotes.", actual: piece }];
     if (!piece.startsWith("$") || isVariable(piece.slice(1))) return [];
-    return [{ message: `Only ${variables.map((one) => `$${one}`).join(", ")} can be put in.`, actual: piece }];
+    return [
+      { message: `Only ${variables.map((variable) => `$${variable}`).join(", ")} can be put in.`, actual: piece },
+    ];
   });
 }
 
-const isVariable = (name: string): name is Variable => variables.some((one) => one === name);
+const isVariable = (name: string): name is Variable => variables.some((variable) => variable === name);
 
 /** True if the query uses `$workload`, and so cannot run on a whole namespace. */
 export const needsWorkload = (query: string): boolean => /\$workload\b/.test(query);

@@ -31,9 +31,9 @@ export function buildPicture(plotted: PlotInput): Picture {
     unit,
     moments: [],
     bounds: [...limitBounds(limits), ...thresholds],
-    series: series.map((one) => ({
-      name: seriesName(one),
-      points: seriesPoints(one, stepMs),
+    series: series.map((entry) => ({
+      name: seriesName(entry),
+      points: seriesPoints(entry, stepMs),
     })),
   };
 }
@@ -47,14 +47,14 @@ function seriesPoints({ samples }: Series, stepMs: number): Line["points"] {
   });
 }
 
-/** Equal limits are one line. */
+/** Equal limits share one line. */
 function limitBounds(limits: readonly Series[]): Picture["bounds"] {
   const { seriesName } = compareSeriesLabels(limits);
   const values = Map.groupBy(limits, ({ samples }) => samples.at(-1)?.[1] ?? Number.NaN);
   return [...values]
     .filter(([value]) => Number.isFinite(value))
-    .map(([value, those]) => ({
+    .map(([value, group]) => ({
       value,
-      says: values.size === 1 ? "limit" : `limit of ${those.map(seriesName).join(", ")}`,
+      says: values.size === 1 ? "limit" : `limit of ${group.map(seriesName).join(", ")}`,
     }));
 }

@@ -24,7 +24,7 @@ export interface SeriesView extends Omit<MetricsResult, "view"> {
   readonly isForProgram: boolean;
 }
 
-/** What a phone shows without scrolling. */
+/** The number of rows that a phone shows without scrolling. */
 const maxRows = 10;
 /** Programs get the columns LAST, LOW, HIGH and COURSE. */
 const lowFirst = [1, 3, 2, 4];
@@ -33,7 +33,7 @@ export function seriesMessage(shown: SeriesView): Message {
   const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
   const when = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
   const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.description}`}${clusters}`;
-  const what: Text = named === null ? [code(query), clusters] : [bold(title)];
+  const subject: Text = named === null ? [code(query), clusters] : [bold(title)];
   const warned = warnings.map(
     (message): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${message}`] }),
   );
@@ -42,7 +42,7 @@ export function seriesMessage(shown: SeriesView): Message {
   const [only] = series;
   if (only === undefined)
     return message(`${on.title} has nothing for it ${when}.`, [
-      { kind: "text", icon: "info", text: [`${on.title} has no series ${when} for `, ...what, "."] },
+      { kind: "text", icon: "info", text: [`${on.title} has no series ${when} for `, ...subject, "."] },
       {
         kind: "small",
         text: [named?.needs ?? "Check the metric's name and its labels, or look further back with --since."],
@@ -53,7 +53,7 @@ export function seriesMessage(shown: SeriesView): Message {
     const value = lastText(only, unit);
     const labels = labelText(Object.entries(only.labels));
     return message(`${value}: ${title}`, [
-      { kind: "text", text: [bold(value), "  ", ...what] },
+      { kind: "text", text: [bold(value), "  ", ...subject] },
       ...(labels === "" ? [] : [{ kind: "small", text: [labels] } as const]),
       ...warned,
     ]);
@@ -62,7 +62,7 @@ export function seriesMessage(shown: SeriesView): Message {
   return message(
     summary,
     [
-      { kind: "text", text: [...what, ` ${when}, ${on.title}`] },
+      { kind: "text", text: [...subject, ` ${when}, ${on.title}`] },
       ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
       ...limitText(limits, unit),
       ...warned,
@@ -71,7 +71,7 @@ export function seriesMessage(shown: SeriesView): Message {
   );
 }
 
-/** The highest come first. */
+/** Expects the series sorted with the highest first. */
 function renderTable(
   series: readonly Series[],
   {
@@ -85,7 +85,7 @@ function renderTable(
   const [only] = series;
   if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...renderTrend(only, unit)];
   const shown = series.slice(0, maxRows);
-  const rows = shown.map((one) => [seriesName(one), lastText(one, unit), ...(isOverTime ? overTime(one, unit) : [])]);
+  const rows = shown.map((row) => [seriesName(row), lastText(row, unit), ...(isOverTime ? overTime(row, unit) : [])]);
   const columns = [label?.toUpperCase() ?? "SERIES", ...(isOverTime ? ["LAST", "HIGH", "LOW", "COURSE"] : ["VALUE"])];
   const more = series.length - shown.length;
   return [
@@ -135,11 +135,11 @@ function rank({ samples }: Series): number {
 }
 
 /** Series of different metrics each have their own unit. */
-const commonUnit = ({ labels }: Series, unit: Unit): Unit => (unit === "" ? metricUnit(labels.__name__ ?? "") : unit);
+const seriesUnit = ({ labels }: Series, unit: Unit): Unit => (unit === "" ? metricUnit(labels.__name__ ?? "") : unit);
 
 function lastText(series: Series, unit: Unit): string {
   const last = series.samples.at(-1);
-  return last === undefined ? "–" : valueText(last[1], commonUnit(series, unit));
+  return last === undefined ? "–" : valueText(last[1], seriesUnit(series, unit));
 }
 
 function overTime(series: Series, unit: Unit): readonly string[] {
@@ -147,8 +147,8 @@ function overTime(series: Series, unit: Unit): readonly string[] {
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   return [
-    valueText(high, commonUnit(series, unit)),
-    valueText(low, commonUnit(series, unit)),
+    valueText(high, seriesUnit(series, unit)),
+    valueText(low, seriesUnit(series, unit)),
     formatSparkline(values, { low, high, endsWithLast: true }),
   ];
 }

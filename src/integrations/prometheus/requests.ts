@@ -13,7 +13,7 @@ export interface Family {
   readonly isInMs?: true;
   /** Builds the selector, for a family whose labels differ from a pod's. */
   readonly where?: (place: Place, ...more: readonly string[]) => string;
-  /** The label with the workload's name; absent: the pod's name has it. */
+  /** The label with the workload's name. If it is absent, the name is taken from the pod's name. */
   readonly by?: string;
 }
 
@@ -68,9 +68,9 @@ export function requestSelectors(place: Place): readonly string[] {
   );
 }
 
-/** `known`: the metric names that exist. */
-export const countedFamilies = (known: readonly string[]): readonly Family[] =>
-  families.filter(({ counter }) => known.includes(counter));
+/** `metrics` lists the metric names that exist. */
+export const countedFamilies = (metrics: readonly string[]): readonly Family[] =>
+  families.filter(({ counter }) => metrics.includes(counter));
 
 export interface RequestQueries {
   /** Requests a second. */
@@ -81,22 +81,22 @@ export interface RequestQueries {
   readonly latency: string;
 }
 
-/** `known`: the metric names that exist. Queries that need other metrics are left out. */
-export function requestQueries(place: Place, known: readonly string[], window = "5m"): Partial<RequestQueries> {
-  const [counted] = countedFamilies(known);
-  const temporary = families.find(({ buckets }) => known.includes(buckets));
+/** `metrics` lists the metric names that exist. Queries that need other metrics are left out. */
+export function requestQueries(place: Place, metrics: readonly string[], window = "5m"): Partial<RequestQueries> {
+  const [counted] = countedFamilies(metrics);
+  const timed = families.find(({ buckets }) => metrics.includes(buckets));
   return {
-    ...(counted && countedBy(place, counted, window)),
-    ...(temporary && { latency: latencyQuery(place, temporary, window) }),
+    ...(counted && counterQueries(place, counted, window)),
+    ...(timed && { latency: latencyQuery(place, timed, window) }),
   };
 }
 
 /** For a namespace, each workload is shown separately. */
-function countedBy(place: Place, { counter, status, failedGrpc, where = selector, by }: Family, window: string) {
+function counterQueries(place: Place, { counter, status, failedGrpc, where = selector, by }: Family, window: string) {
   // A series that fits several of the matchers counts once.
   const sum = (...anyOf: readonly string[]): string => {
     const selectors = anyOf.length === 0 ? [where(place)] : anyOf.map((matcher) => where(place, matcher));
-    const rate = selectors.map((one) => `rate(${counter}${one}[${window}])`).join(" or ");
+    const rate = selectors.map((labels) => `rate(${counter}${labels}[${window}])`).join(" or ");
     return place.workload === null ? `sum by (${by ?? "workload"}) (${withWorkload(rate, by)})` : `sum(${rate})`;
   };
   // Without failures there is no failure series, so the share falls back to 0.

@@ -26,15 +26,15 @@ export function findRise(
   { fromMs, untilMs, stepMs }: { readonly fromMs: number; readonly untilMs: number; readonly stepMs: number },
   { min, surely, needsBaseline }: Limits,
 ): Rise | null {
-  const known = samples.filter(([, value]) => Number.isFinite(value));
-  const last = known.at(-1);
+  const finite = samples.filter(([, value]) => Number.isFinite(value));
+  const last = finite.at(-1);
   if (last === undefined || last[0] < untilMs - 3 * stepMs) return null;
-  const usual = median(known.filter(([at]) => at < fromMs).map(([, value]) => value));
+  const usual = median(finite.filter(([at]) => at < fromMs).map(([, value]) => value));
   if (usual === null && needsBaseline) return null;
   const high = Math.min(surely, Math.max(min, timesUsual * (usual ?? 0)));
-  const before = known.findLastIndex(([, value]) => value < high);
-  if (known.length - 1 - before < minInARow) return null;
-  return { value: last[1], since: before === -1 ? null : (known[before + 1]?.[0] ?? null) };
+  const before = finite.findLastIndex(([, value]) => value < high);
+  if (finite.length - 1 - before < minInARow) return null;
+  return { value: last[1], since: before === -1 ? null : (finite[before + 1]?.[0] ?? null) };
 }
 
 function median(values: readonly number[]): number | null {

@@ -20,7 +20,7 @@ export const rules = system.read({
     return isRefusal(all) ? all : { all, view: prometheus.view };
   },
   answer: ({ all, view }, { which = "" }, { title }) => {
-    const found = all.filter((one) => hasText(one, which));
+    const found = all.filter((rule) => hasText(rule, which));
     return withClusterNote(rulesMessage(found, { which, title: formatServer(title, view) }), {
       title,
       view,
@@ -30,8 +30,8 @@ export const rules = system.read({
 });
 
 function hasText({ name, group, labels, query }: Rule, text: string): boolean {
-  const wanted = text.trim().toLowerCase();
-  return [name, group, query, ...Object.values(labels)].some((one) => one.toLowerCase().includes(wanted));
+  const needle = text.trim().toLowerCase();
+  return [name, group, query, ...Object.values(labels)].some((field) => field.toLowerCase().includes(needle));
 }
 
 const order = ["firing", "pending", "inactive", "recording"] as const;
@@ -56,11 +56,11 @@ function rulesMessage(
   const counts = [
     countUnlessZero(found.filter(({ error }) => error !== "").length, "failing"),
     ...order.map((state) =>
-      countUnlessZero(found.filter((one) => one.error === "" && one.state === state).length, state),
+      countUnlessZero(found.filter((rule) => rule.error === "" && rule.state === state).length, state),
     ),
   ];
   const count = counted(found.length, "rule");
-  const text = counts.filter((one) => one !== "").join(", ");
+  const text = counts.filter((part) => part !== "").join(", ");
   return message(`${count} on ${title}: ${text}`, [
     { kind: "text", text: [bold(count), ...isFor, ` on ${title}: ${text}`] },
     {
@@ -71,7 +71,7 @@ function rulesMessage(
   ]);
 }
 
-const countUnlessZero = (count: number, what: string): string => (count === 0 ? "" : `${count} ${what}`);
+const countUnlessZero = (count: number, label: string): string => (count === 0 ? "" : `${count} ${label}`);
 
 function renderRow({ name, group, query, state, error }: Rule): readonly Piece[] {
   return [

@@ -16,11 +16,15 @@ export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
     series.every(({ labels }) => labels[name] === value),
   );
   const names = new Set(shared.map(([name]) => name));
-  const own = (one: Series) => Object.entries(one.labels).filter(([name]) => !names.has(name));
+  const own = (entry: Series) => Object.entries(entry.labels).filter(([name]) => !names.has(name));
   const different = new Set<string>();
   for (const { labels } of series) for (const name of Object.keys(labels)) if (!names.has(name)) different.add(name);
   const label = different.size === 1 ? ([...different][0] ?? null) : null;
-  return { shared, label, seriesName: (one) => (label === null ? labelText(own(one)) : (one.labels[label] ?? "")) };
+  return {
+    shared,
+    label,
+    seriesName: (entry) => (label === null ? labelText(own(entry)) : (entry.labels[label] ?? "")),
+  };
 }
 
 export function labelText(labels: readonly Label[]): string {

@@ -21,14 +21,14 @@ export async function parseSeries(data: Json): Promise<readonly Series[] | null>
     case "scalar":
       return [{ labels: {}, samples: parseSamples([list]) }];
     case "vector":
-      return mapInSlices(list, (one) => ({
-        labels: parseLabels(one, "metric"),
-        samples: parseSamples([at(one, "value") ?? null]),
+      return mapInSlices(list, (entry) => ({
+        labels: parseLabels(entry, "metric"),
+        samples: parseSamples([at(entry, "value") ?? null]),
       }));
     case "matrix":
-      return mapInSlices(list, (one) => ({
-        labels: parseLabels(one, "metric"),
-        samples: parseSamples(listAt(one, "values")),
+      return mapInSlices(list, (entry) => ({
+        labels: parseLabels(entry, "metric"),
+        samples: parseSamples(listAt(entry, "values")),
       }));
     default:
       return null;

@@ -55,8 +55,11 @@ export const signals = (port: Prometheus): Signals => ({
     if (namespace === null || asked.workload === null) return [];
     const mixed = checkOneCluster(port.title, port.view);
     if (mixed !== null) return mixed;
-    const [place, time] = [{ ...asked, namespace }, AbortSignal.timeout(timeoutMs)];
-    const [noticed, throttled] = await Promise.all([symptoms(port, place, time), throttling(port, place, time)]);
+    const [place, deadline] = [{ ...asked, namespace }, AbortSignal.timeout(timeoutMs)];
+    const [noticed, throttled] = await Promise.all([
+      symptoms(port, place, deadline),
+      throttling(port, place, deadline),
+    ]);
     if (isRefusal(noticed)) return noticed;
     // Symptoms are still reported if the throttling query failed.
     if (isRefusal(throttled)) return noticed.length > 0 ? noticed : throttled;
@@ -67,22 +70,22 @@ export const signals = (port: Prometheus): Signals => ({
 async function symptoms(
   port: Prometheus,
   { namespace, workload, pods, fromMs, untilMs, zone }: SignalPlace & Place,
-  time: AbortSignal,
+  deadline: AbortSignal,
 ): Promise<readonly Signal[] | Refusal> {
   const place = { namespace, workload, pods };
-  // The time before is the baseline.
+  // The time before `fromMs` is the baseline.
   const range = { fromMs: fromMs - 2 * (untilMs - fromMs), untilMs, stepMs };
-  const known = await port.names(requestSelectors(place), range, time);
-  if (isRefusal(known)) return known;
-  const queries = requestQueries(place, known);
+  const metrics = await port.names(requestSelectors(place), range, deadline);
+  if (isRefusal(metrics)) return metrics;
+  const queries = requestQueries(place, metrics);
   const asked = [
     ...(queries.errors === undefined ? [] : [{ of: errors, query: queries.errors }]),
     ...(queries.latency === undefined ? [] : [{ of: latency, query: queries.latency }]),
   ];
   const answers = await Promise.all(
-    asked.map(async (one) => ({ ...one, answer: await port.over(one.query, range, time) })),
+    asked.map(async (entry) => ({ ...entry, answer: await port.over(entry.query, range, deadline) })),
   );
-  const risen: Risen[] = [];
+  const risen: RisenMetric[] = [];
   for (const { of, query, answer } of answers) {
     if (isRefusal(answer)) return answer;
     const [series] = answer.series;
@@ -90,25 +93,28 @@ async function symptoms(
     if (series !== undefined && rise !== null) risen.push({ of, query, series, rise });
   }
   if (risen.length === 0) return [];
-  const [rules, rate] = await Promise.all([port.rules(time), port.at(queries.rate ?? "vector(1)", untilMs, time)]);
+  const [rules, rate] = await Promise.all([
+    port.rules(deadline),
+    port.at(queries.rate ?? "vector(1)", untilMs, deadline),
+  ]);
   const perSecond = isRefusal(rate) ? Number.POSITIVE_INFINITY : (rate.series[0]?.samples[0]?.[1] ?? 0);
   return risen
     .filter(({ of, rise }) => of.harmed(rise.value) * perSecond * 300 >= minAffectedRequests)
-    .map((one) => {
-      const picture = pictureFor(one, { place, fromMs, untilMs, zone });
-      const bounds = isRefusal(rules) ? [] : findThreshold(rules, one.query, place);
-      return toSignal(one, { ...picture, bounds, metric: one.of.metric });
+    .map((entry) => {
+      const picture = pictureFor(entry, { place, fromMs, untilMs, zone });
+      const bounds = isRefusal(rules) ? [] : findThreshold(rules, entry.query, place);
+      return toSignal(entry, { ...picture, bounds, metric: entry.of.metric });
     });
 }
 
-interface Risen {
+interface RisenMetric {
   readonly of: WatchedMetric;
   readonly query: string;
   readonly series: Series;
   readonly rise: Rise;
 }
 
-const toSignal = ({ of, rise }: Risen, picture: Picture): Signal => ({
+const toSignal = ({ of, rise }: RisenMetric, picture: Picture): Signal => ({
   kind: "symptom",
   message: of.describe(valueText(rise.value, of.unit)),
   since: rise.since,
@@ -118,7 +124,7 @@ const toSignal = ({ of, rise }: Risen, picture: Picture): Signal => ({
 });
 
 function pictureFor(
-  { of, series }: Risen,
+  { of, series }: RisenMetric,
   { place, ...range }: Pick<SignalPlace, "fromMs" | "untilMs" | "zone"> & { readonly place: Place },
 ): Picture {
   const shown = { ...series, samples: series.samples.filter(([at]) => at >= range.fromMs) };

@@ -25,16 +25,16 @@ export interface Rule {
 
 export function parseTargets(data: Json): readonly ScrapeTarget[] | null {
   if (!Array.isArray(at(data, "activeTargets"))) return null;
-  return listAt(data, "activeTargets").map((one) => {
-    const health = textAt(one, "health");
-    const scraped = Date.parse(textAt(one, "lastScrape"));
+  return listAt(data, "activeTargets").map((target) => {
+    const health = textAt(target, "health");
+    const scraped = Date.parse(textAt(target, "lastScrape"));
     return {
-      job: textAt(one, "labels", "job") || textAt(one, "scrapePool"),
-      instance: textAt(one, "labels", "instance") || textAt(one, "scrapeUrl"),
-      labels: parseLabels(one, "labels"),
+      job: textAt(target, "labels", "job") || textAt(target, "scrapePool"),
+      instance: textAt(target, "labels", "instance") || textAt(target, "scrapeUrl"),
+      labels: parseLabels(target, "labels"),
       health: health === "up" || health === "down" ? health : "unknown",
-      error: textAt(one, "lastError"),
-      // The year 1: not scraped yet.
+      error: textAt(target, "lastError"),
+      // A target that was not scraped yet reports the year 1.
       scrapedMs: scraped > 0 ? scraped : null,
     };
   });
@@ -43,13 +43,13 @@ export function parseTargets(data: Json): readonly ScrapeTarget[] | null {
 export function parseRules(data: Json): readonly Rule[] | null {
   if (!Array.isArray(at(data, "groups"))) return null;
   return listAt(data, "groups").flatMap((group) =>
-    listAt(group, "rules").map((one) => ({
-      name: textAt(one, "name"),
+    listAt(group, "rules").map((rule) => ({
+      name: textAt(rule, "name"),
       group: textAt(group, "name"),
-      query: textAt(one, "query"),
-      labels: parseLabels(one, "labels"),
-      state: ruleState(one),
-      error: textAt(one, "lastError"),
+      query: textAt(rule, "query"),
+      labels: parseLabels(rule, "labels"),
+      state: ruleState(rule),
+      error: textAt(rule, "lastError"),
     })),
   );
 }

@@ -31,29 +31,29 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   inView,
   labelValues: (port, label) => port.labelValues(label),
   examine: async (port) => {
-    const answered = await port.at("1", 0);
-    return isRefusal(answered) ? answered : null;
+    const result = await port.at("1", 0);
+    return isRefusal(result) ? result : null;
   },
   signals,
   gauge,
 });
 
-/** Less than the client waits for the whole answer. */
+/** This is shorter than the time that the client waits for the whole answer. */
 const timeout = "7s";
 
 const toSeconds = (ms: number): string => String(ms / 1_000);
 
 function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant, "thanos-tenant": tenant };
-  const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<PromqlResult | Refusal> => {
+  const series = async (path: string, query: QueryParams, signal?: AbortSignal): Promise<PromqlResult | Refusal> => {
     const response = await callPrometheus(api, path, { query: { ...query, timeout }, signal, headers });
     if (isRefusal(response)) return response;
     const found = await parseSeries(response.data);
     return found === null ? notUnderstood(api) : { series: found, warnings: response.warnings };
   };
-  const read = async <T>(asked: Reading<T>): Promise<T | Refusal> => {
-    const told = await callPrometheus(api, asked.path, { ...asked, headers });
-    return isRefusal(told) ? told : (asked.reader(told.data) ?? notUnderstood(api));
+  const read = async <T>(request: ReadRequest<T>): Promise<T | Refusal> => {
+    const response = await callPrometheus(api, request.path, { ...request, headers });
+    return isRefusal(response) ? response : (request.reader(response.data) ?? notUnderstood(api));
   };
   return {
     at: (query, ms, signal) => series("query", { query, time: toSeconds(ms) }, signal),
@@ -75,9 +75,9 @@ function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus
   };
 }
 
-type Asked = Readonly<Record<string, string | readonly string[]>>;
+type QueryParams = Readonly<Record<string, string | readonly string[]>>;
 
-interface Reading<T> extends Omit<CallOptions, "headers"> {
+interface ReadRequest<T> extends Omit<CallOptions, "headers"> {
   readonly path: string;
   readonly reader: (data: Json) => T | null;
 }

@@ -46,7 +46,7 @@ function targetsMessage(found: readonly ScrapeTarget[], title: string): Message 
   }
   const broken = jobs
     .map(([job, all]) => ({ job, all, down: all.filter(({ health }) => health === "down") }))
-    .filter((one) => one.down.length > 0)
+    .filter((entry) => entry.down.length > 0)
     .toSorted((a, b) => b.down.length / b.all.length - a.down.length / a.all.length || b.down.length - a.down.length);
   const count = `${down.length} of ${counted(found.length, "target")} ${down.length === 1 ? "is" : "are"} down`;
   return message(`${count} on ${title}`, [

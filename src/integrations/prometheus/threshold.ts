@@ -4,7 +4,7 @@ import type { Place } from "./place.ts";
 import type { Rule } from "./state.ts";
 
 /** Labels that may show that a rule is about something else. */
-const named = /\b(?:namespace|job|service|app|container|deployment|workload|destination_workload)="([^"]*)"/g;
+const subjectLabels = /\b(?:namespace|job|service|app|container|deployment|workload|destination_workload)="([^"]*)"/g;
 
 /** `query` is the plotted query. Returns the lowest threshold, or none. */
 export function findThreshold(
@@ -17,15 +17,15 @@ export function findThreshold(
   const found = rules.flatMap((rule) => {
     const value = /[^<>=!]>=?\s*([0-9.]+)$/.exec(rule.query.trim())?.[1];
     const isAlike = new RegExp(`\\b${metric}\\b`).test(rule.query) && queryShape(rule.query) === queryShape(query);
-    const about = [...rule.query.matchAll(named)].map(([, one]) => one);
-    const isHere = about.every((one) => [namespace, workload, `${namespace}/${workload}`].includes(one ?? ""));
+    const subjects = [...rule.query.matchAll(subjectLabels)].map(([, name]) => name);
+    const isHere = subjects.every((name) => [namespace, workload, `${namespace}/${workload}`].includes(name ?? ""));
     if (rule.state === "recording" || value === undefined || !isAlike || !isHere) return [];
     return [{ value: Number(value), says: `alert ${rule.name}` }];
   });
   return found.toSorted((a, b) => a.value - b.value).slice(0, 1);
 }
 
-/** Shares are compared with shares, and one percentile in one unit with the same. */
+/** Queries are comparable only if both are shares, or both are the same percentile in the same unit. */
 function queryShape(query: string): string {
   const quantile = /histogram_quantile\(([0-9.]+)/.exec(query)?.[1] ?? "";
   const factor = /\b100(0?)\b/.exec(query)?.[0] ?? "";

@@ -6,7 +6,7 @@ import { type Place, selector } from "./place.ts";
 import type { Prometheus } from "./port.ts";
 import { findRise, type Limits } from "./rise.ts";
 
-/** By container: the share of the scheduler's periods in which it used up its limit. */
+/** Queries, for each container, the share of the scheduler's periods in which it used up its limit. */
 export function throttledQuery(place: Place): string {
   const periods = (which: string): string =>
     `sum by (container) (rate(container_cpu_cfs_${which}_total${selector(place, 'container!=""')}[5m]))`;
@@ -20,10 +20,10 @@ const stepMs = 120_000;
 export async function throttling(
   port: Prometheus,
   { fromMs, untilMs, ...place }: SignalPlace & Place,
-  time: AbortSignal,
+  deadline: AbortSignal,
 ): Promise<readonly Signal[] | Refusal> {
   const range = { fromMs: fromMs - 2 * (untilMs - fromMs), untilMs, stepMs };
-  const answer = await port.over(throttledQuery(place), range, time);
+  const answer = await port.over(throttledQuery(place), range, deadline);
   if (isRefusal(answer)) return answer;
   return answer.series.flatMap(({ labels: { container }, samples }): Signal[] => {
     const rise = findRise(samples, { fromMs, untilMs, stepMs }, limits);

@@ -13,7 +13,7 @@ import type { Prometheus, PromqlResult, Range } from "./port.ts";
 const maxPoints = 11_000;
 /** The limit for all series, at some 40 bytes a value in the 4 MB that an answer may have. */
 const maxValues = 100_000;
-/** The labels of a series take the room of so many values. */
+/** The labels of a series take as much room as this many values. */
 const labelsAsValues = 12;
 
 /** The typed arguments, without time and step. */
@@ -62,7 +62,7 @@ export function checkPointCount(
 function commandWith({ query, target, cluster, instance }: TypedQuery, sinceMs: number, stepMs: number): string {
   const place = placeWord(target);
   return [
-    // Neither can stand between the backticks of a command.
+    // A backtick or a line break can't stand between the backticks of a command.
     "metrics",
     /[`\n]/.test(query) ? "QUERY" : query,
     ...(place === null ? [] : [place]),

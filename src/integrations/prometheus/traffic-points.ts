@@ -23,9 +23,9 @@ function requestOutcome({ labels }: Series, { status }: Family): Exclude<keyof R
 /** Oldest first. */
 export function toTrafficPoints(series: readonly Series[], family: Family, stepMs: number): readonly TrafficPoint[] {
   const points = new Map<number, Requests>();
-  for (const one of series) {
-    const outcome = requestOutcome(one, family);
-    for (const [atMs, rate] of one.samples.filter(([, value]) => Number.isFinite(value))) {
+  for (const entry of series) {
+    const outcome = requestOutcome(entry, family);
+    for (const [atMs, rate] of entry.samples.filter(([, value]) => Number.isFinite(value))) {
       const [sum, count] = [points.get(atMs) ?? noRequests, (rate * stepMs) / 1_000];
       points.set(atMs, { ...sum, all: sum.all + count, ...(outcome && { [outcome]: sum[outcome] + count }) });
     }

@@ -11,7 +11,7 @@ import type { Series } from "./series.ts";
 import { quote } from "./text.ts";
 import { statusLabels, toTrafficPoints, withFirstErrors } from "./traffic-points.ts";
 
-/** In seconds. The short ones serve series that are young. */
+/** In seconds. The short ranges are for series that began recently. */
 const probedRanges = [4, 60, 600];
 /** With scrapes this frequent, nothing stays unseen for long. */
 const frequentMs = 5_000;
@@ -25,9 +25,9 @@ export async function readTraffic(
 ): Promise<Traffic | null | Refusal> {
   const place = toPlace({ kind: "object", object });
   if (place === null) return null;
-  const known = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), before));
-  if (isRefusal(known)) return known;
-  const [family] = countedFamilies(known);
+  const metrics = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), before));
+  if (isRefusal(metrics)) return metrics;
+  const [family] = countedFamilies(metrics);
   if (family === undefined) return null;
   const counter = `${family.counter}${(family.where ?? selector)(place)}`;
   const intervalMs = await scrapeInterval(port, counter, before.untilMs);
@@ -49,7 +49,7 @@ export async function readTraffic(
       port.at(firstSamples, before.untilMs),
       ...(intervalMs > frequentMs ? [port.at(query, acrossMs), port.at(firstSamples, acrossMs)] : []),
     ]),
-    readLatency(port, requestQueries(place, known, `${Math.max(60, seconds)}s`).latency, [before, after]),
+    readLatency(port, requestQueries(place, metrics, `${Math.max(60, seconds)}s`).latency, [before, after]),
   ]);
   if (isRefusal(found)) return found;
   const [earlier = [], later = [], first = [], across = [], firstAcross = []] = found;
@@ -71,7 +71,7 @@ export async function readTraffic(
   };
 }
 
-/** An upper bound, from how many samples a series has in a range. null where none has two. */
+/** Returns an upper bound, from how many samples a series has in a range, or null if no series has two. */
 async function scrapeInterval(port: Prometheus, counter: string, atMs: number): Promise<number | null | Refusal> {
   const counts = await requireComplete(
     port,
@@ -88,8 +88,8 @@ async function readLatency(
   query: string | undefined,
   ranges: readonly TimeRange[],
 ): Promise<Traffic["latency"]> {
-  const asked = query === undefined ? [] : ranges.map(({ untilMs }) => port.at(query, untilMs));
-  const found = await requireComplete(port, asked);
+  const pending = query === undefined ? [] : ranges.map(({ untilMs }) => port.at(query, untilMs));
+  const found = await requireComplete(port, pending);
   const values = isRefusal(found) ? [] : found.map(([series]) => series?.samples[0]?.[1]);
   const [before = Number.NaN, after = Number.NaN] = values;
   return Number.isFinite(before + after) ? { before, after } : null;

@@ -1,13 +1,13 @@
 // Infers the unit of a PromQL query from the names of its metrics: of a ratio, or if its functions preserve it.
 import { metricUnit, type Unit } from "../../core/text/value-text.ts";
 
-const aside = [
+const ignoredParts = [
   /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/gs,
   /\{[^}]*\}|\[[^\]]*\]|\b(?:by|without|on|ignoring|group_left|group_right)\s*\([^)]*\)/gi,
 ];
-const keeping =
+const keepsUnit =
   /^(sum|min|max|avg|topk|bottomk|quantile|abs|sort|sort_desc|clamp_min|clamp_max|(sum|min|max|avg|last|quantile)_over_time)$/;
-const ofBuckets = /^(histogram_quantile|rate|increase|irate)$/;
+const bucketFunctions = /^(histogram_quantile|rate|increase|irate)$/;
 const keyword = /^(and|or|unless|offset|bool|start|end|group_left|group_right)$/i;
 
 const timesHundred = /(?<![\w.])100\s*\*|\*\s*100(?![\w.])/;
@@ -15,7 +15,7 @@ const timesHundred = /(?<![\w.])100\s*\*|\*\s*100(?![\w.])/;
 const timesZero = /(?<![\w.])0\s*\*/g;
 
 export function unitOfQuery(query: string): Unit {
-  const bare = aside.reduce((left, pattern) => left.replaceAll(pattern, ""), query);
+  const bare = ignoredParts.reduce((left, pattern) => left.replaceAll(pattern, ""), query);
   const unit = unscaledUnit(bare.replace(timesHundred, "").replaceAll(timesZero, ""));
   if (!timesHundred.test(bare)) return unit;
   return unit === "share" ? "percent" : "";
@@ -28,7 +28,7 @@ function unscaledUnit(bare: string): Unit {
   if (whole !== undefined) return isShare(part, whole.split(/\b(?:and|unless)\b/i)[0] ?? "") ? "share" : "";
   const calls = functionCalls(bare);
   const isQuantile = calls.includes("histogram_quantile");
-  if (!calls.every((name) => keeping.test(name) || (isQuantile && ofBuckets.test(name)))) return "";
+  if (!calls.every((name) => keepsUnit.test(name) || (isQuantile && bucketFunctions.test(name)))) return "";
   const units = new Set(metricNames(bare).map((name) => metricUnit(isQuantile ? name.replace(/_bucket$/, "") : name)));
   const [unit = ""] = units;
   return units.size === 1 ? unit : "";

@@ -66,15 +66,15 @@ const maxBytes = 32_000_000;
 
 export function openCoordinator(api: JsonApi, { engine, user, workers, acceptableWaitMs }: Settings): Coordinator {
   const dialect = dialects[engine];
-  const line = { api, dialect, user, headers: { [dialect.userHeader]: user } };
+  const connection = { api, dialect, user, headers: { [dialect.userHeader]: user } };
   return {
     product: dialect.product,
     workers,
     acceptableWaitMs,
-    active: () => listActive(line, AbortSignal.timeout(withinMs)),
-    load: () => load(line, AbortSignal.timeout(withinMs)),
-    queryState: (id) => readQueryStatus(line, id),
-    kill: (id, message, deadlineMs) => kill(line, { id, message }, AbortSignal.timeout(deadlineMs)),
+    active: () => listActive(connection, AbortSignal.timeout(withinMs)),
+    load: () => load(connection, AbortSignal.timeout(withinMs)),
+    queryState: (id) => readQueryStatus(connection, id),
+    kill: (id, message, deadlineMs) => kill(connection, { id, message }, AbortSignal.timeout(deadlineMs)),
   };
 }
 
@@ -82,16 +82,16 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
  * Lists state by state, since the whole list also holds all that ended in the last 15 minutes. It goes in lifecycle
  * order, so a query that advances meanwhile is seen twice and never missed.
  */
-async function listActive(line: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
-  const { api, dialect, headers } = line;
+async function listActive(connection: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
+  const { api, dialect, headers } = connection;
   const found = new Map<string, Query>();
   for (const state of [...dialect.queuedStates, ...runningStates]) {
     const answer = await api.send({ method: "GET", path: "/v1/query", query: { state }, headers, signal, maxBytes });
-    if (answer.kind !== "answer") return toRefusal(line, answer);
+    if (answer.kind !== "answer") return toRefusal(connection, answer);
     if (answer.status === 404) return api.message(`its address is not that of a ${dialect.product} coordinator`);
     const list = answer.body;
     if (!Array.isArray(list)) return notUnderstood(api);
-    for (const info of (list as readonly Json[]).filter((one) => !isOver(one))) {
+    for (const info of (list as readonly Json[]).filter((entry) => !isOver(entry))) {
       const query = parseQuery(info, dialect.queuedStates);
       if (query === null) return notUnderstood(api);
       found.set(query.id, query);
@@ -100,9 +100,9 @@ async function listActive(line: Connection, signal: AbortSignal): Promise<readon
   return [...found.values()];
 }
 
-async function load(line: Connection, signal: AbortSignal): Promise<Load | Refusal> {
-  const { api, dialect, headers } = line;
-  const queries = await listActive(line, signal);
+async function load(connection: Connection, signal: AbortSignal): Promise<Load | Refusal> {
+  const { api, dialect, headers } = connection;
+  const queries = await listActive(connection, signal);
   if (isRefusal(queries)) return queries;
   const stats = dialect.statsPath === null ? null : await api.read(dialect.statsPath, { headers, signal });
   // The queue is worth reporting without the worker count.
@@ -121,14 +121,14 @@ async function load(line: Connection, signal: AbortSignal): Promise<Load | Refus
  * Checks the lists first, because a large query's own page has megabytes. The lists hide what the bot may not see, so
  * only that page proves that the query ended.
  */
-async function readQueryStatus(line: Connection, id: string): Promise<QueryStatus | Refusal> {
-  const { api, dialect, headers } = line;
-  const queries = await listActive(line, AbortSignal.timeout(withinMs));
+async function readQueryStatus(connection: Connection, id: string): Promise<QueryStatus | Refusal> {
+  const { api, dialect, headers } = connection;
+  const queries = await listActive(connection, AbortSignal.timeout(withinMs));
   // An overloaded engine may not deliver its lists, and that is when a query must be killed.
-  const listed = isRefusal(queries) ? undefined : queries.find((one) => one.id === id);
+  const listed = isRefusal(queries) ? undefined : queries.find((entry) => entry.id === id);
   if (listed !== undefined) return { kind: "active", query: listed };
   const answer = await api.send({ method: "GET", path: `/v1/query/${id}`, headers, maxBytes });
-  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : toRefusal(line, answer);
+  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : toRefusal(connection, answer);
   if (answer.kind === "unknown" || textAt(answer.body, "queryId") !== id) return notUnderstood(api);
   if (isOver(answer.body)) return finalStatus(answer.body);
   const query = parseQuery(answer.body, dialect.queuedStates);
@@ -161,10 +161,11 @@ async function kill(
   signal: AbortSignal,
 ): Promise<SendOutcome> {
   const answer = await api.send({ method: "PUT", path: `/v1/query/${id}/killed`, body: message, headers, signal });
-  const no = (why: string): SendOutcome => ({ kind: "refused", refusal: api.message(why) });
-  if (answer.kind === "answer") return answer.status === 404 ? no("it has no API to kill a query") : { kind: "done" };
-  if (answer.status === 409) return no("the query has already ended");
-  return answer.status === 410 ? no("it no longer knows the query") : answer;
+  const refused = (why: string): SendOutcome => ({ kind: "refused", refusal: api.message(why) });
+  if (answer.kind === "answer")
+    return answer.status === 404 ? refused("it has no API to kill a query") : { kind: "done" };
+  if (answer.status === 409) return refused("the query has already ended");
+  return answer.status === 410 ? refused("it no longer knows the query") : answer;
 }
 
 const isOver = (info: Json): boolean => ["FINISHED", "FAILED"].includes(textAt(info, "state"));

@@ -8,7 +8,7 @@ import type { Coordinator, QueryStatus } from "./coordinator.ts";
 
 export const killEffect = "kill";
 
-const againMs = 1_000;
+const pollMs = 1_000;
 
 export function effects(coordinator: Coordinator): EffectMethods {
   return {
@@ -21,7 +21,7 @@ export function effects(coordinator: Coordinator): EffectMethods {
 
 function createKillEffect(coordinator: Coordinator, id: string, message: string): Effect {
   return {
-    // An id is never used again, and a query dies once.
+    // An id is never reused, and a query can be killed only once.
     retry: "if-undone",
     async readState() {
       const status = await coordinator.queryState(id);
@@ -30,7 +30,7 @@ function createKillEffect(coordinator: Coordinator, id: string, message: string)
     send: (deadlineMs) => coordinator.kill(id, message, deadlineMs),
     async follow(signal, _progress, { clock }) {
       let last = "nothing was asked";
-      const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs: againMs }, async () => {
+      const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs: pollMs }, async () => {
         const status = await coordinator.queryState(id);
         last = isRefusal(status) ? status.message : `${coordinator.product} still lists query ${id} as active`;
         return isRefusal(status) ? null : toGoalOutcome(status, id);

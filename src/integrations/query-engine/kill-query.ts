@@ -8,10 +8,10 @@ import { isQueryId } from "./query.ts";
 import { stateText } from "./render.ts";
 import { system } from "./system.ts";
 
-const see = "Active queries: `/ops queries`";
+const listHint = "Active queries: `/ops queries`";
 
 function readId(text: string): string | Refusal {
-  return isQueryId(text) ? text : refuse("bad-argument", `“${text}” is not the id of a query.`, see);
+  return isQueryId(text) ? text : refuse("bad-argument", `“${text}” is not the id of a query.`, listHint);
 }
 
 export const killQuery = system.change({
@@ -44,8 +44,8 @@ export const killQuery = system.change({
 });
 
 function notActive(status: QueryStatus, id: string, product: string): Refusal {
-  if (status.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, see);
-  const how =
+  if (status.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, listHint);
+  const ending =
     status.kind === "failed" ? `failed (${status.error})` : status.kind === "killed" ? "been killed" : "finished";
-  return refuse("already-so", `Query ${id} has already ${how}.`, see);
+  return refuse("already-so", `Query ${id} has already ${ending}.`, listHint);
 }

@@ -24,9 +24,9 @@ export const queries = system.read({
     return isRefusal(all) ? all : { all, product: coordinator.product, cluster: coordinator.workers.name };
   },
   answer: ({ all, ...engine }, { over = 0, user }, { name: instance }) => {
-    const wanted = all.filter(
-      (one) => one.elapsedMs >= over && (user === undefined || one.user.toLowerCase() === user.toLowerCase()),
+    const matching = all.filter(
+      (query) => query.elapsedMs >= over && (user === undefined || query.user.toLowerCase() === user.toLowerCase()),
     );
-    return queriesMessage(wanted, { ...engine, instance, leftOut: all.length - wanted.length });
+    return queriesMessage(matching, { ...engine, instance, leftOut: all.length - matching.length });
   },
 });

@@ -11,7 +11,7 @@ export interface Query {
   readonly type: string;
   /** Its resource group; "" before it has one. */
   readonly group: string;
-  /** Since it was submitted. */
+  /** The time since it was submitted. */
   readonly elapsedMs: number;
   readonly queuedMs: number;
   readonly cpuMs: number;
@@ -59,7 +59,7 @@ export function parseQuery(info: Json, queuedStates: readonly string[]): Query |
 const maxReadLength = 4_000;
 const maxShownLength = 300;
 
-/** Whichever opens first, up to its end or the text's. A doubled quote reads as two quoted pieces in a row. */
+/** Matches a quote or comment up to its end, or the end of the text. A doubled quote reads as two quoted pieces in a row. */
 const quoted = /(?:'[^']*'?)+|(?:"[^"]*"?)+|`[^`]*`?|\$\$[\s\S]*?(?:\$\$|$)|--[^\r\n]*|\/\*[\s\S]*?(?:\*\/|$)/g;
 const plainName = /^"[A-Za-z_][\w$]{0,127}"$/;
 const number = /(?<![\p{L}\p{N}_$])\d[\w.]*/gu;

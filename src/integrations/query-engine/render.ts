@@ -8,7 +8,7 @@ import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { Query } from "./query.ts";
 
-interface About {
+interface ListContext {
   readonly product: string;
   /** The name of its workers' workload. */
   readonly cluster: string;
@@ -22,13 +22,13 @@ const maxRunning = 2;
 const maxQueued = 1;
 const maxFolded = 10;
 
-export function queriesMessage(queries: readonly Query[], about: About): Message {
+export function queriesMessage(queries: readonly Query[], context: ListContext): Message {
   const running = queries.filter(({ isQueued }) => !isQueued).toSorted((a, b) => ranMs(b) - ranMs(a));
   const queued = queries.filter(({ isQueued }) => isQueued).toSorted((a, b) => b.elapsedMs - a.elapsedMs);
-  const title = `${about.cluster} (${about.product}): ${running.length} running, ${queued.length} queued`;
+  const title = `${context.cluster} (${context.product}): ${running.length} running, ${queued.length} queued`;
   const remarks = [
     ...(queries.length === 0 ? [] : ["Values and comments are left out of each query's text."]),
-    ...(about.leftOut === 0 ? [] : [`Not counted: ${about.leftOut} that your filter leaves out.`]),
+    ...(context.leftOut === 0 ? [] : [`Not counted: ${context.leftOut} that your filter leaves out.`]),
   ];
   const shown = [...running.slice(0, maxRunning), ...queued.slice(0, maxQueued)];
   const rest = [...running.slice(maxRunning).slice(0, maxFolded), ...queued.slice(maxQueued).slice(0, maxFolded)];
@@ -36,7 +36,7 @@ export function queriesMessage(queries: readonly Query[], about: About): Message
     { kind: "heading", text: title },
     ...renderList("Running, the slowest first", running.slice(0, maxRunning)),
     ...renderList("Queued, the longest wait first", queued.slice(0, maxQueued)),
-    ...killMenu([...shown, ...rest], about),
+    ...killMenu([...shown, ...rest], context),
     ...renderOthers(rest, queries.length - shown.length),
     ...(remarks.length === 0 ? [] : [{ kind: "small", text: [remarks.join(" ")] } as const]),
   ]);
@@ -66,7 +66,7 @@ function renderOthers(listed: readonly Query[], count: number): readonly Piece[]
 }
 
 /** The id tells apart the queries of one user that started together. */
-function killMenu(queries: readonly Query[], { instance }: About): readonly Piece[] {
+function killMenu(queries: readonly Query[], { instance }: ListContext): readonly Piece[] {
   if (queries.length === 0) return [];
   const choices = queries.map((query) => ({
     label: `${oneLine(formatUser(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(ranMs(query))}`}, ${query.id}`,

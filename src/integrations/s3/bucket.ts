@@ -27,7 +27,7 @@ export async function putObject(settings: BucketSettings, key: string, body: str
       : new URL(`${endpoint.replace(/\/+$/, "")}/${bucket}/${path}`);
   const headers = {
     "content-type": "application/jsonl",
-    // A bucket with object lock takes no object without one: docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html, "Content-MD5".
+    // A bucket with object lock requires a checksum: docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html, "Content-MD5".
     "x-amz-checksum-sha256": createHash("sha256").update(body).digest("base64"),
   };
   const request = { method: "PUT" as const, url, headers, body };
@@ -48,5 +48,5 @@ export async function putObject(settings: BucketSettings, key: string, body: str
 
 /** S3 checks the signature against a path in which all but the unreserved characters of RFC 3986 are escaped. */
 function encodePathPart(part: string): string {
-  return encodeURIComponent(part).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
+  return encodeURIComponent(part).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
 }

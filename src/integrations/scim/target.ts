@@ -60,10 +60,10 @@ async function observe(api: JsonApi, member: Member, group: string): Promise<Mem
   const read = await api.read(groupPath(group), { query: { attributes: "members" } });
   if (isRefusal(read)) return read;
   if (read === null) return api.hasNo(`group ${group}`);
-  return { isMember: listAt(read, "members").some((one) => textAt(one, "value") === member.id), otherwise: "" };
+  return { isMember: listAt(read, "members").some((entry) => textAt(entry, "value") === member.id), otherwise: "" };
 }
 
-/** Exactly one active user, or nobody. */
+/** Refuses unless exactly one user matches and is active. */
 async function findUser(api: JsonApi, settings: ScimSettings, person: Person): Promise<Member | Refusal> {
   const { claim, userAttribute } = settings;
   const value = idFromClaim(person, { system: api.system, claim, form: /^.{1,512}$/u });

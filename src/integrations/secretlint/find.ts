@@ -12,7 +12,7 @@ const filterComments = "@secretlint/secretlint-rule-filter-comments";
 const rulePrefix = "@secretlint/secretlint-rule-";
 
 /** Kinds that the preset lacks; each pattern is linear and starts with a fixed text. */
-const more: readonly { readonly kind: string; readonly pattern: RegExp }[] = [
+const ownPatterns: readonly { readonly kind: string; readonly pattern: RegExp }[] = [
   { kind: "json-web-token", pattern: /\beyJ[\w-]{10,}\.eyJ[\w-]{10,}\.[\w-]{10,}/ },
   { kind: "privatekey", pattern: /-----BEGIN (?:[A-Z]{2,10} ){0,2}PRIVATE KEY(?: BLOCK)?-----/ },
   { kind: "aws-access-key-id", pattern: /\b(?:AKIA|ASIA)[A-Z0-9]{16}\b/ },
@@ -24,9 +24,9 @@ const more: readonly { readonly kind: string; readonly pattern: RegExp }[] = [
   { kind: "kubeconfig-token", pattern: /^\s{0,40}token:\s{1,8}["']?[\w.-]{24,}/ },
 ];
 
-/** Each finding once, in the order of the lines. The same text gives the same findings. */
+/** Returns each finding once, in the order of the lines. The same text gives the same findings. */
 export async function findCredentials(text: string): Promise<readonly Finding[]> {
-  // Loaded with the first manifest: most starts of the bot never need them.
+  // These are loaded with the first manifest, because most runs of the bot never need them.
   const { lintSource } = await import("@secretlint/core");
   const { rules } = await import("@secretlint/secretlint-rule-preset-recommend");
   const { messages } = await lintSource({
@@ -49,7 +49,7 @@ function findOwnPatterns(text: string): readonly Finding[] {
   return text
     .split("\n")
     .flatMap((line, index) =>
-      more.filter(({ pattern }) => pattern.test(line)).map(({ kind }) => ({ kind, line: index + 1 })),
+      ownPatterns.filter(({ pattern }) => pattern.test(line)).map(({ kind }) => ({ kind, line: index + 1 })),
     );
 }
 

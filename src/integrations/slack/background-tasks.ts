@@ -16,12 +16,12 @@ export function makeBackgroundTasks(maxTasks: number, clock: Clock, log: Log): B
   return {
     start: (name, work) => {
       if (inFlight.size >= maxTasks) return false;
-      const one: Promise<void> = work()
+      const task: Promise<void> = work()
         .catch((error: unknown) =>
           log.error("work for Slack failed", { work: name, error: error instanceof Error ? error : null }),
         )
-        .finally(() => inFlight.delete(one));
-      inFlight.add(one);
+        .finally(() => inFlight.delete(task));
+      inFlight.add(task);
       return true;
     },
     settled: async (ms) => {

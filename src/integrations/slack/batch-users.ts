@@ -34,16 +34,16 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
   /** The number of pages in the whole directory, as far as is known. */
   let pagesOfAll = 0;
 
-  async function askOne(by: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
+  async function askOne(client: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
     try {
-      answer.resolve(at(await by.call("users.info", { user: userId }), "user") ?? null);
+      answer.resolve(at(await client.call("users.info", { user: userId }), "user") ?? null);
     } catch (error) {
       answer.reject(error);
     }
   }
 
   /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
-  async function readPages(asked: PendingLookup, found: Set<string>, max: number): Promise<void> {
+  async function readPages(batch: PendingLookup, found: Set<string>, max: number): Promise<void> {
     let [page, askedAt] = [0, 0];
     const pages = cursorPages((paging) => {
       askedAt = clock.now();
@@ -53,35 +53,37 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
       for (const user of listAt(answer, "members")) {
         const userId = textAt(user, "id");
         learnt(userId, user, askedAt);
-        if (asked.has(userId)) found.add(userId);
-        asked.get(userId)?.resolve(user);
+        if (batch.has(userId)) found.add(userId);
+        batch.get(userId)?.resolve(user);
       }
       page += 1;
       pagesOfAll = Math.max(pagesOfAll, nextCursor(answer) === "" ? page : page + 1);
-      if (found.size >= asked.size) return;
+      if (found.size >= batch.size) return;
     }
   }
 
-  async function askAll(asked: PendingLookup): Promise<void> {
-    const max = asked.size < minBatch ? 0 : Math.min(maxPages, Math.floor(asked.size / lookupsPerPage));
+  async function askAll(batch: PendingLookup): Promise<void> {
+    const max = batch.size < minBatch ? 0 : Math.min(maxPages, Math.floor(batch.size / lookupsPerPage));
     const found = new Set<string>();
-    // Where pages fail, the rest is asked for one by one, and fails by itself.
-    if (pagesOfAll <= max) await readPages(asked, found, max).catch(() => undefined);
-    const by = asked.size < minBatch ? api : api.ofMany;
-    await Promise.all([...asked].map(([userId, answer]) => (found.has(userId) ? null : askOne(by, userId, answer))));
+    // If a page fails, the remaining users are looked up one by one, and each lookup fails separately.
+    if (pagesOfAll <= max) await readPages(batch, found, max).catch(() => undefined);
+    const client = batch.size < minBatch ? api : api.ofMany;
+    await Promise.all(
+      [...batch].map(([userId, answer]) => (found.has(userId) ? null : askOne(client, userId, answer))),
+    );
   }
 
   return {
     ask: (userId) => {
-      const known = waiting.get(userId);
-      if (known !== undefined) return known.promise;
+      const pending = waiting.get(userId);
+      if (pending !== undefined) return pending.promise;
       const answer = Promise.withResolvers<Json>();
       if (waiting.size === 0)
         // The lookups for a whole group all arrive in one turn of the event loop.
         setImmediate(() => {
-          const asked = waiting;
+          const batch = waiting;
           waiting = new Map();
-          void askAll(asked);
+          void askAll(batch);
         });
       waiting.set(userId, answer);
       return answer.promise;

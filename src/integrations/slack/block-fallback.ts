@@ -18,14 +18,14 @@ export interface Fallback {
 }
 
 /** Slack's codes that can be about blocks. A view with invalid blocks is `invalid_arguments`. */
-const aboutBlocks = /block|table|^invalid_arguments$|^view_too_large$|^feature_not_enabled$/;
-/** Slack has answered blocks that it could not process with these. */
-const insideSlack = ["internal_error", "fatal_error", "HTTP 500"];
+const blockErrors = /block|table|^invalid_arguments$|^view_too_large$|^feature_not_enabled$/;
+/** Slack has returned these errors for blocks that it could not process. */
+const internalErrors = ["internal_error", "fatal_error", "HTTP 500"];
 
 /** The outbox leaves time for one call before another replica may take a message over, and a little more. */
 const resendWithinMs = 1_500;
 
-/** Only a refusal, after which nothing was shown, is sent again here. Callers look for a post before they repeat it. */
+/** Resends only after a refusal, when nothing was shown. After other failures, callers look for the post before they retry. */
 export function withBlockFallback(api: Api, { support, clock, log }: Fallback): Api {
   const tryNewer = async (...[method, args]: Parameters<Api["call"]>): ReturnType<Api["call"]> => {
     const [blocks, startedAt] = [listBlocks(args), clock.now()];
@@ -33,7 +33,7 @@ export function withBlockFallback(api: Api, { support, clock, log }: Fallback): 
       return await api.call(method, args);
     } catch (error) {
       const failure = toFailure(error);
-      if (failure.kind === "unknown" && insideSlack.includes(failure.message)) support.suspected(method, blocks);
+      if (failure.kind === "unknown" && internalErrors.includes(failure.message)) support.suspected(method, blocks);
       if (!isAboutBlocks(error)) throw error;
     }
     support.refused(method, blocks);
@@ -73,7 +73,7 @@ export async function respondWithFallback(
   if (!blocks.some(isNewer)) return (await send(body)).outcome;
   if (support.avoids(responseUrl, blocks)) return (await send(withOlderBlocks(body))).outcome;
   const { outcome, why } = await send(body);
-  if (insideSlack.includes(why)) support.suspected(responseUrl, blocks);
+  if (internalErrors.includes(why)) support.suspected(responseUrl, blocks);
   if (outcome !== "refused" || why.endsWith("_url")) return outcome;
   const second = await send(withOlderBlocks(body));
   if (second.outcome === "taken") {
@@ -85,7 +85,7 @@ export async function respondWithFallback(
 
 function isAboutBlocks(error: unknown): boolean {
   const failure = toFailure(error);
-  return failure.kind === "refused" && aboutBlocks.test(failure.code) && !failure.code.includes("blocked");
+  return failure.kind === "refused" && blockErrors.test(failure.code) && !failure.code.includes("blocked");
 }
 
 function logRefusal(log: Log, way: string, blocks: readonly KnownBlock[]): void {

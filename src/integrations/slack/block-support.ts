@@ -13,7 +13,7 @@ export type BlockStyle = "auto" | "basic";
 
 export const responseUrl = "response_url";
 
-/** After this Slack is tried again, so that a workspace that gains or loses a block needs no restart. */
+/** After this time the newer blocks are tried again, so that a workspace that gains or loses a block needs no restart. */
 const rememberedMs = hourMs;
 /** A fault inside Slack may have nothing to do with the blocks. */
 const suspectedMs = 5 * minuteMs;
@@ -46,7 +46,7 @@ export class BlockSupport {
     this.#avoid(way, blocks, suspectedMs);
   }
 
-  /** The older blocks were refused too, so the newer ones were not the reason. */
+  /** Call this if the older blocks were refused too, so the newer ones were not the reason. */
   forget(way: string, blocks: Blocks): void {
     for (const { type } of blocks) this.#avoidedUntil.delete(`${way} ${type}`);
   }

@@ -51,11 +51,11 @@ export class BoltApp extends App {
 
   /** Never rejects. */
   override processEvent(event: ReceiverEvent): Promise<void> {
-    const one: Promise<void> = this.#process(event)
+    const task: Promise<void> = this.#process(event)
       .catch((error: unknown) => this.#logFault(error))
-      .finally(() => this.#underWay.delete(one));
-    this.#underWay.add(one);
-    return one;
+      .finally(() => this.#underWay.delete(task));
+    this.#underWay.add(task);
+    return task;
   }
 
   async #process(event: ReceiverEvent): Promise<void> {
@@ -65,7 +65,7 @@ export class BoltApp extends App {
       return ack();
     }
     const delivery: Delivery = { ack, isHandled: false };
-    // Bolt would drop an event whose acknowledgement fails. The handler tells a repetition by itself.
+    // Bolt would drop an event whose acknowledgement fails. The handler detects repeated events by itself.
     const isEvent = at(event.body, "event") !== undefined;
     const acknowledging = isEvent ? ack().catch((error: unknown) => this.#logFault(error)) : undefined;
     try {

@@ -14,7 +14,7 @@ const pageSize = 999;
 /** How long a listing is trusted. After that, a missing channel may have been created or renamed. */
 const listedForMs = 60_000;
 
-/** Where the bot is a member comes first: nearly every configured channel is there, among few. */
+/** The bot's own channels are listed first: they are few, and include nearly every configured channel. */
 const sources = ["users.conversations", "conversations.list"] as const satisfies readonly Method[];
 
 interface Listing {
@@ -28,7 +28,7 @@ interface Listing {
 export function makeChannelNames({ api, clock }: { readonly api: Api; readonly clock: Clock }): ChannelNames {
   const resolved = new Map<string, string>();
   let listing: Listing | null = null;
-  let turn: Promise<unknown> = Promise.resolve();
+  let queue: Promise<unknown> = Promise.resolve();
 
   /** The listing that is still trusted, or a new one. */
   function current(): Listing {
@@ -41,7 +41,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   async function find(name: string): Promise<string | null> {
     const listed = current();
     try {
-      while (!listed.ids.has(name) && listed.next !== null) await readOn(api, listed, clock);
+      while (!listed.ids.has(name) && listed.next !== null) await readNextPage(api, listed, clock);
     } catch (error) {
       const failure = toFailure(error);
       // A cursor can expire, so the next caller starts a new listing.
@@ -54,17 +54,17 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   }
 
   return (name) => {
-    const known = resolved.get(name);
-    if (known !== undefined) return Promise.resolve(known);
+    const cached = resolved.get(name);
+    if (cached !== undefined) return Promise.resolve(cached);
     // Lookups run in sequence, so each reuses the pages that the last one read.
-    const found = turn.then(() => find(name));
-    turn = found.catch(() => undefined);
+    const found = queue.then(() => find(name));
+    queue = found.catch(() => undefined);
     return found;
   };
 }
 
 /** Reads one more page. */
-async function readOn(api: Api, listing: Listing, clock: Clock): Promise<void> {
+async function readNextPage(api: Api, listing: Listing, clock: Clock): Promise<void> {
   const { source, cursor } = listing.next ?? { source: sources.length, cursor: "" };
   const method = sources[source];
   if (method === undefined) {

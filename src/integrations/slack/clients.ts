@@ -10,9 +10,9 @@ import { slackLogger } from "./logger.ts";
 import type { Method } from "./scopes.ts";
 
 export interface Clients {
-  /** views.*, ephemeral answers: within Slack's three seconds or not at all. */
+  /** For views.* and ephemeral answers, which must arrive within Slack's three seconds or not at all. */
   readonly urgent: Api;
-  /** The outbox: never retried by itself, since a lost reply is looked up first. */
+  /** For the outbox. It never retries by itself, since a post whose reply was lost is looked up first. */
   readonly outbox: Api;
   readonly lookup: Api;
 }
@@ -30,7 +30,7 @@ export type TokenListener = (refusedWith: string | null) => void;
 
 export interface ClientSettings {
   readonly botToken: string;
-  /** Slack's own when left out. */
+  /** Defaults to Slack's own URL. */
   readonly apiUrl?: string;
   readonly log: Log;
   readonly token?: TokenListener;
@@ -47,7 +47,7 @@ const listings: ReadonlySet<Method> = new Set([
   "users.list",
 ]);
 
-/** For one page. It leaves time to name the slow call before a command is given up, after a minute. */
+/** The time limit for one page. It leaves time to name the slow call before a command is given up, after a minute. */
 export const listingMs = 45_000;
 
 export function makeClients(settings: ClientSettings, wrap: (api: Api) => Api = (api) => api): Clients {
@@ -60,7 +60,7 @@ export function makeClients(settings: ClientSettings, wrap: (api: Api) => Api = 
 
 function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeout" | "retryConfig">): Api {
   const client = new WebClient(settings.botToken, { ...webOptions(settings), ...timing });
-  const patient = new WebClient(settings.botToken, {
+  const listingClient = new WebClient(settings.botToken, {
     ...webOptions(settings),
     timeout: listingMs,
     retryConfig: { retries: 0 },
@@ -68,7 +68,7 @@ function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeo
   return {
     call: async (method, args) => {
       const isListing = listings.has(method);
-      const result: unknown = await (isListing ? patient : client)
+      const result: unknown = await (isListing ? listingClient : client)
         .apiCall(method, { ...args })
         .catch((error: unknown) => {
           const failure = toFailure(error);

@@ -13,50 +13,50 @@ export function commandPrefix(command: string, threadTs: string | null): string 
 }
 
 /** Rewrites the commands in a message. Returns the same object if the prefix is `/ops `. */
-export function messageAs(message: Message, start: string): Message {
-  return start === "/ops " ? message : mapMessage(message, (text) => commandsAs(text, start));
+export function messageAs(message: Message, prefix: string): Message {
+  return prefix === "/ops " ? message : mapMessage(message, (text) => commandsAs(text, prefix));
 }
 
 /** Wraps a surface so that its answers name commands as the requester can type them. */
 export function withCommandPrefix(surface: Surface, command: string): Surface {
-  const startFor = ({ threadTs }: Pick<Origin, "threadTs">) => commandPrefix(command, threadTs);
+  const prefixFor = ({ threadTs }: Pick<Origin, "threadTs">) => commandPrefix(command, threadTs);
   const { forms } = surface;
   return {
-    ready: (input) => surface.ready(input)?.then((reply) => replyAs(reply, startFor(input.origin))) ?? null,
-    command: async (input) => replyAs(await surface.command(input), startFor(input.origin)),
+    ready: (input) => surface.ready(input)?.then((reply) => replyAs(reply, prefixFor(input.origin))) ?? null,
+    command: async (input) => replyAs(await surface.command(input), prefixFor(input.origin)),
     openVote: async (origin, choice, value, card) => {
       const form = await surface.openVote(origin, choice, value, card);
-      const start = startFor(origin);
-      if (isRefusal(form)) return refusalAs(form, start);
+      const prefix = prefixFor(origin);
+      if (isRefusal(form)) return refusalAs(form, prefix);
       // A diff is shown as it is, also where it holds "/ops ".
-      return { ...form, body: { ...messageAs(form.body, start), attachments: form.body.attachments } };
+      return { ...form, body: { ...messageAs(form.body, prefix), attachments: form.body.attachments } };
     },
-    vote: async (input) => replyAs(await surface.vote(input), startFor(input.origin)),
+    vote: async (input) => replyAs(await surface.vote(input), prefixFor(input.origin)),
     press: async (origin, action, value, card) =>
-      replyAs(await surface.press(origin, action, value, card), startFor(origin)),
+      replyAs(await surface.press(origin, action, value, card), prefixFor(origin)),
     home: async (account) => {
       const shown = await surface.home(account);
-      const start = commandPrefix(command, null);
-      return isRefusal(shown) ? refusalAs(shown, start) : messageAs(shown, start);
+      const prefix = commandPrefix(command, null);
+      return isRefusal(shown) ? refusalAs(shown, prefix) : messageAs(shown, prefix);
     },
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     answerPosted: (...posted) => surface.answerPosted(...posted),
     ...(forms === undefined
       ? {}
-      : { forms: { ...forms, open: async (input) => replyAs(await forms.open(input), startFor(input.origin)) } }),
+      : { forms: { ...forms, open: async (input) => replyAs(await forms.open(input), prefixFor(input.origin)) } }),
     postAltered: (...altered) => surface.postAltered(...altered),
   };
 }
 
-function replyAs(reply: Reply, start: string): Reply {
-  if (start === "/ops ") return reply;
+function replyAs(reply: Reply, prefix: string): Reply {
+  if (prefix === "/ops ") return reply;
   switch (reply.kind) {
     case "message":
-      return { ...reply, message: messageAs(reply.message, start) };
+      return { ...reply, message: messageAs(reply.message, prefix) };
     case "refusal":
-      return { ...reply, refusal: refusalAs(reply.refusal, start) };
+      return { ...reply, refusal: refusalAs(reply.refusal, prefix) };
     case "form":
-      return { ...reply, form: formAs(reply.form, start) };
+      return { ...reply, form: formAs(reply.form, prefix) };
     case "nothing":
       return reply;
     default:
@@ -64,15 +64,19 @@ function replyAs(reply: Reply, start: string): Reply {
   }
 }
 
-function refusalAs(refusal: Refusal, start: string): Refusal {
+function refusalAs(refusal: Refusal, prefix: string): Refusal {
   const { message, hint, atFields } = refusal;
-  const errors = Object.entries(atFields ?? {}).map(([field, text]) => [field, commandsAs(text, start)]);
+  const errors = Object.entries(atFields ?? {}).map(([field, text]) => [field, commandsAs(text, prefix)]);
   const shown = atFields === undefined ? refusal : { ...refusal, atFields: Object.fromEntries(errors) };
-  return { ...shown, message: commandsAs(message, start), hint: commandsAs(hint, start) };
+  return { ...shown, message: commandsAs(message, prefix), hint: commandsAs(hint, prefix) };
 }
 
-function formAs(form: Form, start: string): Form {
+function formAs(form: Form, prefix: string): Form {
   const { intro, body, lacks } = form;
-  const said = lacks === undefined ? form : { ...form, lacks: refusalAs(lacks, start) };
-  return { ...said, intro: commandsAs(intro, start), ...(body === undefined ? {} : { body: messageAs(body, start) }) };
+  const base = lacks === undefined ? form : { ...form, lacks: refusalAs(lacks, prefix) };
+  return {
+    ...base,
+    intro: commandsAs(intro, prefix),
+    ...(body === undefined ? {} : { body: messageAs(body, prefix) }),
+  };
 }

@@ -30,11 +30,11 @@ import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
 
 export interface SlackSettings {
   readonly botToken: string;
-  /** Set: Socket Mode. */
+  /** If this is set, the bot uses Socket Mode. */
   readonly appToken?: string;
-  /** Set, and no app token: HTTP mode. */
+  /** If this is set and the app token is not, the bot uses HTTP mode. */
   readonly signingSecret?: string;
-  /** Slack's own when left out; for tests and the demo. */
+  /** Defaults to Slack's own URL. Tests and the demo set it. */
   readonly apiUrl?: string;
   /** HTTP mode listens here; 0 takes a free port. */
   readonly port: number;

@@ -4,13 +4,13 @@ import { textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
 export function directChannels(api: Api): (userId: string) => Promise<string> {
-  const known = new BoundedMap<string, string>(10_000, "clear");
+  const cache = new BoundedMap<string, string>(10_000, "clear");
   return async (userId) => {
-    const found = known.get(userId);
+    const found = cache.get(userId);
     if (found !== undefined) return found;
     const opened = await api.call("conversations.open", { users: userId });
     const channelId = textAt(opened, "channel", "id");
-    if (channelId !== "") known.set(userId, channelId);
+    if (channelId !== "") cache.set(userId, channelId);
     return channelId;
   };
 }

@@ -99,10 +99,14 @@ const slowListingHint =
 
 export const isAboutSlowListing = ({ hint }: Refusal): boolean => hint === slowListingHint;
 
-export function unknownIdentity(what: string, error: unknown): Refusal {
+export function unknownIdentity(subject: string, error: unknown): Refusal {
   if (error instanceof SlowListing)
-    return refuse("identity-unknown", `${error.message}, so the bot can't check who ${what} is.`, slowListingHint);
-  return refuse("identity-unknown", `Slack did not answer who ${what} is.`, "Nothing was done. Try again in a moment.");
+    return refuse("identity-unknown", `${error.message}, so the bot can't check who ${subject} is.`, slowListingHint);
+  return refuse(
+    "identity-unknown",
+    `Slack did not answer who ${subject} is.`,
+    "Nothing was done. Try again in a moment.",
+  );
 }
 
 /** The refusal for a rejected bot token. A user may be the first to notice it. */

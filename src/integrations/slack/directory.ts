@@ -75,7 +75,7 @@ const nameMs = 1_000;
 export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
   const api = retryingApi(settings.api, { clock, forMs: retryForMs });
-  const many = makeUserBatcher({
+  const batcher = makeUserBatcher({
     api,
     clock,
     learnt: (userId, user, askedAt) => users.learn(userId, userFacts(user), askedAt),
@@ -84,7 +84,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     clock,
     maxAgeMs: () => userMaxAgeMs,
     max: 20_000,
-    ask: async (userId) => userFacts(await many.ask(userId)),
+    ask: async (userId) => userFacts(await batcher.ask(userId)),
   });
   const channels = makeCache<Json>({
     clock,
@@ -125,7 +125,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
       return (await fromSlack(group)).includes(userId) || group.members.includes(userId);
     } catch (error) {
       if (!isMissing(error) || settings.restricting().has(group.name)) throw error;
-      // Several may have waited for the one answer.
+      // Several lookups may have waited for the same answer, so only the first one logs.
       if (!isLost(group))
         log.warn("user group not found in slack: the group is empty", {
           group: group.name,
@@ -199,21 +199,21 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     person,
     several,
     members: async (name) => {
-      const group = settings.groups().find((one) => one.name === name);
+      const group = settings.groups().find((entry) => entry.name === name);
       if (group === undefined)
         return refuse(
           "identity-unknown",
           `There is no group “${name}”.`,
           `The groups are: ${settings
             .groups()
-            .map((one) => one.name)
+            .map((entry) => entry.name)
             .join(", ")}.`,
         );
       try {
         const found = await several([...new Set([...group.members, ...(await fromSlack(group))])]);
-        const unknown = found.find((one) => isRefusal(one) && one.code === "identity-unknown");
+        const unknown = found.find((member) => isRefusal(member) && member.code === "identity-unknown");
         if (unknown !== undefined && isRefusal(unknown)) return unknown;
-        return found.flatMap((one): PersonRef[] => (isRefusal(one) ? [] : [toPersonRef(one)]));
+        return found.flatMap((member): PersonRef[] => (isRefusal(member) ? [] : [toPersonRef(member)]));
       } catch (error) {
         log.warn("could not read a group's members", { group: name, why: failureText(toFailure(error)) });
         return unknownIdentity(`in the group ${name}`, error);

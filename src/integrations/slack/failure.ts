@@ -6,7 +6,7 @@ export type Failure =
   /** Slack rejected the call with this code. Nothing happened. */
   | { readonly kind: "refused"; readonly code: string }
   | { readonly kind: "rate-limited"; readonly afterMs: number }
-  /** No answer that can be understood: it may have happened. */
+  /** No answer could be understood, so the call may have taken effect. */
   | { readonly kind: "unknown"; readonly message: string };
 
 const unclear = new Set([
@@ -20,7 +20,7 @@ const unclear = new Set([
 /** Whether this error code leaves it open if the call took effect. */
 export const isUnclear = (code: string): boolean => unclear.has(code);
 
-/** Slack's codes look like this; a cut-off body that was read as one does not (slack-facts: truncated JSON). */
+/** Slack's codes match this pattern. A truncated JSON body that was read as a code does not. */
 const codePattern = /^[a-z][a-z0-9_]{1,80}$/;
 
 /** A failed upload. The upload URL is not a Web API method, and answers only with an HTTP status. */

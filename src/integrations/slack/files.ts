@@ -35,7 +35,7 @@ export interface FileText {
  * file; a file whose author is not known is not read: its author could countersign it.
  */
 export async function readFile(file: FileRef, access: FileAccess, command: string): Promise<FileText | Refusal> {
-  const { url, authorUserId } = await whereAndWho(file, access);
+  const { url, authorUserId } = await resolveUrlAndAuthor(file, access);
   const unreadable = (why: string): Refusal =>
     refuse(
       "unreadable-file",
@@ -72,8 +72,8 @@ export async function readFile(file: FileRef, access: FileAccess, command: strin
   }
 }
 
-/** Messages may carry a file by its id alone; what they leave out is asked for. */
-async function whereAndWho(
+/** A message may carry only a file's id, so this asks Slack for a missing address or author. */
+async function resolveUrlAndAuthor(
   file: FileRef,
   access: FileAccess,
 ): Promise<{ readonly url: URL | null; readonly authorUserId: string }> {
@@ -88,7 +88,7 @@ async function whereAndWho(
   }
 }
 
-/** The address when its host is one that the token may go to. */
+/** Returns the URL if the token may be sent to its host, or else null. */
 export function allowedUrl(address: string, access: Pick<FileAccess, "hosts" | "allowHttp">): URL | null {
   if (!URL.canParse(address)) return null;
   const url = new URL(address);
@@ -131,7 +131,7 @@ const asText = ({ name, title, text }: Attachment): Upload => ({
   bytes: Buffer.from(text === "" ? "\n" : text, "utf8"),
 });
 
-/** The text in place of a picture that can't be drawn. */
+/** Falls back to the attachment's text if its picture can't be drawn. */
 export async function toUpload(
   { draw, log }: { readonly draw: (picture: Picture) => Promise<Uint8Array>; readonly log: Log },
   file: Attachment,
@@ -165,7 +165,7 @@ export async function shareFileOnce(
   });
 }
 
-/** The file's id. */
+/** Returns the file's id. */
 export async function upload(api: Api, { name, bytes }: Upload): Promise<string> {
   const ticket = await api.call("files.getUploadURLExternal", { filename: name, length: bytes.byteLength });
   const url = textAt(ticket, "upload_url");

@@ -7,7 +7,7 @@ import { checkJsonLimits } from "../../core/json/read-json.ts";
 
 const maxBodyBytes = 4 * 2 ** 20;
 
-/** Resolves to null where it has answered. */
+/** The reader resolves to null if it has already sent an error response. */
 export function slackBodyReader(): (request: IncomingMessage, response: ServerResponse) => Promise<Buffer | null> {
   const bodyOf = bodyBudget(maxBodyBytes);
   return async (request, response) => {

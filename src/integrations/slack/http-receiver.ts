@@ -100,7 +100,7 @@ function guardListener(bolt: RequestListener, settings: HttpSettings): RequestLi
 const isEvent = ({ method, url = "" }: IncomingMessage): boolean =>
   method === "POST" && (url === slackPath || URL.parse(url, "http://localhost")?.pathname === slackPath);
 
-/** Within five minutes on either side, and written as plain digits. */
+/** Whether the timestamp is plain digits and within five minutes of now, on either side. */
 export function isFresh(timestamp: string | readonly string[], nowMs: number): boolean {
   if (typeof timestamp !== "string" || !/^\d{1,12}$/.test(timestamp)) return false;
   return Math.abs(nowMs / 1000 - Number(timestamp)) <= maxSkewSeconds;

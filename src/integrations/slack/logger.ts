@@ -8,14 +8,14 @@ import { sanitizeText } from "./sanitize.ts";
 const quotedBody = /(?<=^Malformed request body):.*/s;
 
 export function slackLogger(log: Log): Logger {
-  const toFields = (words: readonly unknown[]): { readonly says: string } => ({
-    says: sanitizeText(words.map(errorMessage).join(" ").replace(quotedBody, "")).slice(0, 500),
+  const toFields = (args: readonly unknown[]): { readonly says: string } => ({
+    says: sanitizeText(args.map(errorMessage).join(" ").replace(quotedBody, "")).slice(0, 500),
   });
   return {
     debug: () => {},
-    info: (...words) => log.debug("slack sdk", toFields(words)),
-    warn: (...words) => log.warn("slack sdk warns", toFields(words)),
-    error: (...words) => log.warn("slack sdk reports an error", toFields(words)),
+    info: (...args) => log.debug("slack sdk", toFields(args)),
+    warn: (...args) => log.warn("slack sdk warns", toFields(args)),
+    error: (...args) => log.warn("slack sdk reports an error", toFields(args)),
     setLevel: () => {},
     getLevel: () => LogLevel.INFO,
     setName: () => {},

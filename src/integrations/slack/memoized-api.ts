@@ -2,18 +2,18 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
-/** Only for methods that change nothing. A failure is not cached. */
+/** Use it only for methods that change nothing. A failure is not cached. */
 export function memoizedApi(api: Api): Api {
-  const kept = new Map<string, Promise<JsonObject>>();
+  const cache = new Map<string, Promise<JsonObject>>();
   return {
     call: (method, args) => {
       const key = JSON.stringify([method, args]);
-      const known = kept.get(key);
-      if (known !== undefined) return known;
-      const asked = api.call(method, args);
-      kept.set(key, asked);
-      asked.catch(() => kept.delete(key));
-      return asked;
+      const cached = cache.get(key);
+      if (cached !== undefined) return cached;
+      const response = api.call(method, args);
+      cache.set(key, response);
+      response.catch(() => cache.delete(key));
+      return response;
     },
   };
 }

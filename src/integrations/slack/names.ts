@@ -12,18 +12,18 @@ export interface NameContext {
 /** For a session without a directory. */
 export const namingByIds: NameContext = { nameOf: async (userId) => userId, quietChannel: null };
 
-/** "marked": only those whom the message does not call to act. */
-type Whom = "everybody" | "marked";
+/** "marked" covers only the people whom the message does not ask to act. */
+type NameScope = "everybody" | "marked";
 
-function idIn(span: Span, whom: Whom): string | null {
+function idIn(span: Span, scope: NameScope): string | null {
   if (typeof span === "string" || span.kind !== "person") return null;
-  return whom === "everybody" || span.isQuiet === true ? span.userId : null;
+  return scope === "everybody" || span.isQuiet === true ? span.userId : null;
 }
 
-export function peopleToName(message: Message, whom: Whom): readonly string[] {
+export function peopleToName(message: Message, scope: NameScope): readonly string[] {
   const found = new Set<string>();
   mapSpans(message, (span) => {
-    const userId = idIn(span, whom);
+    const userId = idIn(span, scope);
     if (userId !== null) found.add(userId);
     return span;
   });
@@ -31,12 +31,12 @@ export function peopleToName(message: Message, whom: Whom): readonly string[] {
 }
 
 /** Call it before the message is sanitized: people choose their own names. */
-export async function withNames(message: Message, { nameOf }: NameContext, whom: Whom): Promise<Message> {
-  const userIds = peopleToName(message, whom);
+export async function withNames(message: Message, { nameOf }: NameContext, scope: NameScope): Promise<Message> {
+  const userIds = peopleToName(message, scope);
   if (userIds.length === 0) return message;
   const names = new Map(await Promise.all(userIds.map(async (userId) => [userId, await nameOf(userId)] as const)));
   return mapSpans(message, (span) => {
-    const userId = idIn(span, whom);
+    const userId = idIn(span, scope);
     return userId === null ? span : bold(names.get(userId) ?? userId);
   });
 }

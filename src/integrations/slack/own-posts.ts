@@ -10,12 +10,12 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { leafLetters } from "./receive/letters.ts";
 import { olderBlocks } from "./render/older-blocks.ts";
 
-/** "final": nothing updates it. Otherwise whichever replica sends the outbox does. */
-type Written = "final" | "posted" | "updated";
+/** A "final" post is never updated. Other posts are updated by whichever replica sends the outbox. */
+type WriteKind = "final" | "posted" | "updated";
 
 export interface OwnPosts {
   /** Call before a post is updated, so that the resulting event matches the new text. */
-  wrote(channelId: string, ts: string, blocks: readonly KnownBlock[], how: Written): void;
+  wrote(channelId: string, ts: string, blocks: readonly KnownBlock[], kind: WriteKind): void;
   /** Whether the bot wrote this text there; null if this process can't know. `editedAt` is Slack's time. */
   isOurs(channelId: string, ts: string, letters: string, editedAt?: number): boolean | null;
   /** Names the lease of the outbox's sender. Without one, this process is the only one that updates posts. */
@@ -47,8 +47,8 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
   const posts = new BoundedMap<string, Post>(maxPosts);
   let heldSince = (): number | null => 0;
 
-  /** Nothing if another replica may have updated the post since. */
-  function known(key: string): Post | undefined {
+  /** Returns undefined if another replica may have updated the post since. */
+  function trustedPost(key: string): Post | undefined {
     const post = posts.get(key);
     return post?.term === "final" || (post?.term !== null && post?.term === heldSince()) ? post : undefined;
   }
@@ -58,19 +58,19 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
     versions.filter((_, index) => index < versionsKept || clock.now() - (versions[index - 1]?.at ?? 0) < lateEventMs);
 
   return {
-    wrote: (channelId, ts, blocks, how) => {
+    wrote: (channelId, ts, blocks, kind) => {
       const [key, at] = [`${channelId}/${ts}`, clock.now()];
-      const before = known(key);
+      const before = trustedPost(key);
       posts.setNewest(key, {
         versions: recent([{ digests: digestsOf(blocks), at }, ...(before?.versions ?? [])]),
-        term: how === "final" ? how : heldSince(),
-        completeAt: before?.completeAt ?? (how === "updated" ? at + lateEventMs : 0),
+        term: kind === "final" ? kind : heldSince(),
+        completeAt: before?.completeAt ?? (kind === "updated" ? at + lateEventMs : 0),
         ownFrom: before?.ownFrom ?? Number.POSITIVE_INFINITY,
       });
     },
     isOurs: (channelId, ts, letters, editedAt = 0) => {
       const key = `${channelId}/${ts}`;
-      const post = known(key);
+      const post = trustedPost(key);
       if (post === undefined) return null;
       const digest = digestOf(letters);
       if (!recent(post.versions).some(({ digests }) => digests.includes(digest)))

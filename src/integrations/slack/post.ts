@@ -75,7 +75,7 @@ export async function postOnce(slack: SlackContext, fitted: Fitted, context: Pos
   return ts;
 }
 
-/** A public channel that the bot is not in is joined, as the outbox does it. */
+/** Joins a public channel that the bot is not in and posts again, as the outbox does. */
 async function withJoinRetry<T>({ clients }: SlackContext, channelId: string, post: () => Promise<T>): Promise<T> {
   try {
     return await post();

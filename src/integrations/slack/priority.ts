@@ -15,13 +15,13 @@ const pollMs = 25;
 
 export function makeReplyPriority(clock: Clock): ReplyPriority {
   let waiting = 0;
-  const over = (): void => {
+  const onSettled = (): void => {
     waiting -= 1;
   };
   return {
     during: (work) => {
       waiting += 1;
-      work.then(over, over);
+      work.then(onSettled, onSettled);
     },
     turn: async (ms, stop) => {
       for (let left = ms; waiting > 0 && left > 0 && !stop.aborted; left -= pollMs) await clock.wait(pollMs, stop);

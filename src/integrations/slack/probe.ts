@@ -38,14 +38,14 @@ export async function probeSlack(
     const seenAt = (sentAt + input.clock.now()) / 2;
     const body = tryJson(await answer.text());
     if (body === undefined) throw new SyntaxError("the answer is not JSON");
-    const known = isJsonObject(body) ? body : {};
+    const fields = isJsonObject(body) ? body : {};
     const scopes = answer.headers.get("x-oauth-scopes");
     const date = Date.parse(answer.headers.get("date") ?? "");
-    const ok = at(known, "ok") === true;
+    const ok = at(fields, "ok") === true;
     return {
       ok,
-      error: ok ? "" : textAt(known, "error") || `HTTP ${answer.status}`,
-      body: known,
+      error: ok ? "" : textAt(fields, "error") || `HTTP ${answer.status}`,
+      body: fields,
       scopes:
         scopes === null
           ? null

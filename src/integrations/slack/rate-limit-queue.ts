@@ -15,29 +15,29 @@ export interface RateLimitQueue {
   slowDown(afterMs: number): void;
 }
 
-interface Waiting extends QueuedCall {
+interface WaitingCall extends QueuedCall {
   readonly turn: PromiseWithResolvers<void>;
 }
 
 /** Single calls first, then by deadline: a call that is being retried has waited longest. */
 const inOrder = (a: QueuedCall, b: QueuedCall): number => Number(a.isOfMany) - Number(b.isOfMany) || a.until - b.until;
 
-/** Slack allows bursts, so the pace is kept only for so long after it has asked for a wait. */
+/** Slack allows bursts, so calls are paced only for this long after it has asked for a wait. */
 const pacedForMs = 60_000;
 
 export function makeRateLimitQueue(clock: Clock, everyMs: number): RateLimitQueue {
   let nextAt = 0;
   let pacedUntil = 0;
-  let waiting: readonly Waiting[] = [];
+  let waiting: readonly WaitingCall[] = [];
   let isServing = false;
 
   function refuseLate(): void {
     const now = clock.now();
-    const kept: Waiting[] = [];
-    for (const one of waiting) {
+    const kept: WaitingCall[] = [];
+    for (const call of waiting) {
       const at = Math.max(now, nextAt) + kept.length * everyMs;
-      if (at <= one.until) kept.push(one);
-      else one.turn.reject(new WebAPIRateLimitedError(Math.ceil((at - now) / 1000)));
+      if (at <= call.until) kept.push(call);
+      else call.turn.reject(new WebAPIRateLimitedError(Math.ceil((at - now) / 1000)));
     }
     waiting = kept;
   }

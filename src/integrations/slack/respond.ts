@@ -8,7 +8,7 @@ import { findProxyError, proxiedFetch } from "../https/proxy.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
-/** A refusal with any status, also as plain text, which is how incoming webhooks answer. */
+/** This code is a refusal whatever the status. It may come as plain text, which is how incoming webhooks answer. */
 const invalidBlocks = "invalid_blocks";
 
 /** "unknown": Slack did not confirm the answer, but the person may still see it. */
@@ -44,7 +44,7 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
   }
 }
 
-/** Slack may say no with a status of 200, as everywhere in its API; what is not JSON, such as "ok", says no more than the status. */
+/** Slack may report an error with status 200, as everywhere in its API. Other plain text, such as "ok", has no error code. */
 function errorCode(body: string): string | null {
   if (body.trim() === invalidBlocks) return invalidBlocks;
   const answer = tryJson(body);

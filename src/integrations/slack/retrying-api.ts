@@ -7,7 +7,7 @@ import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
 import { retrySlackCall } from "./retry.ts";
 import type { Method } from "./scopes.ts";
 
-/** Calls a minute, by the tier on each method's page; what is not here is asked as often as Slack's widest tier allows. */
+/** Calls a minute, by the tier on each method's page. Other methods get the rate of Slack's widest tier. */
 const perMinute: Partial<Readonly<Record<Method, number>>> = {
   "conversations.info": 50,
   "conversations.list": 20,
@@ -31,9 +31,9 @@ export function retryingApi(
   const queues = new Map<Method, RateLimitQueue>();
 
   function queueOf(method: Method): RateLimitQueue {
-    const known = queues.get(method) ?? makeRateLimitQueue(clock, minuteMs / (perMinute[method] ?? widestTier));
-    queues.set(method, known);
-    return known;
+    const queue = queues.get(method) ?? makeRateLimitQueue(clock, minuteMs / (perMinute[method] ?? widestTier));
+    queues.set(method, queue);
+    return queue;
   }
 
   function makeCall(isOfMany: boolean): Api["call"] {

@@ -11,8 +11,8 @@ export function makeSeen(maxKeys: number, forMs: number): Seen {
   const ends = new Map<string, number>();
   return {
     first: (key, now, until = now + forMs) => {
-      const known = ends.get(key);
-      if (known !== undefined && known > now) return false;
+      const expiresAt = ends.get(key);
+      if (expiresAt !== undefined && expiresAt > now) return false;
       ends.delete(key);
       ends.set(copyString(key), until);
       for (const [oldest, end] of ends) {

@@ -39,8 +39,8 @@ export const rotatingToken = {
 } as const;
 
 export async function listChannels(api: Api): Promise<readonly ListedChannel[]> {
-  const wanted = { types: "public_channel,private_channel", exclude_archived: true };
-  return (await allPages(api, "conversations.list", "channels", wanted)).map((channel) => ({
+  const filter = { types: "public_channel,private_channel", exclude_archived: true };
+  return (await allPages(api, "conversations.list", "channels", filter)).map((channel) => ({
     id: textAt(channel, "id"),
     name: textAt(channel, "name"),
     isPrivate: at(channel, "is_private") === true,

@@ -15,7 +15,7 @@ export interface SocketSettings extends SlackSocketSettings {
 
 /** Slack sends each payload to any one of them. An app may have ten in all: docs.slack.dev/apis/events-api/using-socket-mode */
 const socketsEach = 2;
-/** Slack renews a socket some hours after it was opened: two that were opened together would go together. */
+/** Slack renews a socket some hours after it was opened, so two that were opened together would close together. */
 const apartMs = 60_000;
 /** Slack closes a socket about ten seconds after announcing it. */
 const lingerMs = 30_000;
@@ -37,14 +37,14 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   /** Sockets that Slack is about to close. */
   const leaving = new Set<SlackSocket>();
   const reportSockets = (): void => {
-    const byAge = [...open].sort(([, one], [, other]) => one - other);
+    const byAge = [...open].sort(([, a], [, b]) => a - b);
     settings.onSockets?.(
       byAge.map(([, at]) => at),
       byAge.at(-1)?.[0].appSockets() ?? null,
     );
   };
 
-  function opened(socket: SlackSocket): SlackSocket {
+  function register(socket: SlackSocket): SlackSocket {
     open.set(socket, clock.now());
     reportSockets();
     socket.leaving.then(() => leaving.add(socket));
@@ -57,18 +57,18 @@ export function socketReceiver(settings: SocketSettings): Receiver {
 
   async function untilOpen(): Promise<SlackSocket | null> {
     for (let failures = 0; !signal.aborted; failures += 1) {
-      const tried = await openSlackSocket(settings, app);
-      if (signal.aborted && tried.kind === "open") closeSlackSocket(tried.line, log);
+      const attempt = await openSlackSocket(settings, app);
+      if (signal.aborted && attempt.kind === "open") closeSlackSocket(attempt.line, log);
       if (signal.aborted) return null;
-      if (tried.kind === "open") return opened(tried.line);
-      if (tried.kind === "end") throw new TokenRefused(tried.code);
-      await clock.wait(tried.afterMs ?? backoffMs(failures, { firstMs: 250, maxMs: maxBackoffMs }), signal);
+      if (attempt.kind === "open") return register(attempt.line);
+      if (attempt.kind === "end") throw new TokenRefused(attempt.code);
+      await clock.wait(attempt.afterMs ?? backoffMs(failures, { firstMs: 250, maxMs: maxBackoffMs }), signal);
     }
     return null;
   }
 
   /** Resolves once no remaining socket is younger than `apartMs`; at once if there is none. */
-  async function apart(): Promise<void> {
+  async function waitForGap(): Promise<void> {
     while (!signal.aborted) {
       const others = [...open].filter(([socket]) => !leaving.has(socket));
       const waitMs = Math.max(0, ...others.map(([, at]) => at + apartMs - clock.now()));
@@ -81,21 +81,21 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   }
 
   /** Opens sockets one after the other, so that two that were lost together do not come back together. */
-  function next(): Promise<SlackSocket | null> {
-    const opening = turn.then(apart).then(untilOpen);
+  function openNext(): Promise<SlackSocket | null> {
+    const opening = turn.then(waitForGap).then(untilOpen);
     turn = opening.catch(() => undefined);
     return opening;
   }
 
   /** Keeps one slot filled. The old socket stays open until Slack closes it, and its payloads are still handled. */
   async function keepOpen(first: SlackSocket | null): Promise<void> {
-    let socket = first ?? (await next());
+    let socket = first ?? (await openNext());
     while (socket !== null && !signal.aborted) {
       await Promise.race([socket.lost, socket.leaving, aborted(signal)]);
       if (signal.aborted) return;
       log.info("Slack socket ended: opening another");
       const old: SlackSocket = socket;
-      socket = await next();
+      socket = await openNext();
       void withTimeout(clock, lingerMs, Promise.race([old.lost, aborted(signal)]), () => undefined).then(() =>
         closeSlackSocket(old, log),
       );
@@ -107,7 +107,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
       app = given;
     },
     start: async () => {
-      const slots = [await next(), ...Array.from({ length: socketsEach - 1 }, () => null)];
+      const slots = [await openNext(), ...Array.from({ length: socketsEach - 1 }, () => null)];
       keeping = Promise.all(slots.map(keepOpen)).catch((error: unknown) => {
         log.error("all Slack sockets ended for good", { error: error instanceof Error ? error : null });
         settings.onEnd(error instanceof TokenRefused ? error.code : "socket_fault");

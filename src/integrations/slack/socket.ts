@@ -42,10 +42,10 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   const ended = new AbortController();
   // HTTP/1.1, so that the WebSocket has a connection of its own.
   const dispatcher = openDispatcher({ allowH2: false, connect: { signal: ended.signal } });
-  let proxySaid: string | undefined;
+  let proxyError: string | undefined;
   // A WebSocket's error does not say why it failed.
   dispatcher.on("connectionError", (_origin, _targets, error) => {
-    proxySaid = findProxyError(error)?.message;
+    proxyError = findProxyError(error)?.message;
   });
   const receiver = new SocketModeReceiver({
     dispatcher,
@@ -67,7 +67,7 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
     (): Opened => ({ kind: "open", line: socket }),
     (error: unknown): Opened => {
       const failure = toFailure(error);
-      const why = proxySaid ?? (error === undefined ? (goodbye ?? "closed before hello") : failureText(failure));
+      const why = proxyError ?? (error === undefined ? (goodbye ?? "closed before hello") : failureText(failure));
       log.warn("Slack socket closed or refused", { why });
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return { kind: "end", code: failure.code };
       return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };
@@ -93,20 +93,20 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
   client.on("ws_message", (data: unknown, isBinary: unknown) => {
     const overLimit = typeof data === "string" ? checkJsonLimits(data) : null;
     if (overLimit !== null) return log.warn("a message of Slack was dropped", { problem: overLimit.problem });
-    const said = typeof data === "string" && data.length < 4_096 ? aboutSockets(data) : null;
-    if (said?.kind === "goodbye") return leaving.resolve(said.reason);
-    if (said?.kind === "hello") appSockets = said.count;
+    const notice = typeof data === "string" && data.length < 4_096 ? parseSocketNotice(data) : null;
+    if (notice?.kind === "goodbye") return leaving.resolve(notice.reason);
+    if (notice?.kind === "hello") appSockets = notice.count;
     for (const listener of own) listener.call(client, data, isBinary);
   });
   return { client, lost: lost.promise, leaving: leaving.promise, appSockets: () => appSockets };
 }
 
-type AboutSockets =
+type SocketNotice =
   | { readonly kind: "hello"; readonly count: number | null }
   | { readonly kind: "goodbye"; readonly reason: string };
 
 /** docs.slack.dev/apis/events-api/using-socket-mode */
-function aboutSockets(text: string): AboutSockets | null {
+function parseSocketNotice(text: string): SocketNotice | null {
   const { type, reason, num_connections: count } = mapAt(tryJson(text));
   if (type === "hello") return { kind: "hello", count: typeof count === "number" ? count : null };
   if (type !== "disconnect") return null;

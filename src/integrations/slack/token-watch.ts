@@ -14,10 +14,10 @@ const knownForMs = 10_000;
 
 export function watchToken({ clock, log }: { readonly clock: Clock; readonly log: Log }): TokenWatch {
   let code: string | null = null;
-  let heardAt = Number.NEGATIVE_INFINITY;
+  let answeredAt = Number.NEGATIVE_INFINITY;
   return {
     heard: (refusedWith) => {
-      heardAt = clock.now();
+      answeredAt = clock.now();
       if (refusedWith === code) return;
       if (refusedWith !== null)
         log.error("slack rejects the bot's token: the bot can't send messages", { code: refusedWith });
@@ -25,7 +25,7 @@ export function watchToken({ clock, log }: { readonly clock: Clock; readonly log
       code = refusedWith;
     },
     refusedWith: async (api) => {
-      const ageMs = clock.now() - heardAt;
+      const ageMs = clock.now() - answeredAt;
       // The client reports the result through `heard`. Without a response, the last known state stays.
       if (!(ageMs >= 0 && ageMs < knownForMs)) await api.call("auth.test", {}).catch(() => undefined);
       return code;

@@ -65,7 +65,7 @@ export function makeUserGroups(settings: {
 const all = "all";
 const groupName = (group: string): string => group.replace(/^@/, "");
 
-/** Under its id and its handle; ids are in capitals, handles never. */
+/** Indexes each group by its id and its handle. Ids are in capitals, and handles never are. */
 function byName(groups: readonly Json[]): ReadonlyMap<string, readonly string[]> {
   return new Map(
     groups.flatMap((group) => {

@@ -22,7 +22,7 @@ export async function validate(api: Api, payload: Payload): Promise<Verdict> {
     if (!(error instanceof WebAPIPlatformError) || !/^invalid_(blocks|message|view)$/.test(error.data.error))
       return { kind: "unknown", failure: toFailure(error) };
     const errors = listAt(error.data as unknown as JsonObject, "errors").map(
-      (one) => `${textAt(one, "pointer")}: ${textAt(one, "message") || textAt(one, "code")}`,
+      (entry) => `${textAt(entry, "pointer")}: ${textAt(entry, "message") || textAt(entry, "code")}`,
     );
     return { kind: "invalid", errors: errors.length === 0 ? [error.data.error] : errors };
   }
@@ -34,7 +34,7 @@ export type UploadTrial =
   /** The upload worked, and its file is still there. */
   | { readonly kind: "left"; readonly file: string; readonly failure: Failure };
 
-/** A file that is shared in no channel is the bot's alone. Slack discards an upload that is never completed. */
+/** Only the bot sees a file that is shared in no channel. Slack discards an upload that is never completed. */
 export async function tryUpload(api: Api): Promise<UploadTrial> {
   const title = "countersign doctor";
   let id: string;
@@ -45,10 +45,10 @@ export async function tryUpload(api: Api): Promise<UploadTrial> {
   }
   const unfinished = await findFailure(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
   if (unfinished?.kind === "refused") return { kind: "fails", failure: unfinished };
-  // Without an answer the file may exist too.
-  const kept = await findFailure(api.call("files.delete", { file: id }));
+  // If Slack did not answer, the file may exist too.
+  const deleteFailure = await findFailure(api.call("files.delete", { file: id }));
   if (unfinished !== null) return { kind: "fails", failure: unfinished };
-  return kept === null ? { kind: "works" } : { kind: "left", file: id, failure: kept };
+  return deleteFailure === null ? { kind: "works" } : { kind: "left", file: id, failure: deleteFailure };
 }
 
 /** Slack's code if the workspace's plan has no user groups, else null. */

@@ -12,7 +12,7 @@ export interface SlackWorkspace {
   readonly url?: string;
 }
 
-/** Throws Slack's error when the token is not good. */
+/** Throws Slack's error if the token is rejected. */
 export async function fetchWorkspace(api: Api): Promise<SlackWorkspace> {
   const answer = await api.call("auth.test", {});
   const enterprise = textAt(answer, "enterprise_id");

@@ -25,7 +25,7 @@ interface Authorized extends Pick<Credential, "headers" | "reject"> {
   readonly secrets: readonly string[];
 }
 
-type Authorize = (url: URL, calling: CallOptions) => Promise<Authorized>;
+type Authorize = (url: URL, options: CallOptions) => Promise<Authorized>;
 
 /** A log system may show an earlier token that is still valid. */
 const keptSecrets = 32;
@@ -46,11 +46,11 @@ export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator 
   const latest = new Set<string>();
   return {
     secrets: () => [...extra.secrets, ...latest],
-    async credentialFor(url, calling) {
+    async credentialFor(url, options) {
       try {
         const { secrets, headers, ...rest } = await authorize(url, {
-          ...calling,
-          headers: { ...calling.headers, ...extra.headers },
+          ...options,
+          headers: { ...options.headers, ...extra.headers },
         });
         for (const secret of secrets) {
           latest.delete(secret);

@@ -73,12 +73,12 @@ export function defineChangeVerb<Port, P extends Params, F>(
     form: async ({ systems }, args, commandContext) => {
       const on = chooseInstance(system, systems, args as Chosen);
       if (form === undefined || isRefusal(on)) return null;
-      const made = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext);
-      return isRefusal(made) ? made : { ...made, text: `${made.text} --instance ${on.name}` };
+      const result = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext);
+      return isRefusal(result) ? result : { ...result, text: `${result.text} --instance ${on.name}` };
     },
     decide: ({ facts, on, priced, isOnly }, args, commandContext): Draft | Refusal => {
-      const made = decide(facts, args as ArgsOf<P>, commandContext, priced);
-      return isRefusal(made) ? made : decidedOn(buildDraft(made, on, isOnly), on, args as Chosen);
+      const result = decide(facts, args as ArgsOf<P>, commandContext, priced);
+      return isRefusal(result) ? result : decidedOn(buildDraft(result, on, isOnly), on, args as Chosen);
     },
   });
   return { ...(action as unknown as AnyAction), system: system.name };
@@ -86,12 +86,15 @@ export function defineChangeVerb<Port, P extends Params, F>(
 
 /** Rules about `--instance` and `--cluster` also hold for a verb that spells out its arguments itself. */
 function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }: Chosen): Draft {
-  const there = ({ verb, args }: Invocation) => ({ verb, args: { ...args, instance, ...(cluster && { cluster }) } });
+  const withServer = ({ verb, args }: Invocation) => ({
+    verb,
+    args: { ...args, instance, ...(cluster && { cluster }) },
+  });
   const { decidedAs, alsoDecidedAs } = draft;
   return {
     ...draft,
-    ...(decidedAs && { decidedAs: there(decidedAs) }),
-    ...(alsoDecidedAs && { alsoDecidedAs: [alsoDecidedAs].flat().map(there) }),
+    ...(decidedAs && { decidedAs: withServer(decidedAs) }),
+    ...(alsoDecidedAs && { alsoDecidedAs: [alsoDecidedAs].flat().map(withServer) }),
   };
 }
 

@@ -54,15 +54,16 @@ export function chooseInstance(
       `The admin of the bot adds it to the configuration, as “${system}” with its url.`,
     );
   const names = all.map(({ name }) => name);
-  if (instance !== undefined) return all.find(({ name }) => name === instance) ?? noneNamed(title, instance, names);
-  const isOf = (one: SystemInstance): boolean => cluster !== undefined && one.clusters.includes(cluster);
-  const ofCluster = all.filter(isOf);
+  if (instance !== undefined)
+    return all.find(({ name }) => name === instance) ?? unknownInstance(title, instance, names);
+  const coversCluster = (server: SystemInstance): boolean => cluster !== undefined && server.clusters.includes(cluster);
+  const ofCluster = all.filter(coversCluster);
   const fitting = ofCluster.length > 0 ? ofCluster : all.filter(({ clusters }) => clusters.length === 0);
   const [first] = fitting;
   if (first === undefined) {
-    const clusters = [...new Set(all.flatMap((one) => one.clusters))];
+    const clusters = [...new Set(all.flatMap((server) => server.clusters))];
     return withFixes(
-      clusters.map((one) => ({ cluster: one })),
+      clusters.map((name) => ({ cluster: name })),
       refuse(
         "no-such-system",
         `No ${title} is configured for ${cluster ?? "this place"}.`,
@@ -80,11 +81,11 @@ export function chooseInstance(
 
 /** The scopes that the policy is asked about: the system in each of its clusters, or in an unknown one. */
 export function placesOfInstance(system: string, { clusters }: SystemInstance): readonly SystemPlace[] {
-  const known = clusters.length === 0 ? [null] : clusters;
-  return known.map((cluster) => ({ kind: "system", system, cluster }));
+  const scopes = clusters.length === 0 ? [null] : clusters;
+  return scopes.map((cluster) => ({ kind: "system", system, cluster }));
 }
 
-function noneNamed(title: string, named: string, names: readonly string[]): Refusal {
+function unknownInstance(title: string, named: string, names: readonly string[]): Refusal {
   const near = nearest(named, names);
   const hint = `Add --instance ${(near.length > 0 ? near : names).join(" or ")}.`;
   return withFixes(

@@ -65,7 +65,7 @@ export interface SystemDefinition<Port, Settings> {
   readonly settings?: Setting<Settings>;
   /** Sent with every call. By default the client asks for JSON. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Absent: `Bearer TOKEN`. */
+  /** Builds the Authorization header. The default is `Bearer TOKEN`. */
   readonly authorization?: (token: string) => string;
   /** The URL itself grants access, so its path is never shown. */
   readonly hasSecretAddress?: true;

@@ -68,15 +68,15 @@ export function appCredential(api: JsonApi, app: App, now: () => number): Creden
 }
 
 function parsePrivateKey({ pem, privateKeyEnv }: App): KeyObject {
-  const wrong = `${privateKeyEnv} must hold the RSA private key (PEM) of the GitHub App.`;
+  const problem = `${privateKeyEnv} must hold the RSA private key (PEM) of the GitHub App.`;
   try {
     // An env file often holds the key on one line.
     const key = createPrivateKey(pem.replaceAll("\\n", "\n"));
     if (key.asymmetricKeyType === "rsa") return key;
   } catch (cause) {
-    throw new Error(wrong, { cause });
+    throw new Error(problem, { cause });
   }
-  throw new Error(wrong);
+  throw new Error(problem);
 }
 
 /** GitHub accepts ten minutes at most. A minute at each end allows for clocks that differ. */
@@ -109,8 +109,8 @@ export function signatureCheck(variable: string, secret: string): (body: string,
   if (secret.length < 16)
     throw new Error(`${variable} must hold the secret of GitHub's webhook, of 16 characters or more.`);
   return (body, signature) => {
-    const wanted = Buffer.from(`sha256=${createHmac("sha256", secret).update(body).digest("hex")}`);
+    const expected = Buffer.from(`sha256=${createHmac("sha256", secret).update(body).digest("hex")}`);
     const given = Buffer.from(signature);
-    return given.length === wanted.length && timingSafeEqual(given, wanted);
+    return given.length === expected.length && timingSafeEqual(given, expected);
   };
 }

@@ -13,13 +13,13 @@ interface Search {
 }
 
 /** Asks for each layout, and joins the answers. */
-async function queryEachLayout<Of>(
+async function queryEachLayout<T>(
   layouts: readonly Fields[],
-  ask: (layout: Fields) => Promise<LogSearchResult<readonly Of[]> | Refusal>,
-): Promise<LogSearchResult<readonly Of[]> | Refusal> {
+  ask: (layout: Fields) => Promise<LogSearchResult<readonly T[]> | Refusal>,
+): Promise<LogSearchResult<readonly T[]> | Refusal> {
   const answers = await Promise.all(layouts.map(ask));
   const reads = answers.flatMap((answer) => (isRefusal(answer) ? [] : [answer]));
-  const notes = [...new Set(reads.flatMap((one) => one.notes ?? []))];
+  const notes = [...new Set(reads.flatMap((result) => result.notes ?? []))];
   return (
     answers.find((answer) => isRefusal(answer)) ?? {
       found: reads.flatMap(({ found }) => found),
@@ -52,10 +52,10 @@ export async function checkedLines(
 
 /** If the response is too large, retries with fewer lines, down to the newest alone. */
 export async function linesThatFit(system: LogSystem, { query, layouts }: Search, maxLines: number) {
-  for (let wanted = maxLines; ; wanted = Math.ceil(wanted / 10)) {
-    const read = await queryEachLayout(layouts, (layout) => system.lines(query, layout, wanted));
-    if (!isRefusal(read)) return { ...read, found: read.found.toSorted((a, b) => b.atMs - a.atMs).slice(0, wanted) };
-    if (wanted <= 1 || !read.message.includes(tooLarge)) return read;
+  for (let limit = maxLines; ; limit = Math.ceil(limit / 10)) {
+    const read = await queryEachLayout(layouts, (layout) => system.lines(query, layout, limit));
+    if (!isRefusal(read)) return { ...read, found: read.found.toSorted((a, b) => b.atMs - a.atMs).slice(0, limit) };
+    if (limit <= 1 || !read.message.includes(tooLarge)) return read;
   }
 }
 
@@ -66,7 +66,9 @@ export async function checkedCounts(
   const read = await queryEachLayout(layouts, (layout) => system.perMinute(query, layout));
   if (isRefusal(read)) return read;
   const groups = read.found.filter(({ counts }) => counts.length > 0);
-  const own = groups.filter(({ origins }) => origins.length > 0 && origins.every((one) => isSoughtOrigin(query, one)));
+  const own = groups.filter(
+    ({ origins }) => origins.length > 0 && origins.every((origin) => isSoughtOrigin(query, origin)),
+  );
   const leftOut = own.length === groups.length ? [] : [leftOutWarning(system.title, query)];
   const counts = own.flatMap((group) => group.counts);
   return { ...read, found: byMinute(query, counts), warnings: [...read.warnings, ...leftOut] };
@@ -85,7 +87,7 @@ export async function checkedPatterns(
   });
   if (!isKnown) return null;
   if (isRefusal(read)) return read;
-  const own = read.found.filter((one) => isSoughtOrigin(query, one));
+  const own = read.found.filter((pattern) => isSoughtOrigin(query, pattern));
   const leftOut = own.length === read.found.length ? [] : [leftOutWarning(system.title, query)];
   // One pattern comes once for each layout and each value of the cluster label.
   const found = [...Map.groupBy(own, ({ text }) => text)].map(([text, same]) => ({

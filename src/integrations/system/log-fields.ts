@@ -74,11 +74,11 @@ export function layoutsAmong(
   { known, are }: { readonly known: ReadonlySet<string>; readonly are: "labels" | "keys" },
   named: NamedFields,
 ): readonly Fields[] | Refusal {
-  const lost = Object.entries(named).find(([, field]) => !known.has(field));
-  if (lost !== undefined) return noField(title, `no field “${lost[1]}”`, lost[0]);
-  const there = (pairs: readonly (readonly [string, string])[]) => pairs.filter(([field]) => known.has(field));
-  const ofKeys = there(shipperFields).length > 0 ? there(shipperFields) : there(plainFields).slice(0, 1);
-  const found = named.namespace !== undefined ? [[named.namespace, ""]] : are === "labels" ? there(usual) : ofKeys;
+  const missing = Object.entries(named).find(([, field]) => !known.has(field));
+  if (missing !== undefined) return noField(title, `no field “${missing[1]}”`, missing[0]);
+  const present = (pairs: readonly (readonly [string, string])[]) => pairs.filter(([field]) => known.has(field));
+  const ofKeys = present(shipperFields).length > 0 ? present(shipperFields) : present(plainFields).slice(0, 1);
+  const found = named.namespace !== undefined ? [[named.namespace, ""]] : are === "labels" ? present(usual) : ofKeys;
   if (found.length === 0) return noField(title, "no field that says a line's namespace", "namespace");
   const anyPod = usual.map(([, pod]) => pod).find((pod) => known.has(pod));
   const fallback = named.pod ?? anyPod;
@@ -101,7 +101,7 @@ function noField(title: string, lacks: string, setting: string): Refusal {
   return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);
 }
 
-/** A wrong tenant is no error to the server: it has no data of it. */
+/** The server does not report a wrong tenant as an error. It just has no data for it. */
 export function noLines(title: string): Refusal {
   const hint = "The admin of the bot checks its tenant in the configuration, and that logs are sent there.";
   return refuse("target-refuses", `${title} has no recent logs at all.`, hint);

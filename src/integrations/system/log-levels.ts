@@ -14,28 +14,28 @@ const levels = [
   { name: "debug", words: ["debug", "trace"], inFields: ["10", "20"], letters: "" },
 ] as const;
 
-const from = (level: LogLevel) => levels.slice(0, levels.findIndex(({ name }) => name === level) + 1);
+const levelsFrom = (level: LogLevel) => levels.slice(0, levels.findIndex(({ name }) => name === level) + 1);
 
 const spellings = (words: readonly string[]): readonly string[] => [
   ...new Set(words.flatMap((word) => [word, word.toUpperCase(), `${word[0]?.toUpperCase()}${word.slice(1)}`])),
 ];
 
 /** Returns the lower-case words that mark this level and all more severe ones in a text. */
-export const levelWords = (level: LogLevel): readonly string[] => from(level).flatMap(({ words }) => words);
+export const levelWords = (level: LogLevel): readonly string[] => levelsFrom(level).flatMap(({ words }) => words);
 
 /** The letters with which klog starts a line of this level or a more severe one. */
 export const levelLetters = (level: LogLevel): string =>
-  from(level)
+  levelsFrom(level)
     .map(({ letters }) => letters)
     .join("");
 
 /** Returns the values of a level field for this level and all more severe ones. */
 export const levelValues = (level: LogLevel): readonly string[] =>
-  spellings(from(level).flatMap(({ words, inFields }) => [...words, ...inFields]));
+  spellings(levelsFrom(level).flatMap(({ words, inFields }) => [...words, ...inFields]));
 
 /** Returns the values of a level field for the less severe levels. The text of such a line does not count. */
 export const lowerLevelValues = (level: LogLevel): readonly string[] =>
-  spellings(levels.slice(from(level).length).flatMap(({ words, inFields }) => [...words, ...inFields]));
+  spellings(levels.slice(levelsFrom(level).length).flatMap(({ words, inFields }) => [...words, ...inFields]));
 
 /** Finds the level in a text. RE2 and JavaScript read it alike. A colour code ends in a letter, so no word begins after it. */
 export const levelPattern = (level: LogLevel): string =>
@@ -43,8 +43,8 @@ export const levelPattern = (level: LogLevel): string =>
 
 /** Returns a test for a line with these values in its level fields. */
 export function levelTest(level: LogLevel): (values: readonly string[], text: string) => boolean {
-  const [wanted, lower, pattern] = [levelValues(level), lowerLevelValues(level), new RegExp(levelPattern(level))];
+  const [matching, lower, pattern] = [levelValues(level), lowerLevelValues(level), new RegExp(levelPattern(level))];
   return (values, text) =>
-    values.some((value) => wanted.includes(value)) ||
+    values.some((value) => matching.includes(value)) ||
     (!values.some((value) => lower.includes(value)) && pattern.test(text));
 }

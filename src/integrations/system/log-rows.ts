@@ -16,19 +16,19 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
   return {
     perMinute: logs.perMinute,
     async lines(query, max) {
-      const kept = await logs.lines(query, max);
-      if (isRefusal(kept)) return kept;
-      const isClear = await clearPods(logs, query, kept.found);
+      const result = await logs.lines(query, max);
+      if (isRefusal(result)) return result;
+      const isClear = await clearPods(logs, query, result.found);
       const isHidden = (line: LogLine) =>
         isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isClear(line));
-      return { ...kept, found: kept.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
+      return { ...result, found: result.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
     },
     async patterns(query, max) {
-      const kept = await logs.patterns(query, max);
-      if (kept === null || isRefusal(kept)) return kept;
-      const shown = kept.found.filter(({ text }) => !isValidationResultLine(text));
+      const result = await logs.patterns(query, max);
+      if (result === null || isRefusal(result)) return result;
+      const shown = result.found.filter(({ text }) => !isValidationResultLine(text));
       const whole = shown.filter(({ text }) => !isJsonDocumentLine(text));
-      return { ...kept, found: whole.length === shown.length || (await hasNoResult(logs, query)) ? shown : whole };
+      return { ...result, found: whole.length === shown.length || (await hasNoResult(logs, query)) ? shown : whole };
     },
   };
 }
@@ -39,10 +39,10 @@ const lineKey = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
 async function clearPods(logs: LogSearch, query: LogSearchQuery, lines: readonly LogLine[]) {
   const pieces = lines.filter(({ text }) => isJsonDocumentLine(text));
   if (pieces.length === 0 || (await hasNoResult(logs, query))) return () => true;
-  const asked = [...new Map(pieces.map((line) => [lineKey(line), line]))].slice(0, maxPods);
+  const pods = [...new Map(pieces.map((line) => [lineKey(line), line]))].slice(0, maxPods);
   const clear = new Set<string>();
   await Promise.all(
-    asked.map(async ([key, { namespace, pod }]) => {
+    pods.map(async ([key, { namespace, pod }]) => {
       if (plainName.test(pod) && (await hasNoResult(logs, { ...query, namespace, pods: pod }))) clear.add(key);
     }),
   );
@@ -53,5 +53,5 @@ async function clearPods(logs: LogSearch, query: LogSearchQuery, lines: readonly
 async function hasNoResult(logs: LogSearch, { fromMs, untilMs, ...place }: LogSearchQuery): Promise<boolean> {
   const around = { ...place, level: null, fromMs: fromMs - marginMs, untilMs: untilMs + marginMs };
   const found = await Promise.all(marks.map((text) => logs.lines({ ...around, text }, 1)));
-  return found.every((one) => !isRefusal(one) && one.found.length === 0 && one.warnings.length === 0);
+  return found.every((result) => !isRefusal(result) && result.found.length === 0 && result.warnings.length === 0);
 }

@@ -12,7 +12,7 @@ const checked: unique symbol = Symbol("checked");
 
 export interface Logs extends LogSearch {
   readonly [checked]: true;
-  /** null when it answers and has the fields that are needed. */
+  /** Returns null if the server answers and has the fields that are needed. */
   examine(): Promise<Refusal | null>;
   /** For `doctor`: the newest lines of any namespace and cluster, with their value of `label`. */
   sample(range: Range, label: string | null): Promise<LogSearchResult<readonly SampledLine[]> | Refusal>;
@@ -38,8 +38,8 @@ function createLogSearch(system: LogSystem, named: NamedFields): Logs {
   };
   // A search's range ends at the current time, so its end serves as the clock.
   const layoutsAt = (atMs: number, label?: string): Promise<Layouts | Refusal> => {
-    const kept = cache.get(label);
-    if (kept !== undefined && Math.abs(atMs - kept.atMs) <= system.layoutsLastMs) return kept.found;
+    const cached = cache.get(label);
+    if (cached !== undefined && Math.abs(atMs - cached.atMs) <= system.layoutsLastMs) return cached.found;
     const found = ask(label);
     cache.set(label, { atMs, found });
     return found;
@@ -58,11 +58,11 @@ function createLogSearch(system: LogSystem, named: NamedFields): Logs {
   return {
     [checked]: true,
     async examine() {
-      const kept = system.layoutsLastMs > 0 ? cache.get(undefined) : undefined;
-      const layouts = await (kept?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : ask(undefined)));
-      if (kept === undefined || isRefusal(layouts)) return isRefusal(layouts) ? layouts : null;
-      const asked = await linesThatFit(system, { query: emptyLogQuery, layouts: layouts.found }, 1);
-      return isRefusal(asked) ? asked : null;
+      const cached = system.layoutsLastMs > 0 ? cache.get(undefined) : undefined;
+      const layouts = await (cached?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : ask(undefined)));
+      if (cached === undefined || isRefusal(layouts)) return isRefusal(layouts) ? layouts : null;
+      const result = await linesThatFit(system, { query: emptyLogQuery, layouts: layouts.found }, 1);
+      return isRefusal(result) ? result : null;
     },
     async sample(range, label) {
       const query = { ...emptyLogQuery, ...range };

@@ -11,9 +11,9 @@ export interface CountedGroup {
   readonly counts: readonly (readonly [atMs: number, count: number])[];
 }
 
-type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
+type Answer<T> = LogSearchResult<readonly T[]> | Refusal;
 
-/** The adapter of one log system. It builds the query, in which only `sought.text` is user input. */
+/** The adapter of one log system. It builds the query, in which only `query.text` is user input. */
 export interface LogSystem<Layout extends Fields = Fields> {
   /** The display name. */
   readonly title: string;

@@ -74,20 +74,21 @@ export function openSystems(
   return {
     all,
     instances: (name) => all.filter(({ system, members }) => system === name && members === null),
-    signals: () => all.flatMap((one) => (one.signals === null ? [] : [{ ...one, signals: one.signals }])),
-    pages: () => all.flatMap((one) => (one.pages === null ? [] : [{ ...one, pages: one.pages }])),
-    marks: () => all.flatMap((one) => (one.marks === null ? [] : [{ ...one, marks: one.marks }])),
-    tracker: () => all.flatMap((one) => (one.tracker === null ? [] : [{ ...one, tracker: one.tracker }]))[0] ?? null,
-    repositories: () => all.flatMap((one) => one.repositories),
-    logs: () => all.flatMap((one) => (one.logs === null ? [] : [{ ...one, logs: one.logs }])),
-    traces: () => all.flatMap((one) => (one.traces === null ? [] : [{ ...one, traces: one.traces }])),
-    gauges: () => all.flatMap((one) => (one.gauge === null ? [] : [{ ...one, gauge: one.gauge }])),
+    signals: () => all.flatMap((item) => (item.signals === null ? [] : [{ ...item, signals: item.signals }])),
+    pages: () => all.flatMap((item) => (item.pages === null ? [] : [{ ...item, pages: item.pages }])),
+    marks: () => all.flatMap((item) => (item.marks === null ? [] : [{ ...item, marks: item.marks }])),
+    tracker: () =>
+      all.flatMap((item) => (item.tracker === null ? [] : [{ ...item, tracker: item.tracker }]))[0] ?? null,
+    repositories: () => all.flatMap((item) => item.repositories),
+    logs: () => all.flatMap((item) => (item.logs === null ? [] : [{ ...item, logs: item.logs }])),
+    traces: () => all.flatMap((item) => (item.traces === null ? [] : [{ ...item, traces: item.traces }])),
+    gauges: () => all.flatMap((item) => (item.gauge === null ? [] : [{ ...item, gauge: item.gauge }])),
     effects: { get: (key) => effects.get(key) ?? null },
   };
 }
 
 export async function closeSystems({ all }: OpenedSystems): Promise<void> {
-  await Promise.all(all.map((one) => one.close?.()));
+  await Promise.all(all.map((item) => item.close?.()));
 }
 
 export function configuredServers(
@@ -96,7 +97,7 @@ export function configuredServers(
   named?: SecretLookup,
 ): readonly ConfiguredServer<unknown>[] {
   const ownSecrets = createOwnSecrets(config, named);
-  return (system.configured?.(config) ?? readServers(system, config)).map((one) => ({ ...one, ownSecrets }));
+  return (system.configured?.(config) ?? readServers(system, config)).map((item) => ({ ...item, ownSecrets }));
 }
 
 export function openInstance(
@@ -133,11 +134,16 @@ export function openInstance(
     ...(system.engine && { engine: system.engine(port) }),
     ...(system.resources && { resources: async () => (await system.resources?.(port)) ?? [] }),
     tracker: system.tracker?.(port) ?? null,
-    repositories: (system.repositories?.(port) ?? []).map((one) => ({ ...one, system: key, identity: url, clusters })),
+    repositories: (system.repositories?.(port) ?? []).map((repo) => ({
+      ...repo,
+      system: key,
+      identity: url,
+      clusters,
+    })),
   };
 }
 
-/** A server whose settings name an own secret is opened without any. The bot must start, so that people can approve a fix. */
+/** A server whose settings name one of the bot's own secrets gets no secrets. The bot must start, so people can approve a fix. */
 function openPort(
   system: ListedSystem,
   configured: ConfiguredServer<unknown>,

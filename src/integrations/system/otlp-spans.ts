@@ -3,13 +3,13 @@
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { StoredSpan } from "./trace-spans.ts";
 
-/** `resourceSpans`: the list of that name. */
+/** Takes OTLP's `resourceSpans` list. */
 export function parseSpans(resourceSpans: readonly Json[]): readonly StoredSpan[] {
   return resourceSpans.flatMap((resource) => {
     const attribute = parseAttributes(at(resource, "resource"));
-    const whose = { service: attribute("service.name"), attribute };
+    const origin = { service: attribute("service.name"), attribute };
     return listAt(resource, "scopeSpans").flatMap((scope) =>
-      listAt(scope, "spans").map((span) => ({ ...parseSpan(span), ...whose })),
+      listAt(scope, "spans").map((span) => ({ ...parseSpan(span), ...origin })),
     );
   });
 }
@@ -18,7 +18,7 @@ export function parseAttributes(owner: Json | undefined): StoredSpan["attribute"
   const attributes = listAt(owner, "attributes");
   return (key) =>
     textAt(
-      attributes.find((one) => textAt(one, "key") === key),
+      attributes.find((entry) => textAt(entry, "key") === key),
       "value",
       "stringValue",
     );
@@ -37,10 +37,10 @@ function parseSpan(span: Json): Omit<StoredSpan, "service" | "attribute"> {
   };
 }
 
-/** By its number, or by its name as Tempo writes it. */
+/** The error status, by its number or by its name as Tempo writes it. */
 const failed: readonly Json[] = [2, "STATUS_CODE_ERROR"];
 
-/** They come as text, because nanoseconds exceed 2^53. */
+/** Times come as text, because nanoseconds exceed 2^53. */
 function nanosecondsAt(span: Json, key: string): bigint {
   const text = String(at(span, key) ?? "");
   return /^\d{1,20}$/.test(text) ? BigInt(text) : 0n;

@@ -73,8 +73,8 @@ export function buildSection(system: SystemWithSection): s.Section {
   const own = settings?.properties ?? {};
   const required = ["url", ...(settings?.required ?? [])];
   const check: s.Check = (written) => [...(settings?.[s.check]?.(written) ?? []), ...checkAuth(written)];
-  const one = { ...base, [s.check]: check, required, properties: { ...base.properties, ...own } };
-  const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, one, {
+  const serverSchema = { ...base, [s.check]: check, required, properties: { ...base.properties, ...own } };
+  const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, serverSchema, {
     check: (written) => [
       ...duplicateNames(written, key, title),
       ...securityProblems(written),
@@ -103,8 +103,8 @@ export function readServers(
       clusters.map((cluster) => cluster.name),
     );
     const named = [...read.clusters, ...Object.values(clusterScope.aliases)];
-    const lost = named.find((one) => !clusterScope.known.includes(one));
-    if (lost !== undefined) throw new Error(`${title} is about the cluster “${lost}”, which is not configured.`);
+    const unknown = named.find((cluster) => !clusterScope.known.includes(cluster));
+    if (unknown !== undefined) throw new Error(`${title} is about the cluster “${unknown}”, which is not configured.`);
     const settings = system.settings === undefined ? undefined : s.readSetting(system.settings, written);
     return {
       ...read,
@@ -121,18 +121,24 @@ export function readServers(
 }
 
 function duplicateNames(written: Json, key: string, title: string): readonly s.Problem[] {
-  const names = listAt(written).map((one) => textAt(one, "name") || key);
-  return names.flatMap((one, index) =>
-    names.indexOf(one) === index
+  const names = listAt(written).map((entry) => textAt(entry, "name") || key);
+  return names.flatMap((label, index) =>
+    names.indexOf(label) === index
       ? []
-      : [{ path: [index], message: `There are two servers “${one}” of ${title}. Give one another name.`, actual: one }],
+      : [
+          {
+            path: [index],
+            message: `There are two servers “${label}” of ${title}. Give one another name.`,
+            actual: label,
+          },
+        ],
   );
 }
 
 function securityProblems(written: Json): readonly s.Problem[] {
-  return listAt(written).flatMap((one, index) => {
-    const [plain] = /^(http|nats)(?=:)/.exec(textAt(one, "url")) ?? [];
-    if (plain === undefined || (isJsonObject(one) && one.allowPrivateNetwork === true)) return [];
+  return listAt(written).flatMap((entry, index) => {
+    const [plain] = /^(http|nats)(?=:)/.exec(textAt(entry, "url")) ?? [];
+    if (plain === undefined || (isJsonObject(entry) && entry.allowPrivateNetwork === true)) return [];
     const safe = plain === "http" ? "https" : "tls";
     const message = `Write ${safe}, or set allowPrivateNetwork: ${plain} is for private networks only.`;
     return [{ path: [index, "url"], message }];

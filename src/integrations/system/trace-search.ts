@@ -1,5 +1,5 @@
 // Finds failed and slow traces in any trace system.
-// None sorts by duration, so each is queried for slower and slower traces, which are sorted here.
+// No system sorts by duration, so each is queried for slower and slower traces, which are sorted here.
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -23,7 +23,7 @@ export interface TraceSystem {
   readonly title: string;
   services: TraceSearch["services"];
   /** Returns all spans that the system gives. Some may not match the query. */
-  search(wanted: WantedTraces): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
+  search(query: WantedTraces): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   /** For systems whose search returns only the matching spans: fetches one whole trace. */
   whole?(id: string): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   page(trace: Trace): string | null;
@@ -38,7 +38,7 @@ const sampledTraces = 5;
 /** Each search leaves about an eighth of the traces. */
 const maxSearches = 5;
 
-interface Read extends LogSearchResult<readonly Trace[]> {
+interface SearchResult extends LogSearchResult<readonly Trace[]> {
   /** Whether the result is certainly complete. */
   readonly isAll: boolean;
   /** Whether the server sent traces that do not have what was asked for. */
@@ -89,7 +89,7 @@ export function createTraceSearch(system: TraceSystem): Traces {
 async function searchSorted(
   system: TraceSystem,
   query: TraceSearchQuery,
-  { failed, slow, max }: { readonly failed: Read; readonly slow: Read; readonly max: number },
+  { failed, slow, max }: { readonly failed: SearchResult; readonly slow: SearchResult; readonly max: number },
 ): Promise<FoundTraces> {
   const all = [...new Map([...slow.found, ...failed.found].map((trace) => [trace.id, trace])).values()];
   const newest = all.toSorted((a, b) => b.span.startMs - a.span.startMs);
@@ -102,7 +102,7 @@ async function searchSorted(
     const isGiven = !isRefusal(whole) && whole.found.length > 0;
     const traces = isGiven ? groupIntoTraces(whole.found, query) : [trace];
     if (traces.length === 0) warnings.add(leftOutWarning(system, query));
-    return traces.map((one) => ({ ...one, page: system.page(one) }));
+    return traces.map((found) => ({ ...found, page: system.page(found) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
     (await Promise.all(traces.slice(0, max).map(shown))).flat();
@@ -118,10 +118,10 @@ async function searchSorted(
 }
 
 /** A search returns the newest traces. If there are more, it is repeated for those at least as slow as the slowest so far. */
-async function findSlowest(system: TraceSystem, query: TraceSearchQuery, max: number): Promise<Read | Refusal> {
+async function findSlowest(system: TraceSystem, query: TraceSearchQuery, max: number): Promise<SearchResult | Refusal> {
   const found = new Map<string, Trace>();
   const warnings: string[] = [];
-  const answer = (isAll: boolean): Read => ({ found: [...found.values()], warnings, isAll });
+  const answer = (isAll: boolean): SearchResult => ({ found: [...found.values()], warnings, isAll });
   let minMs = 0;
   for (let searches = 0; searches < maxSearches; searches += 1) {
     const more = await read(system, { ...query, minMs, isFailed: false });
@@ -140,7 +140,7 @@ async function findSlowest(system: TraceSystem, query: TraceSearchQuery, max: nu
 type Search = Omit<WantedTraces, "max" | "attributes">;
 
 /** Jaeger and Zipkin take one value for an attribute, so each value of the cluster label has its own search. */
-async function read(system: TraceSystem, search: Search): Promise<Read | Refusal> {
+async function read(system: TraceSystem, search: Search): Promise<SearchResult | Refusal> {
   const { namespace, cluster } = search;
   const inNamespace = namespace === null ? {} : { [namespaceKey]: namespace };
   const each = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
@@ -156,12 +156,12 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
 }
 
 /** Jaeger before 2.19 ignores the attributes of a search, and so sends the newest traces, failed or not. */
-async function readEnough(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
-  const first = await readWhatFits(system, wanted);
-  if (isRefusal(first) || first.isAll || !wanted.isFailed || first.isUnfiltered !== true) return first;
+async function readEnough(system: TraceSystem, query: Omit<WantedTraces, "max">): Promise<SearchResult | Refusal> {
+  const first = await readWhatFits(system, query);
+  if (isRefusal(first) || first.isAll || !query.isFailed || first.isUnfiltered !== true) return first;
   let read = first;
   for (const max of maxUnfiltered) {
-    const more = await readOnce(system, { ...wanted, max });
+    const more = await readOnce(system, { ...query, max });
     if (isRefusal(more)) continue;
     read = more;
     break;
@@ -171,24 +171,24 @@ async function readEnough(system: TraceSystem, wanted: Omit<WantedTraces, "max">
 }
 
 /** If the response is too large, retries with fewer traces, down to the newest alone. */
-async function readWhatFits(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
+async function readWhatFits(system: TraceSystem, query: Omit<WantedTraces, "max">): Promise<SearchResult | Refusal> {
   for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
-    const read = await readOnce(system, { ...wanted, max });
+    const read = await readOnce(system, { ...query, max });
     if (max <= 1 || !isRefusal(read) || !read.message.includes(tooLarge)) return read;
   }
 }
 
-async function readOnce(system: TraceSystem, wanted: WantedTraces): Promise<Read | Refusal> {
-  const answer = await system.search(wanted);
+async function readOnce(system: TraceSystem, query: WantedTraces): Promise<SearchResult | Refusal> {
+  const answer = await system.search(query);
   if (isRefusal(answer)) return answer;
   const count = (fits: (span: StoredSpan) => boolean): number =>
     new Set(answer.found.filter(fits).map(({ traceId }) => traceId)).size;
-  const [given, own] = [count(() => true), count((span) => isReadable(span, wanted))];
+  const [given, own] = [count(() => true), count((span) => isReadable(span, query))];
   return {
-    found: groupIntoTraces(answer.found, wanted),
-    warnings: [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])],
-    isAll: given < wanted.max,
-    isUnfiltered: own < given || (wanted.isFailed && count(({ hasFailed }) => hasFailed) < given),
+    found: groupIntoTraces(answer.found, query),
+    warnings: [...answer.warnings, ...(own < given ? [leftOutWarning(system, query)] : [])],
+    isAll: given < query.max,
+    isUnfiltered: own < given || (query.isFailed && count(({ hasFailed }) => hasFailed) < given),
   };
 }
 

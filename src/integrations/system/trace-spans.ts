@@ -23,9 +23,9 @@ export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: Tr
 }
 
 /** Ignores spans of other namespaces and clusters, whatever the server returned. */
-export function groupIntoTraces(spans: readonly StoredSpan[], wanted: TraceFilter): readonly Trace[] {
-  const { service, operation } = wanted;
-  const readable = spans.filter((span) => isReadable(span, wanted));
+export function groupIntoTraces(spans: readonly StoredSpan[], filter: TraceFilter): readonly Trace[] {
+  const { service, operation } = filter;
+  const readable = spans.filter((span) => isReadable(span, filter));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
     const own = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
     const span = longestSpan(own.filter(({ hasFailed }) => hasFailed)) ?? longestSpan(own);
@@ -42,7 +42,7 @@ function findCauseSpan(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan
     cause = next;
     seen.add(cause);
     const { id, hasFailed, tookMs } = cause;
-    const fitting = (below.get(id) ?? []).filter((one) => (hasFailed ? one.hasFailed : one.tookMs > tookMs / 2));
+    const fitting = (below.get(id) ?? []).filter((child) => (hasFailed ? child.hasFailed : child.tookMs > tookMs / 2));
     next = longestSpan(fitting);
   }
   return cause;

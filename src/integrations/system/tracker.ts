@@ -46,10 +46,10 @@ export function createdBy(
 export async function mustRead(
   api: JsonApi,
   path: string,
-  what: string,
+  subject: string,
   query: Readonly<Record<string, string>> = {},
 ): Promise<Json | Refusal> {
-  return (await api.read(path, { query })) ?? api.hasNo(what);
+  return (await api.read(path, { query })) ?? api.hasNo(subject);
 }
 
 export function numberedTicket(number: number, url: string): Ticket | null {
@@ -69,7 +69,7 @@ export async function findListed(
     const issues = await mustRead(api, path, "such project", { ...query, per_page: `${perPage}`, page: `${page}` });
     if (isRefusal(issues)) return issues;
     if (!Array.isArray(issues)) return api.unreachable("its answer is not understood");
-    const found = issues.map(read).find((one) => one !== null) ?? null;
+    const found = issues.map(read).find((ticket) => ticket !== null) ?? null;
     if (found !== null || issues.length < perPage) return found;
   }
   return api.unreachable(`it has more than ${perPage * maxPages} recent issues to look through`);

@@ -33,8 +33,8 @@ export const system = defineSystem<Traces, Settings>({
   settings,
   open: (api, given) => createTraceSearch(createTraceSystem(api, given)),
   examine: async (port) => {
-    const known = await port.services();
-    return isRefusal(known) ? known : null;
+    const services = await port.services();
+    return isRefusal(services) ? services : null;
   },
   traces: (port) => port,
 });
@@ -51,13 +51,13 @@ function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings)
     async services(range) {
       // Without a range only the last minutes are read (modules/frontend/tag_sharder.go).
       const names = await read("v2/search/tag/resource.service.name/values", range && rangeParams(range));
-      return isRefusal(names) ? names : listAt(names, "tagValues").map((one) => textAt(one, "value"));
+      return isRefusal(names) ? names : listAt(names, "tagValues").map((entry) => textAt(entry, "value"));
     },
-    async search(wanted) {
-      const { max } = wanted;
+    async search(search) {
+      const { max } = search;
       const answer = await read("search", {
-        q: buildQuery(wanted),
-        ...rangeParams(wanted),
+        q: buildQuery(search),
+        ...rangeParams(search),
         limit: String(max),
         spss: maxSpans,
       });
@@ -66,7 +66,7 @@ function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings)
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
         return api.unreachable("its answer is not understood");
       const traces = listAt(answer, "traces");
-      const found = traces.flatMap((trace) => matchedSpans(trace, wanted));
+      const found = traces.flatMap((trace) => matchedSpans(trace, search));
       return { found, warnings: traces.length < max ? leftOut(answer, api.system) : [] };
     },
     async whole(id) {
@@ -83,12 +83,12 @@ function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings)
   };
 }
 
-/** In whole seconds: none of the time that is asked for may be left out. */
+/** Rounds outwards to whole seconds, so that none of the requested time is left out. */
 function rangeParams({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs">) {
   return { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
 }
 
-/** Where it stopped at the limit, the rest is left out on purpose. */
+/** Warns of an incomplete search. Call it only if Tempo did not stop at the limit, where it skips the rest on purpose. */
 function leftOut(answer: Json, title: string): readonly string[] {
   const [done, total] = [numberAt(answer, 0, "metrics", "completedJobs"), numberAt(answer, 0, "metrics", "totalJobs")];
   return done < total ? [`${title} searched only ${done} of ${total} parts, so traces may be missing.`] : [];

@@ -41,11 +41,11 @@ interface Layout extends Fields {
   readonly hasKeys: boolean;
 }
 
-const ofShipper = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
+const shipperField = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
 
 function detectLayouts(title: string, names: readonly string[], named: NamedFields) {
   const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, named);
-  const hasKeys = names.some((name) => !ofShipper.test(name) && !candidateFields(named).includes(name));
+  const hasKeys = names.some((name) => !shipperField.test(name) && !candidateFields(named).includes(name));
   return isRefusal(found) ? found : completeResult(found.map((fields): Layout => ({ ...fields, hasKeys })));
 }
 
@@ -73,14 +73,14 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
       for (const start of ["1h", "7d"]) {
         const rows = await read("field_names", { query: "*", start, timeout });
         if (isRefusal(rows)) return rows;
-        const names = rows.flatMap((row) => listAt(row, "values").map((one) => textAt(one, "value")));
+        const names = rows.flatMap((row) => listAt(row, "values").map((entry) => textAt(entry, "value")));
         if (names.length > 0) return detectLayouts(api.system, names, named);
       }
       return noLines(api.system);
     },
     async lines(searchQuery, found, max) {
-      const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(searchQuery, found)]);
-      const query = `${buildFilter(searchQuery, found)} | fields ${wanted}`;
+      const columns = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(searchQuery, found)]);
+      const query = `${buildFilter(searchQuery, found)} | fields ${columns}`;
       const rows = await ask("query", query, searchQuery, found, { limit: String(max) });
       if (isRefusal(rows)) return rows;
       const lines = rows.map((row) => ({
@@ -107,8 +107,8 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
       return completeResult(groups);
     },
     async patterns(searchQuery, found, max) {
-      const by = ["_msg", ...quotedFields(originFields(searchQuery, found))];
-      const query = `${buildFilter(searchQuery, found)} | collapse_nums prettify | top ${max} by (${by})`;
+      const groupBy = ["_msg", ...quotedFields(originFields(searchQuery, found))];
+      const query = `${buildFilter(searchQuery, found)} | collapse_nums prettify | top ${max} by (${groupBy})`;
       const rows = await ask("query", query, searchQuery, found);
       if (isRefusal(rows)) return rows;
       const patterns = rows.map((row) => ({
@@ -134,7 +134,7 @@ function parseCounts(series: Json): readonly (readonly [number, number])[] {
   ]);
 }
 
-/** JSON lines, of which no line may be missing or cut off. */
+/** Reads JSON lines, and refuses if any line is invalid or cut off. */
 async function fetchRows(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] | Refusal> {
   const answer = await api.send(ask);
   if (answer.kind === "refused") return answer.refusal;
@@ -172,7 +172,10 @@ export function buildFilter({ text, level, pods }: LogSearchQuery, fields: Field
 
 function levelFilter(level: LogLevel, fields: readonly string[]): string {
   const among = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);
-  const byText = [...among(lowerLevelValues(level)).map((one) => `not ${one}`), `_msg:~${quoted(levelPattern(level))}`];
+  const byText = [
+    ...among(lowerLevelValues(level)).map((filter) => `not ${filter}`),
+    `_msg:~${quoted(levelPattern(level))}`,
+  ];
   return `(${[...among(levelValues(level)), byText.join(" ")].join(" or ")})`;
 }
 

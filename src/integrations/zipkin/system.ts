@@ -21,8 +21,8 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   settings,
   open: (api, { page }) => createTraceSearch(createTraceSystem(api, page)),
   examine: async (port) => {
-    const known = await port.services();
-    return isRefusal(known) ? known : null;
+    const services = await port.services();
+    return isRefusal(services) ? services : null;
   },
   traces: (port) => port,
 });
@@ -40,8 +40,8 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
       const names = await list("services");
       return isRefusal(names) ? names : names.map(String);
     },
-    async search(wanted) {
-      const traces = await list("traces", buildQuery(wanted));
+    async search(search) {
+      const traces = await list("traces", buildQuery(search));
       return isRefusal(traces) ? traces : { found: traces.flatMap((trace) => parseSpans(listAt(trace))), warnings: [] };
     },
     page: ({ id }) => api.page(`/zipkin/traces/${encodeURIComponent(id)}`, page),
@@ -49,8 +49,8 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
   };
 }
 
-function buildQuery(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, max } = wanted;
+function buildQuery(search: WantedTraces): Readonly<Record<string, string>> {
+  const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, max } = search;
   const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {
     serviceName: service,

@@ -24,14 +24,14 @@ export async function postgresSystems(list: Lister): Promise<FoundBackups> {
     listResource("scheduledbackups"),
     listResource("backups"),
   ]);
-  const byDatabase = (objects: readonly Live[]) => Map.groupBy(objects, (one) => objectKey(one, databaseName(one)));
-  const [made, planned] = [byDatabase(backups.items), byDatabase(schedules.items)];
+  const byDatabase = (objects: readonly Live[]) => Map.groupBy(objects, (item) => objectKey(item, databaseName(item)));
+  const [taken, planned] = [byDatabase(backups.items), byDatabase(schedules.items)];
   const databases = [...byDatabase([...clusters.items, ...schedules.items])];
   const systems = databases.flatMap(([key, [first, ...others]]): BackupSystem | [] => {
     if (first === undefined) return [];
     const own = planned.get(key) ?? [];
     const active = own.find(({ object }) => at(object, "spec", "suspend") !== true);
-    const attempts = (made.get(key) ?? []).map((one) => toAttempt(one, timeAt(one.object, "status", "stoppedAt")));
+    const attempts = (taken.get(key) ?? []).map((item) => toAttempt(item, timeAt(item.object, "status", "stoppedAt")));
     return {
       name: systemLabel(first) || databaseName(first),
       sources: [first, ...others],
@@ -75,9 +75,9 @@ function specFromSchedule({ object }: Live): JsonObject {
 function specFromCluster({ ref, object }: Live): JsonObject | null {
   const cluster = { name: ref.name };
   const plugin = listAt(object, "spec", "plugins").find(
-    (one) => at(one, "isWALArchiver") === true && at(one, "enabled") !== false,
+    (item) => at(item, "isWALArchiver") === true && at(item, "enabled") !== false,
   );
   if (plugin !== undefined) return { cluster, method: "plugin", pluginConfiguration: { name: textAt(plugin, "name") } };
-  const method = ["barmanObjectStore", "volumeSnapshot"].find((one) => isJsonObject(at(object, "spec", "backup", one)));
+  const method = ["barmanObjectStore", "volumeSnapshot"].find((key) => isJsonObject(at(object, "spec", "backup", key)));
   return method === undefined ? null : { cluster, method };
 }

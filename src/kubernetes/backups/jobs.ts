@@ -25,8 +25,8 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
     list("jobs.batch", { labelSelector }),
   ]);
   // Jobs do not inherit their CronJob's labels.
-  const beside = await list("jobs.batch", { namespaces: [...new Set(crons.items.map(({ ref }) => ref.namespace))] });
-  const owned = Map.groupBy(beside.items, ownerName);
+  const nearby = await list("jobs.batch", { namespaces: [...new Set(crons.items.map(({ ref }) => ref.namespace))] });
+  const owned = Map.groupBy(nearby.items, ownerName);
   const uids = new Set(crons.items.map(({ ref }) => ref.uid));
   const plain = Map.groupBy(
     labelled.items.filter((job) => !uids.has(ownerName(job))),
@@ -37,7 +37,7 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
     sources: [source],
     start: uids.has(source.ref.uid) ? source.ref : null,
     attempts: [...jobs.map(jobAttempt), ...attemptsFromStatus(source, "lastSuccessfulTime")],
-    isWhole: isFullyListed(source, labelled, uids.has(source.ref.uid) ? beside : crons),
+    isWhole: isFullyListed(source, labelled, uids.has(source.ref.uid) ? nearby : crons),
     isPaused: at(source.object, "spec", "suspend") === true,
   });
   const scheduled = new Set(crons.items.map(systemKey));
@@ -48,14 +48,14 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
       ),
       ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => systemOf(findNewest(jobs), jobs)),
     ],
-    gaps: [...crons.gaps, ...labelled.gaps, ...beside.gaps],
+    gaps: [...crons.gaps, ...labelled.gaps, ...nearby.gaps],
   };
 }
 
 const systemKey = (live: Live): string => objectKey(live, systemLabel(live));
 
 function ownerName({ object }: Live): string {
-  const owner = listAt(object, "metadata", "ownerReferences").find((one) => textAt(one, "kind") === "CronJob");
+  const owner = listAt(object, "metadata", "ownerReferences").find((ref) => textAt(ref, "kind") === "CronJob");
   return textAt(owner, "uid");
 }
 

@@ -21,12 +21,12 @@ const scheduleLabel = "velero.io/schedule-name";
 export async function veleroSystems(list: Lister): Promise<FoundBackups> {
   const [schedules, backups] = await Promise.all([list("schedules.velero.io"), list("backups.velero.io")]);
   const kept = backups.items.filter((item) => seriesKey(item) !== "" && backupPhase(item) !== "Deleting");
-  const series = Map.groupBy(kept, (one) => objectKey(one, seriesKey(one)));
-  const systemOf = (source: Live, made: readonly Live[]): BackupSystem => ({
+  const series = Map.groupBy(kept, (item) => objectKey(item, seriesKey(item)));
+  const systemOf = (source: Live, taken: readonly Live[]): BackupSystem => ({
     name: systemLabel(source) || seriesKey(source) || source.ref.name,
     sources: [source],
     start: null,
-    attempts: made.map(veleroAttempt),
+    attempts: taken.map(veleroAttempt),
     isWhole: isFullyListed(source, schedules, backups),
     isPaused: at(source.object, "spec", "paused") === true,
   });
@@ -36,11 +36,11 @@ export async function veleroSystems(list: Lister): Promise<FoundBackups> {
     ...(backupPhase(item) === "FailedValidation" ? { trouble: "Velero rejects the Schedule as invalid." } : {}),
   }));
   const keys = new Set(schedules.items.map((item) => objectKey(item)));
-  const others = [...series].filter(([key]) => !keys.has(key)).map(([, made]) => systemOf(findNewest(made), made));
+  const others = [...series].filter(([key]) => !keys.has(key)).map(([, taken]) => systemOf(findNewest(taken), taken));
   return { systems: [...scheduled, ...others], gaps: [...schedules.gaps, ...backups.gaps] };
 }
 
-const seriesKey = (one: Live): string => textAt(one.object, "metadata", "labels", scheduleLabel) || systemLabel(one);
+const seriesKey = (item: Live): string => textAt(item.object, "metadata", "labels", scheduleLabel) || systemLabel(item);
 const backupPhase = ({ object }: Live): string => textAt(object, "status", "phase");
 
 function veleroAttempt(backup: Live): BackupAttempt {

@@ -62,7 +62,7 @@ type State = readonly [AppRow["state"], string];
 
 function argoState(app: JsonObject): State {
   const status = mapAt(app, "status");
-  const error = listAt(status, "conditions").find((one) => textAt(one, "type").endsWith("Error"));
+  const error = listAt(status, "conditions").find((item) => textAt(item, "type").endsWith("Error"));
   if (error !== undefined) return ["failing", textAt(error, "message")];
   const operationMessage = textAt(status, "operationState", "message");
   if (isSyncing(app)) return ["syncing", operationMessage];
@@ -82,10 +82,10 @@ function argoState(app: JsonObject): State {
 /** Names the objects of an Argo CD application that differ from its source. Empty if there is none. */
 export function formatOutOfSync(app: JsonObject, max: number): string {
   const differing = listAt(app, "status", "resources")
-    .filter((one) => textAt(one, "status") === "OutOfSync")
+    .filter((item) => textAt(item, "status") === "OutOfSync")
     .map(
-      (one) =>
-        `${textAt(one, "kind")} ${textAt(one, "name")}${at(one, "requiresPruning") === true ? " (removed there)" : ""}`,
+      (item) =>
+        `${textAt(item, "kind")} ${textAt(item, "name")}${at(item, "requiresPruning") === true ? " (removed there)" : ""}`,
     );
   return `${differing.slice(0, max).join(", ")}${differing.length > max ? ` and ${differing.length - max} more` : ""}`;
 }

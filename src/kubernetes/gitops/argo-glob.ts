@@ -25,12 +25,12 @@ export function matchesGlob(pattern: string, name: string): boolean {
     } else if (sign === "[") {
       const [start, end] = [index + 1, pattern.indexOf("]", index)];
       if (end < 0) return false;
-      places = advance((one) => isInClass(pattern.slice(start, end), one));
+      places = advance((char) => isInClass(pattern.slice(start, end), char));
       index = end;
     } else {
       if (sign === "\\") index += 1;
       const literal = pattern.charAt(index);
-      places = advance((one) => one === literal);
+      places = advance((char) => char === literal);
     }
   }
   return places.has(name.length) || braces.some(({ ends }) => ends.has(name.length));

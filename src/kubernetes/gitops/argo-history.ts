@@ -8,7 +8,7 @@ export const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec
 /** `holder` is a spec, a history entry or a sync result. */
 export function argoSources(holder: Json | undefined): readonly JsonObject[] {
   const several = listAt(holder, "sources");
-  return several.length > 0 ? several.map((one) => mapAt(one)) : [mapAt(holder, "source")];
+  return several.length > 0 ? several.map((item) => mapAt(item)) : [mapAt(holder, "source")];
 }
 
 /** The revision that the app's source names now. */
@@ -18,7 +18,7 @@ export const comparedRevision = (app: JsonObject): string => formatRevision(mapA
 export const syncedRevisions = (app: JsonObject): readonly string[] =>
   listAt(app, "status", "history")
     .map(formatRevision)
-    .filter((one) => one !== "");
+    .filter((item) => item !== "");
 
 /** A commit may be typed short, and a chart version may not. */
 export function isMeant(revision: string, typed: string): boolean {

@@ -1,4 +1,4 @@
-// Predicts whether an ApplicationSet or a parent app would undo a suspension. In doubt it would: the owner can be suspended first.
+// Predicts whether an ApplicationSet or a parent app would undo a suspension. If unsure, it says yes: owners can be suspended first.
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { fieldManager } from "../../core/kube/kube.ts";
@@ -17,7 +17,7 @@ export const isApplicationSet = (object: JsonObject): boolean => object.kind ===
 /** Argo CD before 3.1 has no `automated.enabled`. */
 export const withoutAutomated: Suspension = { field: ["spec", "syncPolicy", "automated"], during: null };
 
-/** A set has no switch. It is told to leave the sync policy of its apps alone (Controlling-Resource-Modification.md). */
+/** A set can't be suspended, so it is told to ignore the sync policy of its apps (Controlling-Resource-Modification.md). */
 export function setSuspension(set: JsonObject): Suspension {
   const field = ["spec", "ignoreApplicationDifferences"];
   return { field, during: [...listAt(set, ...field), { jsonPointers: ["/spec/syncPolicy"] }] };
@@ -26,15 +26,15 @@ export function setSuspension(set: JsonObject): Suspension {
 /** Of jq, only a plain path such as `.spec.syncPolicy` is understood. */
 function covers(rule: Json, field: readonly string[]): boolean {
   const paths = listAt(rule, "jqPathExpressions")
-    .map((one) => textAt(one).trim())
-    .filter((one) => /^(\.\w+\??)+$/.test(one))
-    .map((one) => one.replaceAll(".", "/").replaceAll("?", ""));
+    .map((path) => textAt(path).trim())
+    .filter((path) => /^(\.\w+\??)+$/.test(path))
+    .map((path) => path.replaceAll(".", "/").replaceAll("?", ""));
   return [...listAt(rule, "jsonPointers"), ...paths].some(
     (pointer) => pointer !== "" && `/${field.join("/")}/`.startsWith(`${textAt(pointer)}/`),
   );
 }
 
-/** `app`: null asks about all of its apps. */
+/** With a null `app`, this asks about all of the set's apps. */
 export const setIgnores = (set: JsonObject, app: string | null, field: readonly string[]): boolean =>
   listAt(set, "spec", "ignoreApplicationDifferences").some(
     (rule) => ["", app].includes(textAt(rule, "name")) && covers(rule, field),

@@ -14,10 +14,10 @@ export interface Claim {
   readonly otherwise?: readonly Claim[];
 }
 
-/** Before 2.5 it was `argocd-application-controller`, and an object keeps that entry. */
+/** Before Argo CD 2.5 the manager was `argocd-application-controller`, and an object keeps that entry. */
 export const isAppliedByArgo = (object: JsonObject): boolean =>
   listAt(object, "metadata", "managedFields").some(
-    (one) => /^argocd-(application-)?controller$/.test(textAt(one, "manager")) && at(one, "subresource") === undefined,
+    (set) => /^argocd-(application-)?controller$/.test(textAt(set, "manager")) && at(set, "subresource") === undefined,
   );
 
 function argoClaim(instance: string): Claim {
@@ -51,10 +51,10 @@ export function ownerClaims(object: JsonObject, { kind, namespace, name }: Locat
     tracking.startsWith(`${app}:${kind.group}/${kind.kind}:${namespace === null ? "" : `${namespace}/`}`) &&
     tracking.endsWith(`/${name}`);
   const named = isOwn ? app : labels["argocd.argoproj.io/instance"];
-  const flux = (["kustomization", "helmRelease"] as const).map((one) => ({
-    kind: one,
-    namespace: labels[`${appKinds[one].group}/namespace`] ?? namespace,
-    name: labels[`${appKinds[one].group}/name`] ?? "",
+  const flux = (["kustomization", "helmRelease"] as const).map((key) => ({
+    kind: key,
+    namespace: labels[`${appKinds[key].group}/namespace`] ?? namespace,
+    name: labels[`${appKinds[key].group}/name`] ?? "",
   }));
   return (named === undefined ? [...flux, ...guessedClaims(object)] : [argoClaim(named), ...flux]).filter(isValid);
 }
@@ -69,9 +69,9 @@ export function claimedHelmRelease(object: JsonObject): { readonly name: string;
 }
 
 export const controllerReference = (object: JsonObject): Json | undefined =>
-  listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  listAt(object, "metadata", "ownerReferences").find((ref) => at(ref, "controller") === true);
 
-/** For the card. What an operator would do is not known, so this is never a refusal. */
+/** Returns notes for the card. The bot can't know what an operator would do, so it never refuses. */
 export function controllerNotes(object: JsonObject, operation: "update" | "delete"): readonly string[] {
   const parent = controllerReference(object);
   if (parent === undefined) return [];
@@ -83,7 +83,7 @@ export function controllerNotes(object: JsonObject, operation: "update" | "delet
 /** When the manager last wrote the object; null if another manager of the pod template has written since. */
 export function templateWrittenAt(object: JsonObject, manager: string): string | null {
   const entries = listAt(object, "metadata", "managedFields").filter(
-    (one) => at(one, "fieldsV1", "f:spec", "f:template") !== undefined,
+    (entry) => at(entry, "fieldsV1", "f:spec", "f:template") !== undefined,
   );
   const latest =
     entries

@@ -60,7 +60,7 @@ const anywhere: Deployed = { namespace: null, kind: "", name: "", isRemote: true
 
 export function deployedThrough({ apps, unread }: Children): readonly Deployed[] {
   const all = [...apps.flatMap(childAppReach), ...(unread.length > 0 ? [anywhere] : [])];
-  return [...new Map(all.map((one) => [canonicalJson({ ...one }), one])).values()];
+  return [...new Map(all.map((item) => [canonicalJson({ ...item }), item])).values()];
 }
 
 /** The parent's sync may change the child's source, so whole namespaces count. A ClusterRole does not stand for the whole cluster. */
@@ -72,7 +72,7 @@ function childAppReach(app: JsonObject): readonly Deployed[] {
   return [...namespaces.filter(({ namespace }) => namespace !== null), ...unscoped];
 }
 
-/** For the apps that it has yet to generate. A generator or a patch may override the template. */
+/** Covers the apps that the set has yet to generate. A generator or a patch may override the template. */
 function appSetReach(set: JsonObject): readonly Deployed[] {
   const { template, templatePatch, generators = [] } = mapAt(set, "spec");
   if (templatePatch !== undefined || /"destination":\{"/.test(JSON.stringify(generators))) return [anywhere];
@@ -92,11 +92,11 @@ export const formatAppDestination = (app: JsonObject): string =>
 
 /** Empty for an app without children. */
 export function formatChildren({ apps, unread }: Children): string {
-  const known = deployedThrough({ apps, unread: [] });
+  const reach = deployedThrough({ apps, unread: [] });
   const more = unread.length > 1 ? ` and ${unread.length - 1} more` : "";
-  const remote = known.some((one) => one.isRemote) ? " (also in other clusters)" : "";
+  const remote = reach.some((item) => item.isRemote) ? " (also in other clusters)" : "";
   return [
-    ...(known.length === 0 ? [] : [`The apps below it deploy to ${oneLine(formatNamespaces(known), 400)}${remote}.`]),
+    ...(reach.length === 0 ? [] : [`The apps below it deploy to ${oneLine(formatNamespaces(reach), 400)}${remote}.`]),
     ...(unread.length === 0 ? [] : [`${unread[0]}${more} can't be read, so it counts as deploying anywhere.`]),
   ].join(" ");
 }

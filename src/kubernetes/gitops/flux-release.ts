@@ -12,7 +12,7 @@ export const lacksInventory = (app: JsonObject): boolean =>
   app.kind === "HelmRelease" && at(app, "status", "inventory") === undefined && !isRemote(app);
 
 const entriesOfController = (object: JsonObject) =>
-  listAt(object, "metadata", "managedFields").filter((one) => textAt(one, "manager") === helmManager);
+  listAt(object, "metadata", "managedFields").filter((entry) => textAt(entry, "manager") === helmManager);
 
 /** A copy has the same labels and annotations, but another manager wrote it. */
 export function isOfRelease(app: JsonObject, object: JsonObject): boolean {
@@ -24,8 +24,8 @@ export function isOfRelease(app: JsonObject, object: JsonObject): boolean {
 /** The fields that helm-controller wrote without server-side apply. They include the server's defaults. */
 export function writtenByController(object: JsonObject): readonly JsonObject[] {
   return entriesOfController(object)
-    .filter((one) => textAt(one, "operation") === "Update")
-    .map((one) => mapAt(onlyOwned(object, mapAt(one, "fieldsV1"))));
+    .filter((entry) => textAt(entry, "operation") === "Update")
+    .map((entry) => mapAt(onlyOwned(object, mapAt(entry, "fieldsV1"))));
 }
 
 const withoutDefault = /^data[.[]|\]\.(?:image|command|args|env|resources)(?:$|[.[])|^spec\.(?:schedule|maxReplicas)$/;

@@ -45,10 +45,10 @@ export const isStatic = (source: JsonObject): boolean =>
   source.kind === "HelmRepository" && textAt(source, "spec", "type") === "oci";
 
 function inputNames(object: JsonObject): readonly FluxName[] {
-  const included = listAt(object, "spec", "include").map((one) =>
-    resolveReference({ kind: "GitRepository", name: textAt(one, "repository", "name") }, object),
+  const included = listAt(object, "spec", "include").map((item) =>
+    resolveReference({ kind: "GitRepository", name: textAt(item, "repository", "name") }, object),
   );
-  return [sourceName(object), generatedChartName(object), ...included].filter((one) => one !== null);
+  return [sourceName(object), generatedChartName(object), ...included].filter((item) => item !== null);
 }
 
 const fluxKey = (object: JsonObject): string => formatFluxName(toFluxName(object));
@@ -61,24 +61,24 @@ const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" ||
  */
 export function appsFedBy(sources: readonly JsonObject[], all: readonly JsonObject[]): readonly JsonObject[] {
   const fed = new Set(sources.map(fluxKey));
-  // What an ExternalArtifact is made of is written in another controller's objects, so it may be any source.
+  // The inputs of an ExternalArtifact are in another controller's objects, so any source may feed it.
   const isFed = (input: FluxName): boolean => input.kind === "ExternalArtifact" || fed.has(formatFluxName(input));
-  const active = all.filter((one) => at(one, "spec", "suspend") !== true);
+  const active = all.filter((item) => at(item, "spec", "suspend") !== true);
   for (let size = 0; size < fed.size; ) {
     size = fed.size;
-    for (const one of active) if (inputNames(one).some(isFed)) fed.add(fluxKey(one));
+    for (const item of active) if (inputNames(item).some(isFed)) fed.add(fluxKey(item));
   }
-  return active.filter((one) => isFluxApp(one) && fed.has(fluxKey(one)));
+  return active.filter((item) => isFluxApp(item) && fed.has(fluxKey(item)));
 }
 
 /** These apps and all below them. A child that is not among `all` counts as unread. */
 export function withChildren(apps: readonly JsonObject[], all: readonly JsonObject[]): Children {
-  const known = new Map(all.map((one) => [fluxKey(one), one]));
+  const byKey = new Map(all.map((item) => [fluxKey(item), item]));
   const found = new Set(apps);
   const unread = new Set<string>();
   for (const parent of found)
     for (const key of childAppNames(parent).map(formatFluxName)) {
-      const child = isRemote(parent) ? undefined : known.get(key);
+      const child = isRemote(parent) ? undefined : byKey.get(key);
       if (child === undefined) unread.add(key);
       else found.add(child);
     }

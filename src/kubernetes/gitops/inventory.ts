@@ -10,12 +10,12 @@ export const kindWord = (kind: string, group: string): string => `${kind.toLower
 export function inventory(app: JsonObject): readonly Deployed[] {
   const entries =
     isArgo(app) || isSet(app)
-      ? listAt(app, "status", "resources").map((one) =>
-          ["namespace", "name", "group", "kind"].map((key) => textAt(one, key)),
+      ? listAt(app, "status", "resources").map((item) =>
+          ["namespace", "name", "group", "kind"].map((key) => textAt(item, key)),
         )
       : // Flux writes a colon in a name as two underscores. The core group is empty, which looks the same.
-        listAt(app, "status", "inventory", "entries").map((one) => {
-          const parts = textAt(one, "id").split("_");
+        listAt(app, "status", "inventory", "entries").map((item) => {
+          const parts = textAt(item, "id").split("_");
           return [parts[0], parts.slice(1, -2).join("_").replaceAll("__", ":"), ...parts.slice(-2)];
         });
   return entries.map(([namespace, name = "", group = "", kind = ""]) => ({
@@ -32,10 +32,10 @@ export function isRemote(app: JsonObject): boolean {
 }
 
 export function listsObject(app: JsonObject, { kind, namespace, name }: Locator): boolean {
-  const wanted = kindWord(kind.kind, kind.group);
+  const word = kindWord(kind.kind, kind.group);
   return (
     !isRemote(app) &&
-    inventory(app).some((one) => one.kind === wanted && one.namespace === namespace && one.name === name)
+    inventory(app).some((item) => item.kind === word && item.namespace === namespace && item.name === name)
   );
 }
 

@@ -37,7 +37,7 @@ export function formatOperation(operation: Json | undefined): string | null {
   const { sync, info: _info, initiatedBy: _by, retry, ...unknown } = mapAt(operation);
   const { revision: _one, revisions: _several, syncOptions, ...more } = mapAt(sync);
   if (formatRevision(sync) === "" || Object.keys({ ...unknown, ...more }).length > 0) return null;
-  const extras = [...listAt(syncOptions).map((one) => textAt(one)), ...(retry === undefined ? [] : ["retries"])];
+  const extras = [...listAt(syncOptions).map((item) => textAt(item)), ...(retry === undefined ? [] : ["retries"])];
   return visible(
     `sync to ${shortRevision(formatRevision(sync))}${extras.length === 0 ? "" : ` with ${extras.join(", ")}`}`,
   );

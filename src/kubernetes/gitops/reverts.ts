@@ -54,9 +54,9 @@ function optsOut(object: JsonObject): boolean {
   );
 }
 
-/** A client-side apply also manages the server's defaults, so there only its annotation tells what the source holds. */
+/** A client-side apply also owns the server's defaults, so only its annotation shows what the source holds. */
 function declaredBy(live: JsonObject, manager: string): JsonObject {
-  const entries = listAt(live, "metadata", "managedFields").filter((one) => textAt(one, "manager") === manager);
+  const entries = listAt(live, "metadata", "managedFields").filter((item) => textAt(item, "manager") === manager);
   const applied = entries.find((entry) => textAt(entry, "operation") === "Apply");
   if (applied !== undefined) return mapAt(onlyOwned(live, mapAt(applied, "fieldsV1")));
   if (
@@ -65,7 +65,7 @@ function declaredBy(live: JsonObject, manager: string): JsonObject {
     )
   )
     return {};
-  // The annotation of a Secret is redacted, and so no JSON.
+  // A Secret's annotation is redacted, so it is not JSON.
   return mapAt(tryJson(textAt(live, "metadata", "annotations", lastAppliedAnnotation)));
 }
 

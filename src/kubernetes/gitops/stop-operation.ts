@@ -8,7 +8,7 @@ export const isRunning = (app: JsonObject): boolean =>
   ["Running", "Terminating"].includes(textAt(app, "status", "operationState", "phase"));
 
 export const carriesToken = (operation: Json | undefined, token: string): boolean =>
-  listAt(operation, "info").some((one) => textAt(one, "name") === requestAnnotation && textAt(one, "value") === token);
+  listAt(operation, "info").some((tag) => textAt(tag, "name") === requestAnnotation && textAt(tag, "value") === token);
 
 export type StopStep =
   /** No operation with the token is waiting or running. `phase` is how it ended, if Argo CD still has it. */
@@ -16,7 +16,7 @@ export type StopStep =
   | { readonly kind: "terminating" }
   | { readonly kind: "withdraw" | "terminate"; readonly patch: JsonObject };
 
-/** The next step towards stopping the sync with this token; another's operation is never touched. null: whoever started it. */
+/** Returns the next step in stopping the sync with this token, and never touches another. A null token matches any sync. */
 export function nextStopStep(app: JsonObject, token: string | null, now: number): StopStep {
   const isMeant = (operation: Json | undefined) =>
     token === null ? operation !== undefined : carriesToken(operation, token);

@@ -7,12 +7,12 @@ import { hasSeveralSources } from "./argo-history.ts";
 export function buildOperation(
   app: JsonObject,
   revisions: readonly string[],
-  by: { token: string; userId: string },
+  origin: { token: string; userId: string },
 ): JsonObject {
   const { syncOptions, retry } = mapAt(app, "spec", "syncPolicy");
   return {
-    initiatedBy: { username: `countersign:${by.userId}` },
-    info: [{ name: requestAnnotation, value: by.token }],
+    initiatedBy: { username: `countersign:${origin.userId}` },
+    info: [{ name: requestAnnotation, value: origin.token }],
     sync: {
       ...(hasSeveralSources(app) ? { revisions } : { revision: revisions.join() }),
       ...(syncOptions === undefined ? {} : { syncOptions }),

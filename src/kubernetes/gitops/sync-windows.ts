@@ -15,7 +15,7 @@ export interface WindowVerdict {
 }
 
 export function checkSyncWindows(project: JsonObject, app: JsonObject, now: number): WindowVerdict {
-  const windows = listAt(project, "spec", "syncWindows").filter((one) => appliesTo(one, app));
+  const windows = listAt(project, "spec", "syncWindows").filter((window) => appliesTo(window, app));
   const invalid = windows.filter(
     (window) => durationMs(window) === null || !isValidSchedule(windowSchedule(window).cron),
   );
@@ -23,9 +23,9 @@ export function checkSyncWindows(project: JsonObject, app: JsonObject, now: numb
   const [denies = [], allows = []] = ["deny", "allow"].map((kind) =>
     windows.filter((window) => textAt(window, "kind") === kind),
   );
-  const denying = denies.filter((one) => isActive(one, now));
+  const denying = denies.filter((window) => isActive(window, now));
   if (denying.length > 0) return blockedBy(denying, `it is inside ${formatWindows(denying)}`);
-  const allowing = allows.filter((one) => isActive(one, now));
+  const allowing = allows.filter((window) => isActive(window, now));
   if (allowing.length > 0) return { allows: "all", because: `it is inside ${formatWindows(allowing)}` };
   if (allows.length > 0) return blockedBy(allows, `it is outside ${formatWindows(allows)}`);
   return { allows: "all", because: denies.length === 0 ? "" : `it is outside ${formatWindows(denies)}` };
@@ -40,7 +40,7 @@ function appliesTo(window: Json, app: JsonObject): boolean {
   const destination = (key: string) => textAt(app, "spec", "destination", key);
   const names = {
     applications: [textAt(app, "metadata", "name")],
-    clusters: [destination("name"), destination("server")].filter((one) => one !== ""),
+    clusters: [destination("name"), destination("server")].filter((text) => text !== ""),
     namespaces: [destination("namespace")],
   };
   const matches = Object.entries(names)
@@ -73,8 +73,8 @@ const maxNamed = 3;
 function formatWindows(windows: readonly Json[]): string {
   const named = windows.slice(0, maxNamed).map((window) => {
     const field = (key: string) => oneLine(textAt(window, key), 80);
-    const about = [field("timeZone") || "UTC", field("description")].filter((text) => text !== "").join(", ");
-    return `the ${field("kind")} window “${field("schedule")}” for ${field("duration")} (${about})`;
+    const detail = [field("timeZone") || "UTC", field("description")].filter((text) => text !== "").join(", ");
+    return `the ${field("kind")} window “${field("schedule")}” for ${field("duration")} (${detail})`;
   });
   return [...named, ...(windows.length > maxNamed ? [`${windows.length - maxNamed} more`] : [])].join(" and ");
 }

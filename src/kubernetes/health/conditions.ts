@@ -4,12 +4,12 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { momentAt } from "./times.ts";
 
-/** By type; of two of a type the first counts. */
+/** Indexes the conditions by type. If a type occurs twice, the first counts. */
 const conditionsOf = memoizeWeak(
   (object: JsonObject): ReadonlyMap<string, Json> =>
     new Map(
       listAt(object, "status", "conditions")
-        .map((one) => [textAt(one, "type"), one] as const)
+        .map((item) => [textAt(item, "type"), item] as const)
         .reverse(),
     ),
 );

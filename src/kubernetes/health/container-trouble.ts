@@ -81,7 +81,7 @@ const isOver = (pod: KubeObject): boolean => ["Failed", "Succeeded"].includes(te
 export const endsAtOnce = ({ restarts }: Pick<Container, "restarts">, last: PodEnding): boolean =>
   restarts >= 2 && runLengthMs(last) < minuteMs;
 
-/** runc's words when the memory limit is too low even for the start. */
+/** Matches runc's message for a memory limit that is too low even to start. */
 export const isKilledAtStart = (text: string): boolean => text.includes("container init was OOM-killed");
 
 /** The runtime writes this to the log when the kernel can't execute the command. The exit code is then 1 or 255. */
@@ -131,4 +131,4 @@ export function probeThatKills(context: PodContext, pod: KubeObject, container: 
 
 /** The first container of a wanted pod that has this trouble. */
 export const containerWith = (context: PodContext, pod: KubeObject, trouble: Trouble): Container | undefined =>
-  isWanted(pod) ? containersOf(pod).find((one) => findTrouble(context, pod, one) === trouble) : undefined;
+  isWanted(pod) ? containersOf(pod).find((item) => findTrouble(context, pod, item) === trouble) : undefined;

@@ -43,23 +43,23 @@ export const isWanted = (pod: KubeObject): boolean =>
     ["", "Job"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind")));
 
 /** Most checks ask for the same pods. */
-const known = new WeakMap<KubeObject, readonly Container[]>();
+const cache = new WeakMap<KubeObject, readonly Container[]>();
 
 export function containersOf(pod: KubeObject): readonly Container[] {
-  const found = known.get(pod) ?? [
-    ...some(pod, "initContainers", "initContainerStatuses"),
-    ...some(pod, "containers", "containerStatuses"),
+  const found = cache.get(pod) ?? [
+    ...readContainers(pod, "initContainers", "initContainerStatuses"),
+    ...readContainers(pod, "containers", "containerStatuses"),
   ];
-  known.set(pod, found);
+  cache.set(pod, found);
   return found;
 }
 
 const states = ["waiting", "running", "terminated"] as const;
 
-function some(pod: KubeObject, specs: string, statuses: string): readonly Container[] {
+function readContainers(pod: KubeObject, specs: string, statuses: string): readonly Container[] {
   return listAt(pod, "spec", specs).map((spec) => {
     const name = textAt(spec, "name");
-    const status = listAt(pod, "status", statuses).find((one) => textAt(one, "name") === name);
+    const status = listAt(pod, "status", statuses).find((item) => textAt(item, "name") === name);
     const isInit = specs === "initContainers";
     const lastEnd = parseEnding(status);
     return {

@@ -7,7 +7,7 @@ export interface PodContext {
   /** The time of the judgement, in ms. */
   readonly at: number;
   /** Kubernetes events about it, newest first. */
-  events(about: { readonly kind: string; readonly namespace: string; readonly name: string }): readonly KubeObject[];
+  events(object: { readonly kind: string; readonly namespace: string; readonly name: string }): readonly KubeObject[];
   /** The last lines of a container; "" where none were read. */
   log(pod: KubeObject, container: string): string;
 }

@@ -13,9 +13,9 @@ import type { Health, HealthFacts, Symptom } from "./symptom.ts";
 import { workloadState } from "./workload-status.ts";
 
 export function judgeHealth(facts: HealthFacts): Health {
-  const aboutPods = facts.events.filter((event) => textAt(event, "involvedObject", "kind") === "Pod");
+  const podEvents = facts.events.filter((event) => textAt(event, "involvedObject", "kind") === "Pod");
   const events = Map.groupBy(
-    aboutPods.toSorted((a, b) => lastSeen(b) - lastSeen(a)),
+    podEvents.toSorted((a, b) => lastSeen(b) - lastSeen(a)),
     podIn,
   );
   return judgeIn({ at: facts.now, events: ({ name }) => events.get(name) ?? [], log: () => "" }, facts);
@@ -48,8 +48,8 @@ function mergeSymptoms(present: readonly Symptom[], past: readonly Symptom[]): r
   const repeated = new Set(past.filter(({ level }) => level === "failing").map(keyOf));
   const shown = new Set(present.map(keyOf));
   return [
-    ...present.map((one): Symptom => (repeated.has(keyOf(one)) ? { ...one, level: "failing" } : one)),
-    ...past.filter((one) => !shown.has(keyOf(one))),
+    ...present.map((item): Symptom => (repeated.has(keyOf(item)) ? { ...item, level: "failing" } : item)),
+    ...past.filter((item) => !shown.has(keyOf(item))),
   ];
 }
 

@@ -19,19 +19,19 @@ export function podPasts(facts: HealthFacts, context: PodContext): readonly PodP
   const { workload, pods, events, watched = [] } = facts;
   const [kind, name] = [textAt(workload, "kind"), textAt(workload, "metadata", "name")];
   const namespace = textAt(workload, "metadata", "namespace");
-  const seen = watched.filter(
-    (one) =>
-      one.namespace === namespace && (one.workload === `${kind}/${name}` || (kind === "Pod" && one.pod === name)),
+  const own = watched.filter(
+    (past) =>
+      past.namespace === namespace && (past.workload === `${kind}/${name}` || (kind === "Pod" && past.pod === name)),
   );
-  const losses = new Map(seen.filter(({ eviction }) => eviction === null).map((one) => [one.pod, one.unreadyAt]));
+  const losses = new Map(own.filter(({ eviction }) => eviction === null).map((past) => [past.pod, past.unreadyAt]));
   const read = pods.map((pod): PodPast => {
     const past = toPodPast(pod, objectEvents(context, pod));
     if (!isWanted(pod)) return past;
-    const known = losses.get(past.pod) ?? [];
-    const inferred = known.length >= flapping.times ? [] : inferredLosses(context, pod);
+    const observed = losses.get(past.pod) ?? [];
+    const inferred = observed.length >= flapping.times ? [] : inferredLosses(context, pod);
     // Events are a guess, so they count only for the time before the first loss that was seen.
-    const isEarlier = (inferred[0] ?? Number.POSITIVE_INFINITY) < (known[0] ?? facts.now) - probesBeforeLossMs;
-    return { ...past, unreadyAt: isEarlier ? inferred : known };
+    const isEarlier = (inferred[0] ?? Number.POSITIVE_INFINITY) < (observed[0] ?? facts.now) - probesBeforeLossMs;
+    return { ...past, unreadyAt: isEarlier ? inferred : observed };
   });
   // StatefulSets and DaemonSets delete an evicted pod at once, so only its event or the watch knows of it.
   const isOwn = (pod: string): boolean => new RegExp(`^${podNamePattern({ kind: { kind }, name })}$`).test(pod);
@@ -51,8 +51,8 @@ export function podPasts(facts: HealthFacts, context: PodContext): readonly PodP
         unreadyAt: [],
       };
     });
-  const gone = [...seen.filter(({ eviction }) => eviction !== null), ...evictions];
-  for (const one of gone) if (!read.some((other) => isSameEviction(one, other))) read.push(one);
+  const gone = [...own.filter(({ eviction }) => eviction !== null), ...evictions];
+  for (const past of gone) if (!read.some((other) => isSameEviction(past, other))) read.push(past);
   return read;
 }
 

@@ -42,7 +42,7 @@ export const failedAt = (pod: KubeObject, events: readonly KubeObject[], reason:
   momentAt(pod, "status", "startTime") ??
   momentAt(pod, "metadata", "creationTimestamp");
 
-/** By the kubelet's message about an eviction. */
+/** `text` is the kubelet's message about an eviction. */
 export const isOverOwnLimit = (text: string): boolean => /exceed(s|ed)\b.*\blimit/.test(text);
 
 function findEviction(pod: KubeObject, events: readonly KubeObject[]): Eviction | null {

@@ -32,7 +32,7 @@ const kinds: Readonly<Partial<Record<Trouble, SymptomKind>>> = {
   "clean-exit": "crash-loop",
 };
 
-/** For a pod that is neither being deleted nor finished. */
+/** Expects a pod that is neither being deleted nor finished. */
 export function presentSymptoms(context: PodContext, pod: KubeObject): readonly Symptom[] {
   if (isPlaceholder(pod)) return [];
   const since = changedAt(pod, "Ready") ?? podStartTime(pod);
@@ -59,10 +59,10 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
   const unready = containersOf(pod).find(({ isReady }) => !isReady);
   const hasNode = textAt(pod, "spec", "nodeName") !== "" || textAt(pod, "status", "phase") !== "Pending";
   const level = lastedMs >= graceMs.notReady && !isStarting(context, pod) ? "failing" : "noted";
-  const what = hasNode
+  const detail = hasNode
     ? { kind: "not-ready" as const, container: unready?.name ?? "", reason: unready?.waits ?? "" }
     : { kind: "no-node" as const, container: "", reason: conditionIn(pod, "PodScheduled")?.reason ?? "" };
-  return [{ ...base, ...what, level, count: 1, lastAt: context.at }];
+  return [{ ...base, ...detail, level, count: 1, lastAt: context.at }];
 }
 
 function graceMsFor(kind: SymptomKind, { waits, restarts }: Container): number {

@@ -25,7 +25,7 @@ export function inferredLosses(context: PodContext, pod: KubeObject): readonly n
   if (changed === null || context.at - changed >= flapping.withinMs) return [];
   return (
     containersOf(pod)
-      .map((one) => readinessLosses(context, pod, one, changed))
+      .map((container) => readinessLosses(context, pod, container, changed))
       .find((times) => times.length > 0) ?? []
   );
 }

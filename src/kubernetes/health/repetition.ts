@@ -12,23 +12,23 @@ export interface Episodes {
   readonly now: number;
 }
 
-/** The watch caches have all that it needs, so a watch asks it without a call to the cluster. */
+/** The watch caches have all the input, so a watch can use this without a call to the cluster. */
 export const repetitionSymptoms = (episodes: Episodes): readonly Symptom[] => [
   ...restartSymptoms(episodes),
   ...evictionSymptoms(episodes),
   ...episodes.pasts.flatMap((past) => flappingSymptoms(past, episodes.now)),
 ];
 
-/** Whether anything in it can still count, alone or with what happens to other pods. */
+/** Whether anything in the pod's past can still count, alone or with what happens to other pods. */
 export const mayCount = ({ restarted, eviction, unreadyAt }: PodPast, now: number): boolean =>
-  restarted.some((one) => now < Math.max(endTime(one) + hourMs, keepsEndingUntil(one, one.lastEnd))) ||
+  restarted.some((item) => now < Math.max(endTime(item) + hourMs, keepsEndingUntil(item, item.lastEnd))) ||
   (eviction !== null && now - eviction.at < hourMs) ||
   unreadyAt.some((at) => now - at < flapping.withinMs);
 
-/** Nothing has recovered sooner than this. */
+/** The shortest quiet time after which a symptom counts as recovering. */
 const minQuietMs = 2 * minuteMs;
 
-/** It counts until `countsUntil`, but as failing only while its next time is not overdue. */
+/** A symptom counts until `countsUntil`, but is failing only until its next occurrence is overdue. */
 function symptomLevel(now: number, overdueAt: number, countsUntil: number): Pick<Symptom, "level" | "failsUntil"> {
   const failsUntil = Math.min(overdueAt, countsUntil);
   if (now < failsUntil) return { level: "failing", failsUntil };
@@ -49,17 +49,17 @@ function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] 
   const isSpread = (container: RestartedContainer): boolean =>
     isKilled(container) && (killed.get(container.name)?.length ?? 0) >= Math.max(2, desired / 2);
   return pasts.flatMap((past) =>
-    past.restarted.flatMap((one): readonly Symptom[] => {
-      const { name: container, restarts: count, lastEnd } = one;
+    past.restarted.flatMap((item): readonly Symptom[] => {
+      const { name: container, restarts: count, lastEnd } = item;
       const { reason, exitCode } = lastEnd;
-      const isHarmless = isLost(lastEnd) || (exitCode === 0 && reason !== "OOMKilled" && !endsAtOnce(one, lastEnd));
+      const isHarmless = isLost(lastEnd) || (exitCode === 0 && reason !== "OOMKilled" && !endsAtOnce(item, lastEnd));
       const until = isHarmless
         ? 0
-        : Math.max(keepsEndingUntil(one, lastEnd), isSpread(one) ? endTime(one) + hourMs : 0);
-      if (now >= Math.max(until, endTime(one) + dayMs)) return [];
-      const overdueAt = Math.max(one.runsSince ?? 0, endTime(one)) + Math.max(minQuietMs, 2 * runLengthMs(lastEnd));
+        : Math.max(keepsEndingUntil(item, lastEnd), isSpread(item) ? endTime(item) + hourMs : 0);
+      if (now >= Math.max(until, endTime(item) + dayMs)) return [];
+      const overdueAt = Math.max(item.runsSince ?? 0, endTime(item)) + Math.max(minQuietMs, 2 * runLengthMs(lastEnd));
       const kind = isLost(lastEnd) ? "node-restart" : reason === "OOMKilled" ? "out-of-memory" : "restarts";
-      const since = count <= 1 ? endTime(one) : firstEndTime({ ...one, waits: "" });
+      const since = count <= 1 ? endTime(item) : firstEndTime({ ...item, waits: "" });
       return [
         {
           ...ofPod(past),
@@ -69,7 +69,7 @@ function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] 
           reason,
           count,
           since,
-          lastAt: endTime(one),
+          lastAt: endTime(item),
         },
       ];
     }),
@@ -86,7 +86,7 @@ function evictionSymptoms({ pasts, now }: Episodes): readonly Symptom[] {
   const all = pasts.flatMap((past) =>
     past.eviction !== null && now - past.eviction.at < hourMs ? [{ ...past.eviction, past }] : [],
   );
-  return [...Map.groupBy(all, (one) => (one.isOverOwnLimit ? "own-limit" : "node"))].flatMap(([cause, alike]) => {
+  return [...Map.groupBy(all, (item) => (item.isOverOwnLimit ? "own-limit" : "node"))].flatMap(([cause, alike]) => {
     const times = alike.map(({ at }) => at).sort((a, b) => a - b);
     const last = Math.max(...times);
     const gaps = times.slice(1).map((at, index) => at - (times[index] ?? at));

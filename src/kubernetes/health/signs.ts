@@ -1,4 +1,4 @@
-// Reads from the rows of the watch caches which workloads are unwell, and when that is worth a whole judgement.
+// Finds unhealthy workloads in the rows of the watch caches, and says when each is worth a full health check.
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Overview, UnhealthyPod, WorkloadRow } from "../../core/ports/clusters.ts";
@@ -11,15 +11,15 @@ import type { Symptom } from "./symptom.ts";
 export interface Sign {
   /** `Deployment/checkout`, or `Pod/debug` for a pod without a controller. */
   readonly workload: string;
-  /** The same while one fault wavers, as between Error and CrashLoopBackOff. */
+  /** It stays the same while one fault changes its state, as between Error and CrashLoopBackOff. */
   readonly id: string;
   /** How long it has lasted; null where the cluster does not say. */
   readonly ageMs: number | null;
   /** From this age on it is worth a diagnosis. */
   readonly fromMs: number;
-  /** From this age on it is history. */
+  /** From this age on it is ignored. */
   readonly untilMs?: number;
-  /** It is an error, and no slow start looks like it. */
+  /** True for an error that a slow start can't be mistaken for. */
   readonly isError: boolean;
   /** For short episodes that repeat: the last one, and when they stop counting. */
   readonly repeats?: { readonly lastAt: number; readonly until: number };
@@ -41,9 +41,9 @@ export function podSigns({
   lastEnd = "",
 }: UnhealthyPod): Sign[] {
   if (isOfJob(owner)) return [];
-  const sign = (what: string, fromMs: number, isError: boolean): Sign => ({
+  const sign = (cause: string, fromMs: number, isError: boolean): Sign => ({
     workload: owner || `Pod/${name}`,
-    id: `${name} ${what}`,
+    id: `${name} ${cause}`,
     ageMs: sinceMs,
     fromMs,
     isError,
@@ -97,10 +97,10 @@ export function repeatingIn(
   );
 }
 
-/** For the overview of one namespace. A pod that is in a crash just now has its sign from that. */
-export function repetitionSigns(seen: Overview, now: number): readonly Sign[] {
-  const looping = new Set(seen.troubled.filter((pod) => pod.sinceMs >= graceMs.laterCrash).map(({ name }) => name));
-  return [...repeatingIn(seen, now)].flatMap(([key, symptoms]) =>
+/** Takes the overview of one namespace. A pod that is crashing right now already has a sign for that. */
+export function repetitionSigns(overview: Overview, now: number): readonly Sign[] {
+  const looping = new Set(overview.troubled.filter((pod) => pod.sinceMs >= graceMs.laterCrash).map(({ name }) => name));
+  return [...repeatingIn(overview, now)].flatMap(([key, symptoms]) =>
     symptoms
       .filter(({ pod, container }) => container === "" || !looping.has(pod))
       .map(({ pod, kind, lastAt, failsUntil = now }) => ({

@@ -19,8 +19,8 @@ export function isStarting(context: PodContext, pod: KubeObject): boolean {
   const ageMs = context.at - (podStartTime(pod) ?? 0);
   if (ageMs <= startingMs) return true;
   if (ageMs <= slowStartMs && (pullUnderWay(context, pod) !== undefined || isNodeComing(context, pod))) return true;
-  const unready = containersOf(pod).filter((one) => !one.isReady && one.state === "running");
-  return unready.length > 0 && unready.every((one) => isWithinProbeDelay(one, context.at));
+  const unready = containersOf(pod).filter((item) => !item.isReady && item.state === "running");
+  return unready.length > 0 && unready.every((item) => isWithinProbeDelay(item, context.at));
 }
 
 /** The time that the container's own probes give it. */
@@ -41,10 +41,10 @@ export const patienceMs = (probe: Json | undefined): number =>
       (numberAt(probe, 0, "initialDelaySeconds") +
         numberAt(probe, 3, "failureThreshold") * numberAt(probe, 10, "periodSeconds"));
 
-/** The event Pulling, if a container waits for the first try to end. */
+/** Returns the Pulling event if a container is still waiting for its first pull attempt to end. */
 export function pullUnderWay(context: PodContext, pod: KubeObject): KubeObject | undefined {
   const waits = containersOf(pod).filter(({ state }) => state === "waiting");
-  if (waits.length === 0 || !waits.every((one) => /^(ContainerCreating|PodInitializing)$/.test(one.waits)))
+  if (waits.length === 0 || !waits.every((item) => /^(ContainerCreating|PodInitializing)$/.test(item.waits)))
     return undefined;
   const events = objectEvents(context, pod);
   const isDone = (pull: KubeObject): boolean => {
@@ -83,4 +83,4 @@ export function isNodeComing(context: PodContext, pod: KubeObject): boolean {
 /** A pod that only reserves room, so that a node autoscaler keeps a spare node. It is meant to be preempted and to wait. */
 export const isPlaceholder = (pod: KubeObject): boolean =>
   numberAt(pod, 0, "spec", "priority") < 0 &&
-  listAt(pod, "spec", "containers").every((one) => /(?:^|\/)pause(?:-\w+)?(?:[:@]|$)/.test(textAt(one, "image")));
+  listAt(pod, "spec", "containers").every((item) => /(?:^|\/)pause(?:-\w+)?(?:[:@]|$)/.test(textAt(item, "image")));

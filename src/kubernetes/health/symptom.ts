@@ -41,7 +41,7 @@ export interface Symptom {
    * young or too rare to count, as a start or a single restart is.
    */
   readonly level: "failing" | "recovering" | "noted";
-  /** The pod is out of service from it at this moment. */
+  /** The symptom keeps the pod out of service at this moment. */
   readonly isPresent: boolean;
   /** "" for the workload itself. An evicted pod may be gone. */
   readonly pod: string;
@@ -55,9 +55,9 @@ export interface Symptom {
   readonly count: number;
   /** null if unknown: Kubernetes keeps only the last end of a container. */
   readonly since: number | null;
-  /** The last end, eviction or loss of readiness. For what simply lasts, the time of the judgement. */
+  /** The last end, eviction or loss of readiness. For an ongoing symptom, the time of the judgement. */
   readonly lastAt: number;
-  /** For what repeats: when it stops counting as failing, unless it happens again. */
+  /** When a repeating symptom stops counting as failing, unless it happens again. */
   readonly failsUntil?: number;
 }
 

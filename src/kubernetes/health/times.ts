@@ -1,7 +1,7 @@
 // Parses Kubernetes timestamps, and picks the earliest of several.
 import { type Json, textAt } from "../../core/json/json.ts";
 
-/** In ms; null where there is none. */
+/** Returns the time in ms, or null if there is none. */
 export function momentAt(value: Json | undefined, ...path: readonly (string | number)[]): number | null {
   const text = textAt(value, ...path);
   const ms = text === "" ? Number.NaN : Date.parse(text);
@@ -9,6 +9,6 @@ export function momentAt(value: Json | undefined, ...path: readonly (string | nu
 }
 
 export const earliest = (moments: readonly (number | null)[]): number | null => {
-  const known = moments.filter((moment) => moment !== null);
-  return known.length === 0 ? null : Math.min(...known);
+  const times = moments.filter((moment) => moment !== null);
+  return times.length === 0 ? null : Math.min(...times);
 };

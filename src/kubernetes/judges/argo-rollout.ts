@@ -28,8 +28,8 @@ export const argoRollout: Judge = {
   name: "argo-rollout",
   read(rollout, expected) {
     const state = rolloutState(rollout);
-    const [kind, words] = judgeRollout(rollout, state, expected);
-    const message = [words, formatRolloutState(state), ...analysisLines(rollout)].join(" ").trim();
+    const [kind, text] = judgeRollout(rollout, state, expected);
+    const message = [text, formatRolloutState(state), ...analysisLines(rollout)].join(" ").trim();
     return { kind, done: state.weight, total: 100, message };
   },
 };
@@ -52,24 +52,24 @@ function judgeRollout(rollout: JsonObject, state: RolloutState, expected: JsonOb
 
 /** The controller copies `restartAt` to `restartedAt` once it has evicted the last older pod (rollout/restart.go). */
 function afterRestart({ spec, status }: JsonObject, restartAt: string): Verdict {
-  const [available, wanted] = [numberAt(status, 0, "availableReplicas"), numberAt(spec, 1, "replicas")];
-  const pods = `${available} of ${wanted} pods are available.`;
+  const [available, desired] = [numberAt(status, 0, "availableReplicas"), numberAt(spec, 1, "replicas")];
+  const pods = `${available} of ${desired} pods are available.`;
   const isEvicted = Date.parse(textAt(status, "restartedAt")) >= Date.parse(restartAt);
-  return isEvicted && available >= wanted ? ["succeeded", `Restarted. ${pods}`] : ["running", `Restarting. ${pods}`];
+  return isEvicted && available >= desired ? ["succeeded", `Restarted. ${pods}`] : ["running", `Restarting. ${pods}`];
 }
 
 /** During an update, the controller may run more pods than `spec.replicas`. */
-function afterScale(rollout: JsonObject, wanted: number): Verdict {
+function afterScale(rollout: JsonObject, desired: number): Verdict {
   const now = numberAt(rollout, 1, "spec", "replicas");
-  if (now !== wanted) return ["failed", `Somebody scaled it to ${now}.`];
+  if (now !== desired) return ["failed", `Somebody scaled it to ${now}.`];
   const count = (field: string) => numberAt(rollout, 0, "status", field);
   const { isStable, isBlueGreen } = rolloutState(rollout);
   const hasSurplus =
-    (wanted === 0 || (isStable && !isBlueGreen) ? count("replicas") : count("updatedReplicas")) > wanted;
-  const kind = count("availableReplicas") >= wanted && !hasSurplus ? "succeeded" : "running";
+    (desired === 0 || (isStable && !isBlueGreen) ? count("replicas") : count("updatedReplicas")) > desired;
+  const kind = count("availableReplicas") >= desired && !hasSurplus ? "succeeded" : "running";
   return [
     kind,
-    `Rollout ${textAt(rollout, "metadata", "name")} has ${count("availableReplicas")} available pods, and wants ${wanted}.`,
+    `Rollout ${textAt(rollout, "metadata", "name")} has ${count("availableReplicas")} available pods, and wants ${desired}.`,
   ];
 }
 

@@ -9,7 +9,7 @@ import type { Judge } from "./judge.ts";
 export const isOutOfRetries = (release: JsonObject): boolean =>
   isTrue(release, "Stalled") && textAt(findCondition(release, "Stalled"), "reason") === "RetriesExceeded";
 
-/** Ready is False for these too, but the controller has attempted nothing and comes back by itself. */
+/** Ready is also False for these reasons, but the controller has attempted nothing and will retry by itself. */
 export function isWaiting(ready: Json | undefined): boolean {
   const reason = textAt(ready, "reason");
   if (reason === "ArtifactFailed") return /retrying in/i.test(textAt(ready, "message"));

@@ -14,7 +14,7 @@ export const status = (kind: JobStatus["kind"], message: string): JobStatus => (
   total: 1,
 });
 
-/** It is asked only after the write, so another value in the annotation is a later request, such as a Receiver's. */
+/** It runs only after the write, so another value in the annotation is a later request, such as a Receiver's. */
 export const fluxFetch: Judge = {
   name: "flux-fetch",
   read(source, { token }) {

@@ -24,7 +24,7 @@ export const argoSync: Judge = {
   name: "argo-cd-sync",
   read(app, { token }) {
     const state = mapAt(app, "status", "operationState");
-    if (!listAt(state, "operation", "info").some((one) => textAt(one, "value") === token))
+    if (!listAt(state, "operation", "info").some((item) => textAt(item, "value") === token))
       return status("running", "Argo CD has not reported on this sync.");
     const detail = safeLine(textAt(state, "message"));
     if (state.phase === "Failed" || state.phase === "Error") return status("failed", `The sync failed: ${detail}`);
@@ -46,7 +46,7 @@ export const argoSync: Judge = {
 
 /** Argo CD 3 keeps the health of each object out of the status by default. */
 function formatDegraded(app: JsonObject): string {
-  const one = listAt(app, "status", "resources").find((one) => textAt(one, "health", "status") === "Degraded");
-  if (one === undefined) return "";
-  return ` ${safeLine(`${textAt(one, "kind")} ${textAt(one, "name")}: ${textAt(one, "health", "message")}`)}`;
+  const item = listAt(app, "status", "resources").find((item) => textAt(item, "health", "status") === "Degraded");
+  if (item === undefined) return "";
+  return ` ${safeLine(`${textAt(item, "kind")} ${textAt(item, "name")}: ${textAt(item, "health", "message")}`)}`;
 }

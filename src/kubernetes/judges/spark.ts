@@ -33,13 +33,13 @@ export const sparkJudge: Judge = {
   },
 };
 
-/** The operator has begun, and may wait for old pods to end. */
+/** In these states the operator has begun, and may be waiting for old pods to end. */
 const begun = ["INVALIDATING", "PENDING_RERUN", "RESUMING", "SUSPENDING"];
 
 function unseen(app: JsonObject, name: string): Verdict {
   const state = appState(app);
-  const [minutes, what] = begun.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
-  const message = `The Spark Operator has not ${what} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
+  const [minutes, action] = begun.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
+  const message = `The Spark Operator has not ${action} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
   return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * minuteMs, message }];
 }
 

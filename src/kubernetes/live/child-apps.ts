@@ -8,7 +8,7 @@ import { isRemote } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 import { readIfPossible } from "./owners.ts";
 
-/** Further ones count as unread. */
+/** Children beyond this limit count as unread. */
 const maxChildren = 1_000;
 const atOnce = 8;
 
@@ -21,17 +21,17 @@ export async function readChildren(cluster: Cluster, { object, ref }: Live): Pro
   const apps: JsonObject[] = [];
   const unread: string[] = [];
   for (let parents = [object]; parents.length > 0; apps.push(...parents)) {
-    // The children of such an app are in another cluster. An app of the same name here is not one of them.
+    // A remote app's children are in another cluster. An app of the same name here is not one of them.
     unread.push(...parents.filter(isRemote).flatMap(childAppNames).map(childKey));
-    const wanted = parents
-      .filter((one) => !isRemote(one))
+    const names = parents
+      .filter((app) => !isRemote(app))
       .flatMap(childAppNames)
       .filter(isNew);
-    const found = await mapConcurrently(wanted.slice(0, maxChildren - apps.length), atOnce, (child) =>
+    const found = await mapConcurrently(names.slice(0, maxChildren - apps.length), atOnce, (child) =>
       readIfPossible(cluster, child),
     );
-    unread.push(...wanted.filter((_, index) => !found[index]).map(childKey));
-    parents = found.flatMap((one) => (one === null ? [] : [one.object]));
+    unread.push(...names.filter((_, index) => !found[index]).map(childKey));
+    parents = found.flatMap((app) => (app === null ? [] : [app.object]));
   }
   return { apps, unread };
 }

@@ -8,7 +8,7 @@ import { podState } from "../pod-state.ts";
 import { selectorText } from "../selectors/text.ts";
 import type { Live } from "./live.ts";
 
-/** Without pods that are being deleted or have ended, such as evicted ones. */
+/** Leaves out pods that are being deleted or have ended, such as evicted ones. */
 export async function runningPods(cluster: Cluster, { ref, object }: Live): Promise<readonly KubeObject[] | Refusal> {
   const kind = await cluster.kindOf("pods");
   if (isRefusal(kind)) return kind;
@@ -21,7 +21,7 @@ export async function runningPods(cluster: Cluster, { ref, object }: Live): Prom
   );
 }
 
-/** Such as `CrashLoopBackOff`. null for a pod that is ready, or may only be starting. */
+/** Returns a reason such as `CrashLoopBackOff`, or null for a pod that is ready or may only be starting. */
 export function crashReason(pod: KubeObject): string | null {
   const { trouble } = podState(pod);
   return trouble?.graceMs === 0 ? trouble.reason : null;

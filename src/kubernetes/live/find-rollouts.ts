@@ -6,15 +6,15 @@ import { isRefusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { isRollout } from "./rollouts.ts";
 
-/** Costs no call: discovery is cached. Also true where it fails, so that the next read says why. */
+/** Makes no call, because discovery is cached. It is also true if discovery fails, so that the next read says why. */
 export async function hasRollouts(cluster: Cluster): Promise<boolean> {
   const kinds = await cluster.kinds();
   return isRefusal(kinds) || kinds.some((kind) => isRollout({ kind }));
 }
 
-/** Empty where they can't be listed. */
-export async function findRollouts(cluster: Cluster | null, words: TargetQuery): Promise<readonly ObjectRef[]> {
+/** Returns none if they can't be listed. */
+export async function findRollouts(cluster: Cluster | null, query: TargetQuery): Promise<readonly ObjectRef[]> {
   if (cluster === null || !(await hasRollouts(cluster))) return [];
-  const found = await cluster.find(words, [rolloutResource]);
+  const found = await cluster.find(query, [rolloutResource]);
   return isRefusal(found) ? [] : found;
 }

@@ -40,8 +40,8 @@ export const workloadKinds = [
 const maxPages = 60;
 
 export function inClusters(check: (here: ClusterCheckContext) => Promise<readonly Verdict[]>): Check["run"] {
-  return async (checking) => {
-    const { ports, target } = checking;
+  return async (context) => {
+    const { ports, target } = context;
     const only = targetCluster(target);
     const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
     const namespace = target.kind === "namespace" ? target.namespace : null;
@@ -51,20 +51,20 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
       const gaps: Verdict[] = [];
       const list: ClusterCheckContext["list"] = async (...resources) => {
         const lists = await Promise.all(resources.map((resource) => listReadable(here, resource)));
-        const missing = lists.flatMap((one) => one.gaps);
+        const missing = lists.flatMap((item) => item.gaps);
         gaps.push(...missing.map((unchecked) => ({ unchecked })));
         return { items: lists.flatMap(({ items }) => items), isWhole: missing.length === 0 };
       };
-      const here: ClusterCheckContext = { ...checking, cluster, namespace, scope: scopeIn(cluster, namespace), list };
+      const here: ClusterCheckContext = { ...context, cluster, namespace, scope: scopeIn(cluster, namespace), list };
       const verdicts = await trackWait(`the cluster ${name}`, check(here));
       const shown = (text: string): string => `${names.length > 1 ? `${name}: ` : ""}${cluster.hide(text)}`;
-      return [...gaps, ...verdicts].map((one) =>
-        "key" in one
+      return [...gaps, ...verdicts].map((item) =>
+        "key" in item
           ? {
-              key: `${name} ${one.key}`,
-              problem: one.problem && { ...hidden(cluster, one.problem), message: shown(one.problem.message) },
+              key: `${name} ${item.key}`,
+              problem: item.problem && { ...hideSecrets(cluster, item.problem), message: shown(item.problem.message) },
             }
-          : { unchecked: shown(one.unchecked) },
+          : { unchecked: shown(item.unchecked) },
       );
     });
     return (await Promise.all(each)).flat();
@@ -72,7 +72,7 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
 }
 
 /** A command that holds the value of a Secret is left out: with a tag in its place it would do something else. */
-function hidden({ hide }: Cluster, problem: Problem): Problem {
+function hideSecrets({ hide }: Cluster, problem: Problem): Problem {
   const paste = problem.byHand?.paste;
   if (paste === undefined || hide(paste) === paste) return problem;
   return { ...problem, byHand: { message: "Change it in its manifest." } };
@@ -112,13 +112,13 @@ export async function listReadable(
   const denials = await mapWithYield(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
   return {
     items: items.filter((_, index) => denials[index] === null),
-    gaps: [...gaps, ...[...new Set(denials)].flatMap((one) => (one === null ? [] : [`${kind}: ${one}`]))],
+    gaps: [...gaps, ...[...new Set(denials)].flatMap((why) => (why === null ? [] : [`${kind}: ${why}`]))],
   };
 }
 
 /** Drops the field lists of `managedFields`, which make up half of an object. */
 function slim(object: KubeObject): KubeObject {
-  const managedFields = listAt(object, "metadata", "managedFields").map((one) => ({ ...mapAt(one), fieldsV1: {} }));
+  const managedFields = listAt(object, "metadata", "managedFields").map((item) => ({ ...mapAt(item), fieldsV1: {} }));
   return { ...object, metadata: { ...mapAt(object, "metadata"), managedFields } };
 }
 
@@ -127,7 +127,7 @@ function slimPod(pod: KubeObject): KubeObject {
   const pick = (from: Json | undefined, ...keys: string[]) =>
     Object.fromEntries(Object.entries(mapAt(from)).filter(([key]) => keys.includes(key)));
   const containers = (key: string) =>
-    listAt(pod, "spec", key).map((one) => pick(one, "name", "resources", "restartPolicy"));
+    listAt(pod, "spec", key).map((item) => pick(item, "name", "resources", "restartPolicy"));
   return {
     metadata: pick(pod.metadata, "labels", "ownerReferences"),
     spec: {

@@ -48,7 +48,7 @@ export async function createLister(
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   return async (resource, { namespaces = [scope], ...selector } = {}) => {
-    const kind = kinds.find((one) => `${one.resource}.${one.group}` === resource);
+    const kind = kinds.find((item) => `${item.resource}.${item.group}` === resource);
     if (kind === undefined) return { items: [], gaps: [], whole: [null] };
     return listEach(cluster, { kind, limit, ...reach, ...selector }, namespaces);
   };
@@ -70,9 +70,9 @@ async function listEach(
 async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   const items: Live[] = [];
   const { maxPages, keep, ...first } = query;
-  let asked = first;
+  let next = first;
   for (let count = 0; count < maxPages; count++) {
-    const page = await cluster.list(asked);
+    const page = await cluster.list(next);
     if (isRefusal(page)) return afterRefusal(cluster, query, page);
     for (const object of page.items) {
       const field = (name: string) => textAt(object, "metadata", name);
@@ -80,24 +80,24 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
       items.push({ object: keep(object), ref: { cluster: cluster.info.name, kind: query.kind, ...names } });
     }
     if (page.next === undefined) return { items, gaps: [], whole: [query.namespace] };
-    asked = { ...first, from: page.next };
+    next = { ...first, from: page.next };
   }
   return { items, gaps: [`${describeListing(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
 }
 
 async function afterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
-  const what = describeListing(cluster, query);
+  const listing = describeListing(cluster, query);
   const nothing = {
     items: [],
     whole: [],
-    gaps: [code === "not-linked" ? `${message} ${hint}` : `${what}: ${message}`],
+    gaps: [code === "not-linked" ? `${message} ${hint}` : `${listing}: ${message}`],
   };
   if (code !== "cluster-forbids" || query.namespace !== null || !query.kind.namespaced) return nothing;
   const names = await cluster.namespaces();
   if (isRefusal(names)) return nothing;
-  const some = await listEach(cluster, query, names.slice(0, maxNamespaces));
-  if (some.whole.length === 0) return nothing;
-  return { ...some, gaps: [`${what} outside ${some.whole.join(", ")}: ${notInAllNamespaces}`] };
+  const partial = await listEach(cluster, query, names.slice(0, maxNamespaces));
+  if (partial.whole.length === 0) return nothing;
+  return { ...partial, gaps: [`${listing} outside ${partial.whole.join(", ")}: ${notInAllNamespaces}`] };
 }
 
 export const notInAllNamespaces = "you may not list them in all namespaces.";

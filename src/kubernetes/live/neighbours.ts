@@ -31,7 +31,7 @@ export async function readNeighbours(cluster: Cluster, namespace: string | null)
   return isRefusal(disruptionBudgets) ? disruptionBudgets : { autoscalers, disruptionBudgets };
 }
 
-/** Facts that the server can't guard: recorded in the plan with the version that was seen. */
+/** Records facts that the server can't guard in the plan, each with the version that was seen. */
 export function toObservations(neighbours: Neighbours): readonly Observation[] {
   return [...neighbours.autoscalers, ...neighbours.disruptionBudgets].map((object) => ({
     what: `${textAt(object, "kind")} ${textAt(object, "metadata", "name")}`,

@@ -14,15 +14,15 @@ import type { Live } from "./live.ts";
 /** Where Argo CD's manifests install it. */
 const defaultArgoNamespace = "argocd";
 
-type Wanted = Pick<Locator, "namespace" | "name"> & Pick<Kind, "group" | "kind">;
+type ObjectName = Pick<Locator, "namespace" | "name"> & Pick<Kind, "group" | "kind">;
 
-/** null also where the kind is not installed or the person may not read it. */
+/** Also returns null if the kind is not installed or the person may not read it. */
 export async function readIfPossible(
   cluster: Cluster,
-  { group, kind: word, namespace, name }: Wanted,
+  { group, kind: word, namespace, name }: ObjectName,
 ): Promise<Live | null> {
   const kinds = await cluster.kinds();
-  const kind = isRefusal(kinds) ? undefined : kinds.find((one) => one.group === group && one.kind === word);
+  const kind = isRefusal(kinds) ? undefined : kinds.find((k) => k.group === group && k.kind === word);
   if (kind === undefined || !isName(name)) return null;
   const object = await cluster.read({
     cluster: cluster.info.name,
@@ -41,11 +41,11 @@ function readLiveOwner({ info }: Cluster, kind: Kind, object: KubeObject): Live 
   };
 }
 
-/** null: no app of that name in this cluster lists the object. */
+/** Returns null if no app of that name in this cluster lists the object. */
 export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
   let refusal: Refusal | null = null;
-  for (const one of [claim, ...(claim.otherwise ?? [])]) {
-    const found = await appListing(cluster, one, owned);
+  for (const guess of [claim, ...(claim.otherwise ?? [])]) {
+    const found = await appListing(cluster, guess, owned);
     if (isRefusal(found)) refusal ??= found;
     else if (found !== null) return found;
   }
@@ -56,7 +56,7 @@ async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promi
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   const { group, resource } = appKinds[claim.kind];
-  const kind = kinds.find((one) => one.group === group && one.resource === resource);
+  const kind = kinds.find((k) => k.group === group && k.resource === resource);
   if (kind === undefined) return null;
   const { name, namespace } = claim;
   const first = await cluster.read({
@@ -85,7 +85,7 @@ export async function readSourceText(cluster: Cluster, { object, ref }: Live): P
       listAt(spec, "sources").length > 0
         ? listAt(spec, "sources")
         : [at(spec, "sourceHydrator", "drySource") ?? spec.source];
-    return sources.map((one) => formatSource(textAt(one, "repoURL"), one, textAt(one, "targetRevision"))).join(" and ");
+    return sources.map((src) => formatSource(textAt(src, "repoURL"), src, textAt(src, "targetRevision"))).join(" and ");
   }
   const holder = at(spec, "chart", "spec") ?? spec;
   const named = at(holder, "sourceRef") ?? spec.chartRef;

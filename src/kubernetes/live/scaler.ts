@@ -11,7 +11,7 @@ export async function readScaler(cluster: Cluster, namespace: string | null, sca
   if (isAutoscalerManager(scaling.by)) return "autoscaler";
   const kinds = await cluster.kinds();
   const list = async (resource: string, fieldSelector?: string): Promise<readonly KubeObject[] | null> => {
-    const kind = isRefusal(kinds) ? kinds : kinds.find((one) => resourceName({ kind: one }) === resource);
+    const kind = isRefusal(kinds) ? kinds : kinds.find((item) => resourceName({ kind: item }) === resource);
     if (kind === undefined) return [];
     const query = { namespace, limit: 500, ...(fieldSelector && { fieldSelector }) };
     const found = isRefusal(kind) ? kind : await cluster.list({ kind, ...query });

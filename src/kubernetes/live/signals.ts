@@ -31,9 +31,9 @@ export async function signalsAbout(
   const over = new AbortController();
   const late = clock.wait(timeoutMs, over.signal).then(() => null);
   const servers = systems.signals().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
-  const asked = await Promise.all(servers.map((server) => askOne(server, place, late)));
+  const all = await Promise.all(servers.map((server) => askOne(server, place, late)));
   over.abort();
-  return { signals: asked.flatMap(({ signals }) => signals), unread: asked.flatMap(({ unread }) => unread) };
+  return { signals: all.flatMap(({ signals }) => signals), unread: all.flatMap(({ unread }) => unread) };
 }
 
 async function askOne(
@@ -45,7 +45,7 @@ async function askOne(
   if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
   if (isRefusal(found)) return { signals: [], unread: [found.message] };
   const own = found.filter(({ alert }) => alert === undefined || alert.cluster === place.cluster);
-  return { signals: own.map((one) => ({ ...one, source: title })), unread: unknownAlerts(found, place, system) };
+  return { signals: own.map((item) => ({ ...item, source: title })), unread: unknownAlerts(found, place, system) };
 }
 
 /** These alerts may be about the target, so they are named, but they don't count as evidence. */

@@ -50,16 +50,16 @@ export type SpecOwner =
   | { readonly kind: "read"; readonly live: Live; readonly undoes: boolean }
   | { readonly kind: "unread"; readonly title: string };
 
-export async function readSpecOwner(cluster: Reader, app: Live, known?: Suspension): Promise<SpecOwner | null> {
+export async function readSpecOwner(cluster: Reader, app: Live, given?: Suspension): Promise<SpecOwner | null> {
   const { object, ref } = app;
   if (!isArgo(object) && !isApplicationSet(object)) return null;
-  const how = async () => known ?? readSuspension(cluster, app);
+  const getSwitch = async () => given ?? readSuspension(cluster, app);
   const controller = mapAt(controllerReference(object));
   if (isApplicationSet(controller)) {
     const [kind, name] = [textAt(controller, "kind"), textAt(controller, "name")];
     const set = await readIfPossible(cluster, { group: ref.kind.group, kind, namespace: ref.namespace, name });
     if (set === null) return { kind: "unread", title: `${kind} ${name}` };
-    const leaves = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await how()).field);
+    const leaves = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await getSwitch()).field);
     return { kind: "read", live: set, undoes: !leaves };
   }
   const claim = ownerClaims(object, ref).find(({ kind }) => kind === "argo");
@@ -67,7 +67,7 @@ export async function readSpecOwner(cluster: Reader, app: Live, known?: Suspensi
   if (isRefusal(parent)) return { kind: "unread", title: "Its parent app" };
   // An app that deploys itself heals nothing once it is suspended.
   if (parent === null || parent.ref.uid === ref.uid) return null;
-  const undoes = healsItself(parent.object) && parentUndoes(parent.object, object, await how());
+  const undoes = healsItself(parent.object) && parentUndoes(parent.object, object, await getSwitch());
   return { kind: "read", live: parent, undoes };
 }
 

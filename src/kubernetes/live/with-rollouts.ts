@@ -29,7 +29,7 @@ export function withPodTemplate<W extends WorkloadWithRollouts>(live: W): W {
 /** The Rollouts that run a Deployment's pods. For reads: empty where they can't be listed. */
 export async function rolloutsRunning(cluster: Cluster | null, ref: ObjectRef): Promise<readonly Live[]> {
   const all = cluster !== null && isDeployment(ref) ? await listReferringRollouts(cluster, ref.namespace) : [];
-  return isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
+  return isRefusal(all) ? [] : all.filter((item) => refersTo(item, ref));
 }
 
 export interface WorkloadWithRollouts extends Workload {
@@ -49,7 +49,7 @@ export async function readWithRollouts(clusters: Clusters, target: ObjectRef): P
   if (isRefusal(live)) return live;
   const referred = await readReferred(clusters, live);
   if (referred !== null) return { ...live, rollouts: [], referred };
-  if (!isRefusal(all)) return { ...live, rollouts: all.filter((one) => refersTo(one, target)) };
+  if (!isRefusal(all)) return { ...live, rollouts: all.filter((item) => refersTo(item, target)) };
   const checked = all.code === "cluster-forbids" ? await checkWithoutRollouts(cluster, live) : all;
   return isRefusal(checked) ? checked : { ...live, rollouts: [] };
 }

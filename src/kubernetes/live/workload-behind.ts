@@ -60,7 +60,7 @@ async function labelsBehind(
   const defined = rules
     .filter(({ object }) => serviceOfHost(textAt(object, "spec", "host"), namespace) === name)
     .flatMap(({ object }) => listAt(object, "spec", "subsets"))
-    .find((one) => textAt(one, "name") === subset);
+    .find((item) => textAt(item, "name") === subset);
   if (defined === undefined)
     return refuseUnfit(
       route,

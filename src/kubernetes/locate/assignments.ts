@@ -19,7 +19,7 @@ export const below = (prefix: Path, all: readonly Assignment[]): readonly Assign
 
 /** Applies them in order. */
 export const assigned = (values: JsonObject, all: readonly Assignment[]): JsonObject =>
-  mapAt(all.reduce<Json | undefined>((now, one) => withValue(now, one, isEmptyCollection), values));
+  mapAt(all.reduce<Json | undefined>((now, next) => withValue(now, next, isEmptyCollection), values));
 
 /** `isDropped` says which of the maps and lists above a removed value go with it. */
 export function withValue(

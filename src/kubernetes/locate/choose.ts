@@ -1,14 +1,14 @@
-// Tries the candidates for one field, narrowest first, and takes the only one of the narrowest that is proved.
+// Tries the candidates for one field, narrowest first, and picks the narrowest that is proved, unless it has an equal rival.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { type Failed, misses } from "./prove.ts";
 
 /**
- * - `written`: the value stands there.
- * - `alias`: an alias stands there, and a value would replace it.
+ * - `written`: the value is written there.
+ * - `alias`: an alias is written there, and a value would replace it.
  * - `override`: a key or an entry that the app's own file lacks or leaves empty.
  * - `guess`: the same, with a key that most charts have.
- * - `base`: the value stands in a base, in common values or in a chart's defaults. Only the configuration can choose it.
+ * - `base`: the value is in a base, in common values or in a chart's defaults. Only the configuration can choose it.
  */
 const tiers = ["written", "alias", "override", "guess", "base"] as const;
 
@@ -40,7 +40,7 @@ type Choice<C, P> =
   | { readonly kind: "several"; readonly both: readonly C[] }
   | { readonly kind: "none"; readonly rejected: readonly Rejected<C>[] };
 
-/** Each costs a render. */
+/** Each trial costs a render. */
 const maxTrials = 16;
 const untried = misses("was not tried, because there are too many candidates");
 

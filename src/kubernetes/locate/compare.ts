@@ -11,11 +11,9 @@ export function objectIdentity(object: KubeObject): Identity {
   return { group: version === undefined ? "" : group, kind: textAt(object, "kind"), namespace, name };
 }
 
-export function isNamed(object: KubeObject, wanted: Identity): boolean {
+export function isNamed(object: KubeObject, id: Identity): boolean {
   const { group, kind, namespace, name } = objectIdentity(object);
-  return (
-    group === wanted.group && kind === wanted.kind && name === wanted.name && [wanted.namespace, ""].includes(namespace)
-  );
+  return group === id.group && kind === id.kind && name === id.name && [id.namespace, ""].includes(namespace);
 }
 
 /** The paths at which two values differ. Lists of different lengths differ as a whole. */
@@ -35,7 +33,7 @@ function without(value: Json, paths: readonly Path[]): Json {
   };
   if (Array.isArray(value)) return listAt(value).flatMap((item, index) => kept(index, item));
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => kept(key, item).map((one) => [key, one])));
+  return Object.fromEntries(Object.entries(value).flatMap(([key, item]) => kept(key, item).map((v) => [key, v])));
 }
 
 /** Each object by its identity. Objects that `other` lacks may have random names, so they go by their kind and order. */
@@ -44,9 +42,9 @@ function indexByIdentity(
   other: readonly KubeObject[],
 ): ReadonlyMap<string, KubeObject> {
   const keyOf = (object: KubeObject) => Object.values(objectIdentity(object)).join("/");
-  const known = new Set(other.map(keyOf));
+  const otherKeys = new Set(other.map(keyOf));
   const groups = Map.groupBy(objects, (object) =>
-    known.has(keyOf(object)) ? keyOf(object) : `?${textAt(object, "kind")}`,
+    otherKeys.has(keyOf(object)) ? keyOf(object) : `?${textAt(object, "kind")}`,
   );
   return new Map(
     [...groups].flatMap(([key, same]) => same.map((object, index) => [`${key}#${index}`, object] as const)),

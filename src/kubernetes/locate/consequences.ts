@@ -42,7 +42,7 @@ export function isInherent(
       isNamed(after, target.workload) && startsWith(path, [...container, "env"]) && path.at(-1) === "value";
     const [from, to] = [spellings(String(valueIn(workload.before, field))), spellings(String(field.value))];
     const follows = from.some(
-      (one, index) => one !== "" && to[index] !== undefined && old.replaceAll(one, () => to[index] ?? "") === now,
+      (text, index) => text !== "" && to[index] !== undefined && old.replaceAll(text, () => to[index] ?? "") === now,
     );
     return follows && (isVariable || map === "labels" || map === "annotations");
   });

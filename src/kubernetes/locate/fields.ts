@@ -69,7 +69,7 @@ function isSame(found: Json | undefined, wanted: Json | undefined, path: readonl
     return found === wanted;
   if (Array.isArray(found) !== Array.isArray(wanted)) return false;
   const keys = new Set(
-    [found, wanted].flatMap((one): Path => (Array.isArray(one) ? [...one.keys()] : Object.keys(one))),
+    [found, wanted].flatMap((side): Path => (Array.isArray(side) ? [...side.keys()] : Object.keys(side))),
   );
   return [...keys].every((key) => isSame(at(found, key), at(wanted, key), [...path, key]));
 }

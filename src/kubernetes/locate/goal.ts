@@ -62,6 +62,6 @@ export function matchScore(labels: readonly string[], goal: Goal): number {
   const steps = goal.path.map(stepName);
   const own = new Set([...goal.names, ...steps].flatMap(splitWords));
   const words = [...new Set(labels.flatMap(splitWords))].filter((word) => !neutral.has(word));
-  const known = words.filter((word) => own.has(word)).length;
-  return Math.min(2 * known, 6) - 3 * Math.min(words.length - known, 2);
+  const hits = words.filter((word) => own.has(word)).length;
+  return Math.min(2 * hits, 6) - 3 * Math.min(words.length - hits, 2);
 }

@@ -4,7 +4,7 @@ import type { Assignment, Path } from "./assignments.ts";
 
 export interface Image {
   readonly name: string;
-  /** "" if it has none. So is `digest`. */
+  /** "" if the image has none, and likewise for `digest`. */
   readonly tag: string;
   readonly digest: string;
   /** `TAG`, or `TAG@DIGEST`. */
@@ -50,7 +50,7 @@ export function imageAttempts(keys: ImageKeys, from: Image, to: Image): readonly
   const names =
     from.name === to.name
       ? [[]]
-      : nameAttempts(keys, from, to).map((one) => one.map(([key, value]) => beside(key, value)));
+      : nameAttempts(keys, from, to).map((pairs) => pairs.map(([key, value]) => beside(key, value)));
   return names.flatMap((name) =>
     from.version === to.version ? [name] : versions.map((version) => [...name, ...version]),
   );

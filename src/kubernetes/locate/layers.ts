@@ -14,7 +14,7 @@ export interface Layer {
   readonly values: Json | undefined;
   /** Only this app or release uses it. */
   readonly isOwn: boolean;
-  /** It stands in the app's definition, in the files of its parent. */
+  /** It is written in the app's definition, in the files of its parent. */
   readonly isParents: boolean;
   /** Nothing is copied out of it. */
   readonly isLocked: boolean;
@@ -22,7 +22,7 @@ export interface Layer {
 
 export interface ValuesCandidate<L> extends Rank {
   readonly layer: L;
-  /** Among the values. Candidates with the same one are attempts at the same place. */
+  /** The path within the values. Candidates with the same path are attempts at the same place. */
   readonly path: Path;
   readonly assignments: readonly Assignment[];
 }
@@ -48,7 +48,7 @@ export function passedThroughCandidates<L extends Layer>(
         };
       }),
     )
-    .map((one, index) => ({ ...one, fit: -index }));
+    .map((item, index) => ({ ...item, fit: -index }));
 }
 
 function attemptsAt<L extends Layer>(

@@ -21,23 +21,23 @@ export const valuesReadBy = (templates: readonly string[], prefix: Keys = []): r
     [...text.matchAll(/\.Values\.(\w+(?:\.\w+)*)/g)].map(([, keys = ""]) => [...prefix, ...keys.split(".")]),
   );
 
-/** The likeliest first. `values` are all layers, merged. */
+/** Returns the likeliest place first. `values` are all layers, merged. */
 export function placesAmongValues(values: JsonObject, read: readonly Keys[], goal: Goal): readonly ValuePlace[] {
   const isRead = new Set(read.map((keys) => keys.join("\n")));
-  const known = [...new Map([...keysIn(values), ...read].map((keys) => [keys.join("\n"), keys])).values()];
+  const paths = [...new Map([...keysIn(values), ...read].map((keys) => [keys.join("\n"), keys])).values()];
   const found = goal.path.flatMap((key, index) => {
     if (typeof key !== "string" || /^(spec|template|metadata|value)$/.test(key)) return [];
     const rest = goal.path.slice(index + 1);
     const rendered = membersOf(valueIn(goal.object, { path: goal.path.slice(0, index + 1) }));
-    const rated = known.flatMap((holder) => {
-      const isSimilar = rest.length > 0 && membersOf(at(values, ...holder)).some((one) => rendered.includes(one));
+    const rated = paths.flatMap((holder) => {
+      const isSimilar = rest.length > 0 && membersOf(at(values, ...holder)).some((item) => rendered.includes(item));
       if (!isSimilar && !resembles(holder.at(-1) ?? "", key, rest.length === 0)) return [];
       const bonus = (isSimilar ? 3 : 0) + (isRead.has(holder.join("\n")) ? 1 : 0);
       return [{ holder, isGuess: false, score: matchScore(holder.slice(0, -1), goal) + bonus }];
     });
-    const guessed = guesses(known, goal, index).map((holder) => ({ holder, isGuess: true, score: -100 }));
-    return [...rated, ...guessed].flatMap((one) =>
-      spellings(values, one.holder, rest, goal).map((to) => ({ ...one, ...to })),
+    const guessed = guesses(paths, goal, index).map((holder) => ({ holder, isGuess: true, score: -100 }));
+    return [...rated, ...guessed].flatMap((item) =>
+      spellings(values, item.holder, rest, goal).map((to) => ({ ...item, ...to })),
     );
   });
   return found
@@ -60,14 +60,14 @@ function resembles(name: string, key: string, isWholeField: boolean): boolean {
 }
 
 /** The usual keys, for a chart whose files the bot can't read: at the top, below the workload's name, and beside an image. */
-function guesses(known: readonly Keys[], { path, names }: Goal, index: number): readonly Keys[] {
+function guesses(paths: readonly Keys[], { path, names }: Goal, index: number): readonly Keys[] {
   const [key, parent] = [String(path[index]), path[index - 1]];
   const isOfContainer = typeof parent === "object" && /containers$/i.test(String(path[index - 2]));
   if (!isOfContainer && (parent !== "spec" || /containers$/i.test(key))) return [];
   const keys = key === "env" ? ["env", "extraEnv", "extraEnvVars", "extraEnvs"] : [key];
-  const besideImage = known.filter((one) => one.at(-1) === "image").map((one) => one.slice(0, -1));
+  const besideImage = paths.filter((item) => item.at(-1) === "image").map((item) => item.slice(0, -1));
   const prefixes = [...besideImage, [], ...names.slice(1).map((name) => [name])];
-  return prefixes.flatMap((prefix) => keys.map((one) => [...prefix, one]));
+  return prefixes.flatMap((prefix) => keys.map((item) => [...prefix, item]));
 }
 
 /** Charts take named items as a list, as Kubernetes does, or as a map from each name to its value or to the rest. */

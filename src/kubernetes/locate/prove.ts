@@ -39,7 +39,7 @@ export async function checkRender(
   const own = comparison.changed.find((pair) => isNamed(pair.after, target.workload));
   if (own === undefined) return misses("changes nothing that stays the same from one render to the next");
   if (!due.every((field) => isInOrder(own, field))) return doesMore("may put it at the wrong place in its list");
-  const extras = unwantedDifferences(comparison, target).filter((one) => !isInherent(one, comparison.changed, target));
+  const extras = unwantedDifferences(comparison, target).filter((d) => !isInherent(d, comparison.changed, target));
   return { kind: "checked", workload, comparison, extras };
 }
 

@@ -19,7 +19,7 @@ export function valuesCandidates<L extends Layer>(
   // A file comes before the definition, because the parent need not sync then.
   const overriding = (above: readonly L[]) => {
     const own = above.filter(({ isOwn }) => isOwn);
-    return [false, true].flatMap((isParents) => own.find((one) => one.isParents === isParents) ?? []);
+    return [false, true].flatMap((isParents) => own.find((item) => item.isParents === isParents) ?? []);
   };
   const found = matchesIn(effective, goal).flatMap(({ leaf, attempts, fit, isUnset }) => {
     const { layer, path } = leaf;

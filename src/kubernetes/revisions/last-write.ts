@@ -6,7 +6,7 @@ import { managedWrites, secondsAt } from "../writers.ts";
 
 /** In whole seconds since the epoch, as Kubernetes keeps it. 0 if unknown. */
 export const lastWritten = (object: JsonObject): number =>
-  Math.max(0, ...managedWrites(object).map((one) => secondsAt(one, "time")));
+  Math.max(0, ...managedWrites(object).map((row) => secondsAt(row, "time")));
 
 export const createdAt = (object: JsonObject): number => secondsAt(object, "metadata", "creationTimestamp");
 
@@ -21,16 +21,16 @@ export interface LastWrite {
 /** `written` is the result of `lastWritten`. */
 export const formatWriters = (object: JsonObject, written: number): string =>
   managedWrites(object)
-    .filter((one) => secondsAt(one, "time") === written)
-    .map((one) => textAt(one, "manager"))
+    .filter((row) => secondsAt(row, "time") === written)
+    .map((row) => textAt(row, "manager"))
     .join("\n");
 
 /** Times are whole seconds, so a write in the second of the previous one shows only as a new manager. */
 function writesSince(object: JsonObject, { written, writers }: LastWrite): readonly Json[] {
-  const known = writers.split("\n");
-  return managedWrites(object).filter((one) => {
-    const seconds = secondsAt(one, "time");
-    return seconds > written || (seconds === written && seconds > 0 && !known.includes(textAt(one, "manager")));
+  const earlier = writers.split("\n");
+  return managedWrites(object).filter((row) => {
+    const seconds = secondsAt(row, "time");
+    return seconds > written || (seconds === written && seconds > 0 && !earlier.includes(textAt(row, "manager")));
   });
 }
 
@@ -38,10 +38,10 @@ function writesSince(object: JsonObject, { written, writers }: LastWrite): reado
 export function writerSince(object: JsonObject, before: LastWrite): Writer {
   const later = writesSince(object, before);
   const [first] = later;
-  if (first === undefined || new Set(later.map((one) => textAt(one, "manager"))).size > 1)
+  if (first === undefined || new Set(later.map((row) => textAt(row, "manager"))).size > 1)
     return { by: null, request: null };
   const named = `f:${requestAnnotation}`;
-  const ownsRequest = later.some((one) => Object.hasOwn(mapAt(one, "fieldsV1", "f:metadata", "f:annotations"), named));
+  const ownsRequest = later.some((row) => Object.hasOwn(mapAt(row, "fieldsV1", "f:metadata", "f:annotations"), named));
   return {
     by: textAt(first, "manager") || null,
     request: ownsRequest ? textAt(object, "metadata", "annotations", requestAnnotation) || null : null,

@@ -20,9 +20,9 @@ export interface Advice {
 export function adviceFor(role: Role, shortage: MemoryShortage, size: PodSize): Advice {
   // Under a memoryLimit the pod had more than its overhead.
   const had = shortage === "heap" ? size.heap : size.overhead + Math.max(0, size.limit - size.request);
-  const wanted = Math.max(1, Math.ceil((2 * had) / 256)) * 256;
-  const amount = sparkAmount(wanted);
-  const sum = `2 × ${sparkAmount(had)}${wanted === 2 * had ? "" : ", rounded up to a multiple of 256m"}`;
+  const advised = Math.max(1, Math.ceil((2 * had) / 256)) * 256;
+  const amount = sparkAmount(advised);
+  const sum = `2 × ${sparkAmount(had)}${advised === 2 * had ? "" : ", rounded up to a multiple of 256m"}`;
   return {
     amount,
     flags: `--${role}-${shortage === "heap" ? "memory" : "overhead"} ${amount}`,

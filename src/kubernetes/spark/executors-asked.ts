@@ -12,5 +12,5 @@ export function executorsAskedBy(kind: Kind, object: KubeObject | null): number 
   if (isSuspended(object)) return 0;
   const { executors, misread } = runSize(runSpecOf({ ...object, kind: kind.kind }));
   // Spark may read a count that the bot can't, such as “+500”.
-  return misread.some((one) => /^\S*(?:instances|maxExecutors) /.test(one)) ? noMaximum : (executors.max ?? noMaximum);
+  return misread.some((msg) => /^\S*(?:instances|maxExecutors) /.test(msg)) ? noMaximum : (executors.max ?? noMaximum);
 }

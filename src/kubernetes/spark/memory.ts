@@ -3,7 +3,7 @@
 
 const mebibytesIn: ReadonlyMap<string, number> = new Map(
   ["k", "m", "g", "t", "p"].flatMap((unit, index) =>
-    [unit, `${unit}b`].map((one) => [one, 1024 ** (index - 1)] as const),
+    [unit, `${unit}b`].map((name) => [name, 1024 ** (index - 1)] as const),
   ),
 ).set("b", 2 ** -20);
 

@@ -22,7 +22,7 @@ export interface PodSize {
 }
 
 export interface RunSize extends Readonly<Record<Role, PodSize>> {
-  /** `most` is null under dynamic allocation without a maximum. */
+  /** `max` is null under dynamic allocation without a maximum. */
   readonly executors: { readonly min: number; readonly max: number | null; readonly isDynamic: boolean };
   /** A sentence for each value that Spark would refuse. With any, the numbers mean nothing. */
   readonly misread: readonly string[];
@@ -34,25 +34,25 @@ type Reader = ReturnType<typeof createReader>;
 
 function createReader(spec: JsonObject) {
   const misread = new Set<string>();
-  const by =
-    (parse: (text: string) => number | null, wanted: string) =>
+  const reader =
+    (parse: (text: string) => number | null, expected: string) =>
     (...places: readonly Place[]): number | null => {
-      const place = places.find((one) => (at(spec, ...settingPath(one)) ?? "") !== "");
+      const place = places.find((item) => (at(spec, ...settingPath(item)) ?? "") !== "");
       if (place === undefined) return null;
       const text = String(at(spec, ...settingPath(place)));
       const value = parse(text);
       if (value === null)
-        misread.add(`${[place].flat().join(".")} is “${text.slice(0, 40)}”, but Spark needs ${wanted}.`);
+        misread.add(`${[place].flat().join(".")} is “${text.slice(0, 40)}”, but Spark needs ${expected}.`);
       return value;
     };
   const amount = "a whole number with a unit, such as 4g or 1536m";
   return {
     misread,
-    memory: by(sparkMiB, amount),
-    bytes: by((text) => sparkMiB(text, "b"), amount),
-    count: by((text) => (/^\d{1,10}$/.test(text.trim()) ? Number(text) : null), "a whole number"),
-    factor: by((text) => (/^(\d+\.?\d*|\.\d+)$/.test(text.trim()) ? Number(text) : null), "a number such as 0.2"),
-    cpu: by(parseQuantity, "cores such as 2 or 500m"),
+    memory: reader(sparkMiB, amount),
+    bytes: reader((text) => sparkMiB(text, "b"), amount),
+    count: reader((text) => (/^\d{1,10}$/.test(text.trim()) ? Number(text) : null), "a whole number"),
+    factor: reader((text) => (/^(\d+\.?\d*|\.\d+)$/.test(text.trim()) ? Number(text) : null), "a number such as 0.2"),
+    cpu: reader(parseQuantity, "cores such as 2 or 500m"),
     isOn: (key: string) => textAt(spec, "sparkConf", key).trim().toLowerCase() === "true",
   };
 }

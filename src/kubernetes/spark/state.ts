@@ -43,7 +43,7 @@ export const formatExit = ({ exitCode, reason }: Exit): string =>
 /** The name of the schedule that made it; "" where none did. */
 export const scheduleName = (app: JsonObject): string =>
   textAt(
-    listAt(app, "metadata", "ownerReferences").find((one) => textAt(one, "kind") === "ScheduledSparkApplication"),
+    listAt(app, "metadata", "ownerReferences").find((ref) => textAt(ref, "kind") === "ScheduledSparkApplication"),
     "name",
   );
 

@@ -30,7 +30,7 @@ export function toFaults(errors: readonly ErrorObject[], value: Json): readonly 
       const fault = toFault(error, value);
       const ways = within(error)
         .filter(({ instancePath }) => instancePath.startsWith(error.instancePath))
-        .map((one) => toFault(one, value));
+        .map((cause) => toFault(cause, value));
       const alternatives = ways
         .slice(0, 4)
         .map(({ path, message }) => [...path.slice(fault.path.length), message].join(" "));
@@ -54,7 +54,7 @@ function formatError({ keyword, params, message = "is not allowed" }: ErrorObjec
     case "type":
       return `must be ${String(params.type)
         .split(",")
-        .map((one) => types[one] ?? one)
+        .map((type) => types[type] ?? type)
         .join(" or ")}`;
     case "enum":
       return `must be one of ${(params.allowedValues as readonly Json[]).map(displayValue).join(", ")}`;

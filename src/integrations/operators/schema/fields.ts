@@ -24,14 +24,14 @@ export function listFields(root: JsonObject): readonly Field[] {
   const inside = (part: JsonObject): readonly Field[] =>
     Object.entries(mapAt(part, "properties"))
       .filter(([key]) => isPlainKey(key))
-      .map(([key, one]) => ({ key, isRequired: listAt(part, "required").includes(key), schema: whole(one) }));
+      .map(([key, child]) => ({ key, isRequired: listAt(part, "required").includes(key), schema: whole(child) }));
   return inside(whole(root)).flatMap((field) => {
     const inner = inside(field.schema);
     if (inner.length === 0) return [field];
-    return inner.map((one) => ({
-      ...one,
-      key: `${field.key}.${one.key}`,
-      isRequired: field.isRequired && one.isRequired,
+    return inner.map((child) => ({
+      ...child,
+      key: `${field.key}.${child.key}`,
+      isRequired: field.isRequired && child.isRequired,
     }));
   });
 }
@@ -45,7 +45,8 @@ export function toFormField({ key, isRequired, schema }: Field, given: string | 
     displayValue,
   );
   // Slack's menus hold 100 options of 75 characters.
-  const choices = all.length <= 100 && all.every((one) => one !== "" && one === oneLine(one, 75)) ? all : [];
+  const choices =
+    all.length <= 100 && all.every((option) => option !== "" && option === oneLine(option, 75)) ? all : [];
   const hints = [
     (textAt(schema, "description") || textAt(schema, "title")).replace(/\.$/, ""),
     types.includes("object") ? 'As JSON: {"key": "value"}' : types.includes("array") ? 'As JSON: ["a", "b"]' : "",
@@ -78,7 +79,7 @@ export function parsePairs(text: string, hint: string): ReadonlyMap<string, stri
   return pairs;
 }
 
-/** `base` with the pairs in it. An empty value takes its field out. The schema is checked afterwards. */
+/** Returns `base` with the pairs applied. An empty value removes its field. The schema is checked afterwards. */
 export function buildSpec(
   fields: readonly Field[],
   pairs: ReadonlyMap<string, string>,
@@ -106,13 +107,14 @@ export function buildSpec(
 
 /** A text stays a text wherever the schema takes one: 1.10 must not become 1.1. */
 function parseValue(text: string, schema: JsonObject): Json {
-  const choice = listAt(schema, "enum").find((one) => displayValue(one) === text);
+  const choice = listAt(schema, "enum").find((option) => displayValue(option) === text);
   if (choice !== undefined) return choice;
   const types = schemaTypes(schema);
   if (types.length === 0 || types.includes("string")) return text;
-  const value = tryJson(text, jsonLimits.usual, (_key, one) => {
-    if (typeof one === "number" && Math.abs(one) > Number.MAX_SAFE_INTEGER) throw new RangeError("it would be rounded");
-    return one;
+  const value = tryJson(text, jsonLimits.usual, (_key, item) => {
+    if (typeof item === "number" && Math.abs(item) > Number.MAX_SAFE_INTEGER)
+      throw new RangeError("it would be rounded");
+    return item;
   });
   // The schema refuses the text, and says what it must be.
   return value === undefined ? text : value;

@@ -2,7 +2,7 @@
 import { RE2JS } from "re2js";
 
 const maxLength = 300;
-/** In instructions of RE2, each of which takes up to 1 kB. `[a-z]{1,253}` has some 500. */
+/** Counted in RE2 instructions, each of which takes up to 1 kB. `[a-z]{1,253}` has about 500. */
 const maxSize = 5_000;
 const maxTotalSize = 60_000;
 

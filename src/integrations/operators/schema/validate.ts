@@ -30,7 +30,7 @@ const regExp = Object.assign(
 // Strict mode would hand patterns to the native engine; `vet` does its work. Formats are annotations, as 2020-12 has it.
 const options = { strict: false, allErrors: true, validateFormats: false, ownProperties: true, logger: false } as const;
 
-/** Each in an instance of its own, so that no schema can refer to another. */
+/** Compiles each schema in its own Ajv instance, so that no schema can refer to another. */
 function createValidator(schema: JsonObject) {
   const ajv = new Ajv2020({
     ...options,
@@ -42,9 +42,9 @@ function createValidator(schema: JsonObject) {
   return ajv.compile(schema);
 }
 
-let ofSchemas: Ajv2020 | undefined;
+let metaValidator: Ajv2020 | undefined;
 
-/** For the schemas of one manifest, whose patterns share a budget. Other work runs between patterns and between schemas. */
+/** Checks the schemas of one manifest, whose patterns share a budget. It yields between patterns and between schemas. */
 export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[]> {
   const budget = new PatternBudget();
   return async (schema) => {
@@ -57,8 +57,8 @@ export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[
 export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): readonly Fault[] {
   const vetted = vet(schema, budget);
   if (vetted.length > 0) return vetted;
-  ofSchemas ??= new Ajv2020(options);
-  if (ofSchemas.validateSchema(schema) !== true) return toFaults(ofSchemas.errors ?? [], schema);
+  metaValidator ??= new Ajv2020(options);
+  if (metaValidator.validateSchema(schema) !== true) return toFaults(metaValidator.errors ?? [], schema);
   try {
     createValidator(schema);
     return [];

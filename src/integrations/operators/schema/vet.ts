@@ -50,8 +50,8 @@ function* subschemas(part: Json, path: Path): Iterable<{ readonly part: JsonObje
   for (const [key, value] of Object.entries(part)) {
     if (holdsOne.includes(key)) yield* subschemas(value, [...path, key]);
     if (!holdsSeveral.includes(key) || typeof value !== "object" || value === null) continue;
-    for (const [name, one] of Object.entries(value))
-      yield* subschemas(one, [...path, key, Array.isArray(value) ? Number(name) : name]);
+    for (const [name, child] of Object.entries(value))
+      yield* subschemas(child, [...path, key, Array.isArray(value) ? Number(name) : name]);
   }
 }
 

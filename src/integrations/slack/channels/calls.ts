@@ -15,9 +15,9 @@ type Args = Readonly<Record<string, unknown>>;
 export interface Calls {
   readonly botUserId: string;
   call(method: Method, args: Args): Promise<JsonObject>;
-  /** null where Slack answers with one of these codes. */
+  /** Returns null if Slack answers with one of these codes. */
   unless(codes: readonly string[], method: Method, args: Args): Promise<JsonObject | null>;
-  /** The list under `key`, of all pages. */
+  /** Returns the items under `key` from all pages. */
   all(key: string, method: Method, args: Args): Promise<readonly Json[]>;
   /** Throws while the method is rate-limited, which saves the read before a write. */
   checkPause(method: Method): void;

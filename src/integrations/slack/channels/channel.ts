@@ -10,7 +10,7 @@ const skewMs = 3 * minuteMs;
 /** Source: docs.slack.dev/reference/methods/conversations.invite */
 const invitesPerCall = 100;
 /** These are about one of the invited people, not about the call. */
-const aboutPeople = [
+const inviteeErrors = [
   "already_in_channel",
   "cant_invite",
   "cant_invite_self",
@@ -26,9 +26,9 @@ export async function create(
   calls: Calls,
   { name, isPrivate, since }: Parameters<IncidentChannels["create"]>[0],
 ): Promise<{ readonly channelId: string } | "taken"> {
-  const made = await calls.unless(["name_taken"], "conversations.create", { name, is_private: isPrivate });
-  if (made !== null) {
-    const channelId = textAt(made, "channel", "id");
+  const answer = await calls.unless(["name_taken"], "conversations.create", { name, is_private: isPrivate });
+  if (answer !== null) {
+    const channelId = textAt(answer, "channel", "id");
     if (channelId === "") throw new TryLater("Slack did not name the new channel", 2_000);
     return { channelId };
   }
@@ -42,11 +42,11 @@ export async function create(
 
 /** Returns the users who are still not members afterwards. */
 export async function invite(calls: Calls, channel: string, userIds: readonly string[]): Promise<readonly string[]> {
-  const wanted = [...new Set(userIds)].filter((id) => id !== calls.botUserId);
+  const invitees = [...new Set(userIds)].filter((id) => id !== calls.botUserId);
   const unsure: string[] = [];
-  for (let from = 0; from < wanted.length; from += invitesPerCall) {
-    const users = wanted.slice(from, from + invitesPerCall);
-    const answer = await calls.unless(aboutPeople, "conversations.invite", {
+  for (let from = 0; from < invitees.length; from += invitesPerCall) {
+    const users = invitees.slice(from, from + invitesPerCall);
+    const answer = await calls.unless(inviteeErrors, "conversations.invite", {
       channel,
       users: users.join(","),
       force: true,

@@ -35,7 +35,7 @@ export async function bookmark(calls: Calls, channelId: string, bookmarks: reado
   if (bookmarks.length === 0) return null;
   calls.checkPause("bookmarks.add");
   const listed = listAt(await calls.call("bookmarks.list", { channel_id: channelId }), "bookmarks");
-  const present = new Set(listed.map((one) => textAt(one, "link")));
+  const present = new Set(listed.map((entry) => textAt(entry, "link")));
   for (const { title, url } of bookmarks) {
     const link = /^https?:/i.test(url) && redact(url) === url ? linkUrl(url) : null;
     if (link === null || present.has(link)) continue;

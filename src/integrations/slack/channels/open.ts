@@ -9,27 +9,27 @@ import { archive, create, invite, members, state } from "./channel.ts";
 import { bookmark, pin, setTopic } from "./header.ts";
 import { orRefusal } from "./rejected.ts";
 
-/** Open it once a process: it remembers how long each method has to wait. */
+/** Open it once per process, because it remembers how long each method has to wait. */
 export function slackIncidentChannels({ clients, clock, home }: SlackSession): IncidentChannels {
   // The outbox's client never repeats a call by itself.
   const calls = makeCalls(clients.outbox, clock, home.botUserId);
   return {
-    create: (wanted) => orRefusal("create the channel", create(calls, wanted)),
-    setTopic: (...of) => orRefusal("set the topic", setTopic(calls, ...of)),
-    invite: (...of) => orRefusal("invite people", invite(calls, ...of)),
-    pin: (...of) => orRefusal("pin the message", pin(calls, ...of)),
-    bookmark: (...of) => orRefusal("add bookmarks", bookmark(calls, ...of)),
+    create: (channel) => orRefusal("create the channel", create(calls, channel)),
+    setTopic: (...args) => orRefusal("set the topic", setTopic(calls, ...args)),
+    invite: (...args) => orRefusal("invite people", invite(calls, ...args)),
+    pin: (...args) => orRefusal("pin the message", pin(calls, ...args)),
+    bookmark: (...args) => orRefusal("add bookmarks", bookmark(calls, ...args)),
     archive: (channelId) => orRefusal("archive the channel", archive(calls, channelId)),
     state: (channelId) => orRefusal("look up the channel", state(calls, channelId)),
     members: (channelId) => orRefusal("list the channel's members", members(calls, channelId)),
-    message: (...of) => orRefusal("read the message", message(calls, ...of)),
-    writeCanvas: (...of) => orRefusal("write the canvas", writeCanvas(calls, ...of)),
+    message: (...args) => orRefusal("read the message", readMessage(calls, ...args)),
+    writeCanvas: (...args) => orRefusal("write the canvas", writeCanvas(calls, ...args)),
     readCanvas: (channelId) => orRefusal("read the canvas", readCanvas(calls, channelId)),
   };
 }
 
 /** The history has no replies, and a thread's answer may start with its parent. */
-async function message(calls: Calls, channel: string, ts: string): Promise<ChatMessage | null> {
+async function readMessage(calls: Calls, channel: string, ts: string): Promise<ChatMessage | null> {
   if (!/^\d+\.\d+$/.test(ts)) return null;
   const only = { channel, oldest: ts, latest: ts, inclusive: true, limit: 2 };
   for (const [method, args] of [
@@ -37,7 +37,7 @@ async function message(calls: Calls, channel: string, ts: string): Promise<ChatM
     ["conversations.replies", { ...only, ts }],
   ] as const) {
     const answer = await calls.unless(["thread_not_found"], method, args);
-    const found = listAt(answer, "messages").find((one) => textAt(one, "ts") === ts);
+    const found = listAt(answer, "messages").find((entry) => textAt(entry, "ts") === ts);
     if (found !== undefined) return textAt(found, "subtype") === "tombstone" ? null : chatMessage(channel, found);
   }
   return null;

@@ -7,7 +7,7 @@ export class Rejected extends Error {
   override readonly name = "Rejected";
   readonly method: Method;
   readonly code: string;
-  /** With `missing_scope`. Slack also lists scopes that the manifest does not ask for. */
+  /** The scopes that a `missing_scope` error names. Slack also lists scopes that the manifest does not ask for. */
   readonly needed: readonly string[];
 
   constructor(method: Method, code: string, needed: readonly string[]) {
@@ -18,24 +18,24 @@ export class Rejected extends Error {
   }
 }
 
-/** `what` completes "The bot can't …". */
-export async function orRefusal<T>(what: string, work: Promise<T>): Promise<T | Refusal> {
+/** `action` completes "The bot can't …". */
+export async function orRefusal<T>(action: string, work: Promise<T>): Promise<T | Refusal> {
   try {
     return await work;
   } catch (error) {
     if (!(error instanceof Rejected)) throw error;
-    if (error.code === "missing_scope") return missingScope(what, error);
+    if (error.code === "missing_scope") return missingScope(action, error);
     const [why, hint] = explainRejection(error);
-    return refuse("slack-rejects", `The bot can't ${what}: ${why} (${error.code}).`, hint);
+    return refuse("slack-rejects", `The bot can't ${action}: ${why} (${error.code}).`, hint);
   }
 }
 
-function missingScope(what: string, { method, needed }: Rejected): Refusal {
-  const asked: readonly string[] = methods[method];
-  const named = asked.filter((scope) => needed.includes(scope));
-  const scopes = named.length > 0 ? named : asked;
+function missingScope(action: string, { method, needed }: Rejected): Refusal {
+  const inManifest: readonly string[] = methods[method];
+  const named = inManifest.filter((scope) => needed.includes(scope));
+  const scopes = named.length > 0 ? named : inManifest;
   const lacks = `${plural(scopes.length, "scope")} ${scopes.join(" and ")}`;
-  const message = `The bot can't ${what}: its Slack app lacks the ${lacks}.`;
+  const message = `The bot can't ${action}: its Slack app lacks the ${lacks}.`;
   return { ...refuse("missing-scope", message, `Ask the bot's admin. ${reinstallSteps}`), byOthers: true };
 }
 

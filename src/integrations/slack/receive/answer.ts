@@ -44,7 +44,7 @@ export async function answer(slack: SlackContext, reply: Reply, origin: Origin, 
 }
 
 /**
- * The body that carries a reply in a slash command's acknowledgement, and the files that must follow. Null if it can't.
+ * Returns the body that carries a reply in a slash command's acknowledgement, and the files that must follow, or null.
  */
 export function ackBody(reply: Reply): { readonly body: Record<string, unknown>; readonly rest: Fitted } | null {
   if (reply.kind !== "message" && reply.kind !== "refusal") return null;
@@ -57,7 +57,7 @@ export function ackBody(reply: Reply): { readonly body: Record<string, unknown>;
   if (toAll && peopleToName(message, "everybody").length > 0) return null;
   // An answer with a plot says where the plot went, and has to look that place up.
   if (rest.attachments.some(({ picture }) => picture !== undefined)) return null;
-  // response_type always: its default differs between acknowledgements, response_url and messages.
+  // response_type is always set, because its default differs between acknowledgements, response_url and messages.
   return { body: { response_type: toAll ? "in_channel" : "ephemeral", text: rest.text, blocks: rest.blocks }, rest };
 }
 
@@ -71,14 +71,18 @@ async function openForm(
   if (trigger.triggerId !== "" && (await openOrSimpler(slack, render, trigger))) return;
   // Only a click or a slash command lets a bot open a form: a message gets a button to click.
   const command = form.reopen ?? (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
-  const said: Pick<Message, "summary" | "parts"> =
+  const content: Pick<Message, "summary" | "parts"> =
     form.lacks === undefined
       ? { summary: `${form.title}: open the form`, parts: [{ kind: "text", text: [form.intro || form.title] }] }
       : refusalMessage(form.lacks);
   // By the time of the click the command may be complete, as when the channel has got a service. It must not run then.
   const action = form.lacks === undefined ? "run-command" : "open-form";
   const button = { action, label: "Open the form", style: "primary", value: command } as const;
-  const message: Message = { ...said, parts: [...said.parts, { kind: "buttons", buttons: [button] }], attachments: [] };
+  const message: Message = {
+    ...content,
+    parts: [...content.parts, { kind: "buttons", buttons: [button] }],
+    attachments: [],
+  };
   await sendToRequester(slack, message, { origin, trigger });
 }
 
@@ -89,10 +93,10 @@ async function openOrSimpler(slack: SlackContext, render: () => ModalView, trigg
   return slack.selects.now() !== before && openView(slack, render(), trigger);
 }
 
-/** True when Slack opened it. A trigger that is too old or was used is a false, and logged. */
+/** Returns true if Slack opened the view. If the trigger is too old or was used, it logs that and returns false. */
 export async function openView(slack: SlackContext, view: ModalView, trigger: Trigger): Promise<boolean> {
-  const wrong = checkView(view);
-  if (wrong.length > 0) throw new Error(`modal over Slack's limits: ${wrong.join("; ")}`);
+  const problems = checkView(view);
+  if (problems.length > 0) throw new Error(`modal over Slack's limits: ${problems.join("; ")}`);
   try {
     await slack.clients.urgent.call("views.open", { trigger_id: trigger.triggerId, view });
     return true;
@@ -103,7 +107,7 @@ export async function openView(slack: SlackContext, view: ModalView, trigger: Tr
   }
 }
 
-/** A refusal after a click: as a modal where that is still possible, else as an ephemeral message. */
+/** Shows a refusal after a click: as a modal if that is still possible, or else as an ephemeral message. */
 export async function showRefusal(
   slack: SlackContext,
   refusal: Refusal,

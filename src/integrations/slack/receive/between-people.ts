@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";
 import type { Incoming } from "./incoming.ts";
 
-/** It comes before the acknowledgement. The channel is cached after the first time. */
+/** The lookup delays the acknowledgement. The channel is cached after the first time. */
 const lookupMs = 1_000;
 
 type Movable = Extract<Incoming, { kind: "command" | "button" }>;
@@ -14,15 +14,15 @@ export const isInDirectMessage = (incoming: Incoming): incoming is Movable =>
   (incoming.kind === "command" || incoming.kind === "button") &&
   (incoming.origin.channelId.startsWith("D") || incoming.trigger.isGroupNamed === true);
 
-/** Unchanged if the conversation has the bot in it, or if Slack does not name the sender's one with the bot. */
+/** Moves nothing if the bot is in the conversation, or if Slack does not return the sender's channel with the bot. */
 export async function movedToBot(slack: SlackContext, incoming: Movable): Promise<Movable> {
   const { origin, trigger } = incoming;
-  const asked = slack.directChannel(origin.account.userId).catch(() => "");
-  const [channelId, isSeen] = await Promise.all([
-    withTimeout(slack.clock, lookupMs, asked, () => ""),
+  const lookup = slack.directChannel(origin.account.userId).catch(() => "");
+  const [channelId, isVisible] = await Promise.all([
+    withTimeout(slack.clock, lookupMs, lookup, () => ""),
     trigger.isGroupNamed === true && withTimeout(slack.clock, lookupMs, canSee(slack, origin.channelId), () => false),
   ]);
-  if (channelId === "" || channelId === origin.channelId || isSeen) return incoming;
+  if (channelId === "" || channelId === origin.channelId || isVisible) return incoming;
   return { ...incoming, origin: { ...origin, channelId, threadTs: null }, trigger: { ...trigger, isMoved: true } };
 }
 

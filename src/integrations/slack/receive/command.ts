@@ -8,7 +8,7 @@ import type { Incoming } from "./incoming.ts";
 import { askWithTimeout, overloadRefusal } from "./reply-timeout.ts";
 import { sendFiles } from "./send-files.ts";
 
-/** Slack waits three seconds for an acknowledgement. This limit keeps every acknowledgement within one. */
+/** Slack waits three seconds for an acknowledgement. This limit keeps every acknowledgement within one second. */
 const readyWithinMs = 700;
 
 export async function handleCommand(

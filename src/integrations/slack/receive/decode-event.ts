@@ -29,8 +29,8 @@ export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
  */
 export function isOurs(body: Json, home: SlackWorkspace): boolean {
   if (textAt(body, "team_id") === home.teamId) return true;
-  const heardBy = listAt(body, "authorizations").map((one) => textAt(one, "team_id"));
-  return home.enterpriseId !== null && heardBy.includes(home.teamId);
+  const teamIds = listAt(body, "authorizations").map((entry) => textAt(entry, "team_id"));
+  return home.enterpriseId !== null && teamIds.includes(home.teamId);
 }
 
 /** These verbs take free text. A mention, a code block or a file in it is neither a command nor a manifest. */
@@ -39,7 +39,7 @@ const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 /** The subtypes that people send: plain, with a file, with “Also send to channel”, and with `/me`. */
 const typedSubtypes = ["", "file_share", "thread_broadcast", "me_message"];
 
-/** Only what a member of this workspace typed just now: no bots, no edits, no joins, no other subtype. */
+/** Accepts only what a member of this workspace has just typed. It ignores bots, edits, joins and other subtypes. */
 function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   const subtype = textAt(event, "subtype");
   const userId = textAt(event, "user");
@@ -86,21 +86,21 @@ interface MessageContext {
 }
 
 /**
- * The command in a message, or null. The same for the `message` and the `app_mention` event of one message, so that whichever
- * comes first means the same.
+ * Returns the command in a message, or null. The result is the same for the `message` and the `app_mention` event of one
+ * message, so it does not matter which arrives first.
  */
 function extractCommand(
   text: string,
-  said: MessageContext,
+  context: MessageContext,
 ): { readonly text: string; readonly surface: "mention" | "thread" } | null {
   const trimmed = text.trim();
-  if (trimmed.startsWith("!") && said.threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread" };
-  const mention = new RegExp(`<@${said.botUserId}(?:\\|[^<>]*)?>`).exec(trimmed);
-  const isQuoted = trimmed.startsWith("!") ? prose.test(trimmed.slice(1)) : said.isDirect && prose.test(trimmed);
+  if (trimmed.startsWith("!") && context.threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread" };
+  const mention = new RegExp(`<@${context.botUserId}(?:\\|[^<>]*)?>`).exec(trimmed);
+  const isQuoted = trimmed.startsWith("!") ? prose.test(trimmed.slice(1)) : context.isDirect && prose.test(trimmed);
   if (mention !== null && !isQuoted)
     return { text: trimmed.slice(mention.index + mention[0].length).trim(), surface: "mention" };
-  if (said.isDirect && trimmed !== "") return { text: trimmed.replace(/^!/, "").trim(), surface: "mention" };
-  // Only in an incident's channel: see `needsIncidentChannel`.
+  if (context.isDirect && trimmed !== "") return { text: trimmed.replace(/^!/, "").trim(), surface: "mention" };
+  // This counts as a command only in an incident's channel: see `needsIncidentChannel`.
   return /^![a-z]/i.test(trimmed) ? { text: trimmed.slice(1), surface: "thread" } : null;
 }
 
@@ -125,13 +125,13 @@ function decodeAltered(event: Json, home: SlackWorkspace, subtype: string): Inco
   const ts = textAt(before, "ts") || textAt(event, "deleted_ts");
   if (channelId === "" || ts === "") return ignored("incomplete event");
   const editor = textAt(after, "edited", "user");
-  const by = isBot(editor, home) ? home.botUserId : editor;
+  const editorId = isBot(editor, home) ? home.botUserId : editor;
   return {
     kind: "altered",
     channelId,
     ts,
     how: deleted ? "deleted" : "edited",
-    byUserId: by === "" ? null : by,
+    byUserId: editorId === "" ? null : editorId,
     at: Number(textAt(event, "event_ts")) || 0,
     text: deleted ? "" : leafLetters(after),
     deliveryKey: `altered:${channelId}:${ts}:${textAt(event, "event_ts") || textAt(event, "ts")}`,

@@ -12,7 +12,7 @@ export function decodeSubmission(body: Json, userId: string, trigger: Trigger): 
     kind: "submission",
     userId,
     viewId,
-    // Id and hash stay the same when a submission was answered with errors and is submitted again: the trigger tells.
+    // The id and hash stay the same when a form is submitted again after errors. Only the trigger id differs.
     deliveryKey: `view:${viewId}:${textAt(body, "view", "hash")}:${trigger.triggerId}`,
     callbackId: textAt(body, "view", "callback_id"),
     metadata: textAt(body, "view", "private_metadata"),
@@ -22,7 +22,7 @@ export function decodeSubmission(body: Json, userId: string, trigger: Trigger): 
   };
 }
 
-/** null for any other action. */
+/** Returns null for any other action. */
 export function decodeFormChange(body: Json, userId: string, { triggerId }: Trigger): Incoming | null {
   if (parseActionId(textAt(body, "actions", 0, "action_id")) !== reloadAction) return null;
   const view = { id: textAt(body, "view", "id"), hash: textAt(body, "view", "hash") };

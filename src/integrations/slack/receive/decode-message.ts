@@ -19,7 +19,7 @@ export function decodeFile(file: Json): FileRef[] {
   return [{ id, url, name: textAt(file, "name") || id, size: numberAt(file, -1, "size"), authorUserId }];
 }
 
-/** The code blocks of the message, which Slack keeps letter by letter; null when it has none. */
+/** Returns the message's code blocks, which Slack keeps exactly as typed, or null if it has none. */
 function preformatted(message: Json): string | null {
   const texts = listAt(message, "blocks")
     .filter((block) => textAt(block, "type") === "rich_text")
@@ -37,7 +37,7 @@ function leafText(leaf: Json): string {
   return name === "" ? `<${textAt(leaf, "type")}>` : `:${name}:`;
 }
 
-/** Slack's three entities and its `<url|label>` taken back: docs.slack.dev/messaging/formatting-message-text */
+/** Undoes Slack's three entities and its `<url|label>` markup: docs.slack.dev/messaging/formatting-message-text */
 export function unescapeText(text: string): string {
   return text
     .replace(
@@ -71,7 +71,7 @@ export function outsideFence(text: string): string {
   return `${before.trim()} ${after.trim()}`.trim();
 }
 
-/** A manifest has keys, and more than one line. */
+/** Tells a command from a manifest, which has keys or more than one line. */
 export const isCommandText = (line: string): boolean =>
   line !== "" && !/[\r\n]/.test(line) && !/^(?:[[{]|---|["']?[\w./-]+["']?:(?:\s|$))/.test(line);
 

@@ -7,7 +7,7 @@ import { isOurs } from "./decode-event.ts";
 
 const marks = ["pushpin", "round_pushpin"];
 
-/** Apart from `decode`, because one edit can be both this and a corrected command. */
+/** This is separate from `decode`, because one edit can be both a timeline event and a corrected command. */
 export function decodeTimelineEvent(body: Json, home: SlackWorkspace): ChatEvent | null {
   if (textAt(body, "type") !== "event_callback" || !isOurs(body, home)) return null;
   const event = at(body, "event") ?? null;

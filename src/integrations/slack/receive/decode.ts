@@ -51,7 +51,7 @@ export function decode(body: Json, home: SlackWorkspace): Incoming {
 /** Separates a message's delivery key from the time of its edit. */
 const editMark = ":edited:";
 
-/** Shorter than deliveries are remembered, or an edit of an older message could run a change a second time. */
+/** This must be shorter than deliveries are remembered, or an edit of an older message could run a change twice. */
 const editableMs = dayMs;
 
 /**
@@ -67,9 +67,9 @@ function decodeEdited(body: Json, home: SlackWorkspace): Incoming | null {
   if (!isJsonObject(message) || editedTs === "" || textAt(message, "edited", "user") !== writer) return null;
   if (isChange && textAt(event, "previous_message", "text") === textAt(message, "text")) return null;
   if ((Number(editedTs) - Number(ts)) * 1_000 > editableMs) return null;
-  const { edited: _, ...said } = message;
+  const { edited: _, ...original } = message;
   const place = { type: "message", channel: textAt(event, "channel"), channel_type: textAt(event, "channel_type") };
-  const decoded = decodeEvent({ ...(isJsonObject(body) ? body : {}), event: { ...said, ...place } }, home);
+  const decoded = decodeEvent({ ...(isJsonObject(body) ? body : {}), event: { ...original, ...place } }, home);
   if (decoded.kind !== "message") return null;
   const deliveryKey = `${decoded.origin.deliveryKey}${editMark}${editedTs}`;
   return { ...decoded, origin: { ...decoded.origin, deliveryKey } };
@@ -86,7 +86,7 @@ function decodeCommand(body: Json, home: SlackWorkspace): Incoming {
   const channelId = textAt(body, "channel_id");
   const triggerId = textAt(body, "trigger_id");
   const trigger = toTrigger(body);
-  // A parameter given twice arrives as a list and reads as "": refused, not guessed.
+  // A parameter that is given twice arrives as a list and reads as "", so the command is ignored.
   if (userId === "" || channelId === "" || triggerId === "") return ignored("incomplete slash command");
   const place = { teamId: textAt(body, "team_id"), organisation: textAt(body, "enterprise_id") };
   if (isForeign(place.teamId, place, home)) return { kind: "foreign", userId, trigger };
@@ -184,7 +184,7 @@ export function toAccount(userId: string, home: SlackWorkspace): SlackAccount {
   return { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
 }
 
-/** Where something was done. */
+/** The workspace and organisation that a payload came from. */
 interface Place {
   readonly teamId: string;
   /** The Enterprise Grid organisation; "" outside of one. */

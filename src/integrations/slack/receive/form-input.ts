@@ -25,8 +25,8 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
     }
     if (kind !== "manifest" && kind !== "same-manifest") {
       if (typed.trim() === "") continue;
-      const wrong = name.endsWith("=") ? checkExactValue(typed) : null;
-      if (wrong !== null) return { kind: "errors", errors: { [name]: wrong } };
+      const problem = name.endsWith("=") ? checkExactValue(typed) : null;
+      if (problem !== null) return { kind: "errors", errors: { [name]: problem } };
       words.push(name.endsWith("=") ? name + quoted(typed) : `--${name} ${quoted(asLine(typed))}`);
       continue;
     }
@@ -55,12 +55,12 @@ export function formValues(memo: FormMemo, values: Values): FormValues {
 export function outdatedFields({ listedFor = [] }: FormMemo, values: FormValues): readonly string[] {
   return listedFor
     .filter(({ field, of, value }) => values[field] !== "" && values[of] !== value)
-    .map((one) => one.field);
+    .map((entry) => entry.field);
 }
 
 /**
- * This mirrors the parser in src/dispatch/parse/tokens.ts. Curly quotes count: a command's are made straight before its
- * words are split.
+ * This mirrors the parser in src/dispatch/parse/tokens.ts. Curly quotes count too, because the parser straightens them
+ * before it splits a command into words.
  */
 const quotes = [
   { mark: '"', any: /["“”„‟«»″]/, closing: /["“”„‟«»″][ ,]/ },
@@ -80,7 +80,7 @@ function quoted(text: string): string {
 /** Joins prose, such as a reason, into one line, because a command is one line. */
 const asLine = (text: string): string => text.trim().replaceAll(/\s+/g, " ");
 
-const changed: readonly (readonly [RegExp, string])[] = [
+const alteredByParser: readonly (readonly [RegExp, string])[] = [
   [/[\r\n]/, "This value has a line break. Write it on one line."],
   [/^\s|\s$/, "This value begins or ends with a space. Remove the space."],
   [/[\t\u00a0\u2007\u202f]/, "This value has a tab or a no-break space. Type a plain space."],
@@ -90,7 +90,7 @@ const changed: readonly (readonly [RegExp, string])[] = [
 
 /** Checks a value that another system gets, such as SQL. Returns why the parser would alter it, or null. */
 function checkExactValue(text: string): string | null {
-  const found = changed.find(([pattern]) => pattern.test(text));
+  const found = alteredByParser.find(([pattern]) => pattern.test(text));
   if (found !== undefined) return found[1];
   return quoteFor(text) === undefined
     ? "This value has both \" and ' before a space or a comma, which a form can't send. Use one kind there, or send it in a manifest."

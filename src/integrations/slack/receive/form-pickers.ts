@@ -11,7 +11,7 @@ import { toAccount } from "./decode.ts";
 import { formValues } from "./form-input.ts";
 import type { Incoming } from "./incoming.ts";
 
-/** Slack waits three seconds. The lists of names give up after two, and then still bring what they have. */
+/** Slack waits three seconds. Name lookups give up after two, and then return what they have found so far. */
 const suggestMs = 2_300;
 
 /** The typed text is always the last option, so an unlisted value or a slow list blocks nobody. */
@@ -25,15 +25,15 @@ export async function handleSuggestion(
   const { forms } = slack.surface;
   if (memo === null || forms === undefined) return ack({ options: [] });
   const typed = query.trim();
-  const wanted = { verb: memo.verb, field, query: typed.slice(0, maxSuggestedValue) };
-  const asked = forms.suggest(formOrigin(slack, { userId, deliveryKey: "" }, memo), wanted);
-  const found = await withTimeout(slack.clock, suggestMs, asked, () => []);
+  const search = { verb: memo.verb, field, query: typed.slice(0, maxSuggestedValue) };
+  const pending = forms.suggest(formOrigin(slack, { userId, deliveryKey: "" }, memo), search);
+  const found = await withTimeout(slack.clock, suggestMs, pending, () => []);
   const own = typed === "" ? [] : [{ value: typed, label: typed, detail: "As typed" }];
   const fitting = found.filter(({ value }) => value.length <= maxSuggestedValue);
   const listed = [...Map.groupBy(fitting, ({ value }) => value).values()].flatMap((same) => same.slice(0, 1));
   const shown = listed.slice(0, limits.selectOptions - own.length);
   const others = own.filter(
-    ({ value }) => value.length <= maxSuggestedValue && !shown.some((one) => one.value === value),
+    ({ value }) => value.length <= maxSuggestedValue && !shown.some((option) => option.value === value),
   );
   await ack({ options: [...shown, ...others].map(slackOption) });
 }

@@ -64,14 +64,14 @@ function forwardTimelineEvent({ slack, works }: InboundService, body: Json): voi
     slack.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
 }
 
-type Later = Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" | "command" | "submission" }>;
+type HandledAfterAck = Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" | "command" | "submission" }>;
 
 /** A message has no trigger, so it can only be answered in its conversation. */
-function replyDestination(incoming: Extract<Later, { origin: Origin }>): readonly [Origin, Trigger] {
+function replyDestination(incoming: Extract<HandledAfterAck, { origin: Origin }>): readonly [Origin, Trigger] {
   return [incoming.origin, "trigger" in incoming ? incoming.trigger : { triggerId: "", responseUrl: "" }];
 }
 
-async function handleAfterAck(receiveContext: InboundService, incoming: Later): Promise<void> {
+async function handleAfterAck(receiveContext: InboundService, incoming: HandledAfterAck): Promise<void> {
   const { slack } = receiveContext;
   switch (incoming.kind) {
     case "message":

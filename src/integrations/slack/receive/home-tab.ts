@@ -28,8 +28,8 @@ export async function handleHome(slack: SlackContext, userId: string): Promise<v
   const shown = await withTimeout(slack.clock, 10_000, slack.surface.home(toAccount(userId, slack.home)), () => null);
   if (shown === null) return slack.log.warn("the home tab was not ready in time", { user: userId });
   const view = homeView(isRefusal(shown) ? refusalMessage(shown) : shown);
-  const wrong = checkView(view);
-  if (wrong.length > 0) throw new Error(`home tab over Slack's limits: ${wrong.join("; ")}`);
+  const problems = checkView(view);
+  if (problems.length > 0) throw new Error(`home tab over Slack's limits: ${problems.join("; ")}`);
   try {
     // Publishing the same view twice is harmless.
     await retrySlackCall(retryOptions(slack, publishMs, "views.publish"), () =>

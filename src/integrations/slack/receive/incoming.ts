@@ -24,7 +24,7 @@ export interface Trigger {
   readonly triggerId: string;
   /** "" where Slack gives none. */
   readonly responseUrl: string;
-  /** Its conversation is named as a group direct message is. The id does not tell one from a channel. */
+  /** The conversation has the name of a group direct message. Its id does not distinguish it from a channel. */
   readonly isGroupNamed?: true;
   /** It came from a direct message between people, where only the sender may be answered. */
   readonly isMoved?: true;
@@ -107,7 +107,7 @@ export type Incoming =
       readonly channelId: string;
       readonly ts: string;
       readonly how: "edited" | "deleted";
-      /** The bot's user id, by whichever of its ids Slack names it. */
+      /** Who altered the post. For the bot this is its user id, whichever of its ids Slack sent. */
       readonly byUserId: string | null;
       /** In seconds, by Slack's clock. 0 if Slack sent no time. */
       readonly at: number;

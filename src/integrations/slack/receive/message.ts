@@ -26,11 +26,16 @@ export async function handleMessage(slack: SlackContext, incoming: Message): Pro
   const ask = () => slack.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
   const reply = await withThreadStatus(slack, origin, askWithTimeout(slack, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
-  const isTaken = isEdited && reply.kind === "nothing" && reply.isAnnounced !== true;
-  await answer(slack, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
+  const wasHandled = isEdited && reply.kind === "nothing" && reply.isAnnounced !== true;
+  await answer(
+    slack,
+    wasHandled ? { kind: "refusal", refusal: alreadyHandled(reply.waiting) } : reply,
+    origin,
+    noTrigger,
+  );
 }
 
-function takenBefore(waiting: RequestId | undefined): Refusal {
+function alreadyHandled(waiting: RequestId | undefined): Refusal {
   const again = "Send a new message instead of editing this one.";
   if (waiting === undefined)
     return refuse("already-so", "This message was already handled as it was before your edit.", again);
@@ -41,14 +46,14 @@ function takenBefore(waiting: RequestId | undefined): Refusal {
   );
 }
 
-/** A command that was pasted as a code block is the command. */
+/** If the message is only a code block that holds a command, this returns that command. */
 function extractCommand({ text, fenced }: Pick<Message, "text" | "fenced">): Pick<Message, "text" | "fenced"> {
   if (text !== "" || fenced === null) return { text, fenced };
   const line = fenced.trim().replaceAll(/\s*\\\r?\n\s*/g, " ");
   return isCommandText(line) ? { text: escapedText(line), fenced: null } : { text, fenced };
 }
 
-/** "Apply this manifest": whoever wrote the message, and whoever wrote the file in it, are authors of it. */
+/** Handles "Apply this manifest". The authors of the message and of its file both count as authors of the manifest. */
 export async function handleApplyMessage(
   slack: SlackContext,
   incoming: Extract<Incoming, { kind: "apply-message" }>,
@@ -80,7 +85,7 @@ const nothingThere = refuse(
   "Use the shortcut on a message with a YAML file, a snippet or a code block.",
 );
 
-/** The one manifest of a message: a file goes before text; several files are not guessed about. */
+/** Reads the manifest of a message. A file takes precedence over text, and several files are refused. */
 async function readDocument(
   slack: SlackContext,
   source: { readonly text: string | null; readonly files: readonly FileRef[]; readonly authorUserId: string },
@@ -100,7 +105,7 @@ async function readDocument(
   return isRefusal(read) ? read : { text: read.text, authorUserIds: fileAuthors(authorUserId, read) };
 }
 
-/** A faster answer costs no call. */
+/** An answer that comes within this time shows no status, which saves a call. */
 const quietMs = 700;
 
 /**

@@ -17,9 +17,9 @@ import type { Trigger } from "./incoming.ts";
 import { sendFiles, shareFiles } from "./send-files.ts";
 
 /** How long an ephemeral answer is retried before it goes as a direct message. */
-const hereMs = 10_000;
+const ephemeralRetryMs = 10_000;
 /** How long a public answer is retried. Then only the requester gets it, with the reason. */
-const forAllMs = 60_000;
+const publicRetryMs = 60_000;
 
 /** Caches the rendering by message identity, because the same overview is requested many times a second. */
 const fittedFor = new WeakMap<Message, Fitted>();
@@ -40,20 +40,20 @@ export interface Question {
   readonly trigger: Trigger;
 }
 
-/** The sent message with its files, or "not". "unknown": Slack did not confirm, so the person may see it. */
+/** The sent message with its files, or "not" if it was not sent. With "unknown", Slack did not confirm, so it may be shown. */
 type SendResult = Fitted | "not" | "unknown";
 
 /** Throws the last failure if every route failed. */
-export async function sendToRequester(slack: SlackContext, said: Message, question: Question): Promise<void> {
+export async function sendToRequester(slack: SlackContext, answer: Message, question: Question): Promise<void> {
   const { origin } = question;
-  const message = hasPlot(said)
-    ? withNote(said, ["The plot follows in ", await directMessagesLink(slack, origin), "."])
-    : said;
+  const message = hasPlot(answer)
+    ? withNote(answer, ["The plot follows in ", await directMessagesLink(slack, origin), "."])
+    : answer;
   const byUrl = await sendByUrl(slack, message, question);
   if (typeof byUrl !== "string") return sendFiles(slack, byUrl, origin);
-  const here = await sendEphemeral(slack, message, { ...question, mayBeSeen: byUrl === "unknown" });
-  if (typeof here !== "string") return sendFiles(slack, here, origin);
-  const mayBeSeen = byUrl === "unknown" || here === "unknown";
+  const ephemeral = await sendEphemeral(slack, message, { ...question, mayBeSeen: byUrl === "unknown" });
+  if (typeof ephemeral !== "string") return sendFiles(slack, ephemeral, origin);
+  const mayBeSeen = byUrl === "unknown" || ephemeral === "unknown";
   await sendFiles(slack, await sendDirectly(slack, mayBeSeen ? repeatedMessage(message) : message, origin), origin);
 }
 
@@ -92,7 +92,7 @@ async function sendEphemeral(
   if (origin.channelId === "") return "not";
   let isUnclear = false;
   try {
-    return await retrySlackCall(retryOptions(slack, hereMs, "chat.postEphemeral"), async (mayHaveArrived) => {
+    return await retrySlackCall(retryOptions(slack, ephemeralRetryMs, "chat.postEphemeral"), async (mayHaveArrived) => {
       isUnclear = mayHaveArrived;
       const fitted = renderForRequester(mayBeSeen || mayHaveArrived ? repeatedMessage(message) : message);
       await postEphemeral(slack, fitted, origin);
@@ -151,7 +151,7 @@ export async function sendToAll(
   const fitted = checkFitted(fit(sanitizeMessage(withoutButtonTokens(named)), messageBudget));
   let ts: string;
   try {
-    const posting = { channelId, threadTs, key: `answer:${deliveryKey}`, forMs: forAllMs };
+    const posting = { channelId, threadTs, key: `answer:${deliveryKey}`, forMs: publicRetryMs };
     ts = await postOnce(slack, fitted, { ...posting, isUpdatable: announces !== undefined });
   } catch (error) {
     const failure = toFailure(error);
@@ -173,8 +173,8 @@ const hasPlot = ({ attachments }: Message): boolean => attachments.some(({ pictu
 /** Links to the direct messages if their channel is known in time. The text must not wait for it. */
 async function directMessagesLink(slack: SlackContext, { account }: Origin): Promise<Span> {
   const text = "your direct messages";
-  const asked = slack.directChannel(account.userId).catch(() => "");
-  const channelId = await withTimeout(slack.clock, linkMs, asked, () => "");
+  const lookup = slack.directChannel(account.userId).catch(() => "");
+  const channelId = await withTimeout(slack.clock, linkMs, lookup, () => "");
   return channelId === ""
     ? text
     : { kind: "link", url: `https://app.slack.com/client/${slack.home.teamId}/${channelId}`, text };
@@ -196,7 +196,7 @@ function threadArgument({ threadTs }: Origin): { readonly thread_ts?: string } {
 }
 
 function checkFitted(fitted: Fitted): Fitted {
-  const wrong = checkBlocks(fitted.blocks, "message");
-  if (wrong.length > 0) throw new Error(`message over Slack's limits: ${wrong.join("; ")}`);
+  const problems = checkBlocks(fitted.blocks, "message");
+  if (problems.length > 0) throw new Error(`message over Slack's limits: ${problems.join("; ")}`);
   return fitted;
 }

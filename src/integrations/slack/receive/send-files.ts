@@ -68,7 +68,7 @@ async function reportNotDrawn(
 ): Promise<void> {
   const text = `The plot “${title}” could not be drawn.`;
   const next = "Send the command again. If it fails again, the bot's admin finds the reason in its log.";
-  const said = message(text, [{ kind: "text", icon: "warn", text: [`${text} ${next}`] }]);
+  const notice = message(text, [{ kind: "text", icon: "warn", text: [`${text} ${next}`] }]);
   const key = `answer:${place.deliveryKey}:${name}:not-drawn`;
-  await postOnce(slack, fit(sanitizeMessage(said), messageBudget), { ...place, key, forMs: directMessageRetryMs });
+  await postOnce(slack, fit(sanitizeMessage(notice), messageBudget), { ...place, key, forMs: directMessageRetryMs });
 }

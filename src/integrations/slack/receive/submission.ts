@@ -56,13 +56,13 @@ export async function handleSubmission(
 
 async function submit(slack: SlackContext, incoming: Submission, ack: Ack): Promise<void> {
   if (incoming.callbackId === callbacks.votePage) return turnForward(slack, incoming, ack);
-  const begun = begin(slack, incoming);
-  if (begun === null) return ack();
-  if ("errors" in begun) return ack({ response_action: "errors", errors: begun.errors });
-  const { origin, fieldOf } = begun;
-  const reply = orRefusal(slack, begun.reply);
-  const sayElsewhere = (reply: Reply) => answer(slack, reply, origin, { ...incoming.trigger, triggerId: "" });
-  const next = (form: Form): ModalView => nextForm(slack, form, begun);
+  const outcome = begin(slack, incoming);
+  if (outcome === null) return ack();
+  if ("errors" in outcome) return ack({ response_action: "errors", errors: outcome.errors });
+  const { origin, fieldOf } = outcome;
+  const reply = orRefusal(slack, outcome.reply);
+  const sendAsMessage = (reply: Reply) => answer(slack, reply, origin, { ...incoming.trigger, triggerId: "" });
+  const next = (form: Form): ModalView => nextForm(slack, form, outcome);
   slack.peopleFirst.during(reply);
   const early = await withTimeout(
     slack.clock,
@@ -71,20 +71,20 @@ async function submit(slack: SlackContext, incoming: Submission, ack: Ack): Prom
     () => null,
   );
   if (early !== null) {
-    const isShown = early.kind === "form" || early.kind === "refusal" || fitsInForm(early, begun);
+    const isShown = early.kind === "form" || early.kind === "refusal" || fitsInForm(early, outcome);
     const response = isShown ? ackFor(early, fieldOf, formTitle(incoming), next) : { response_action: "clear" };
-    if (!(await tryAck(slack, ack, response)) || !isShown) await sayElsewhere(early);
+    if (!(await tryAck(slack, ack, response)) || !isShown) await sendAsMessage(early);
     return;
   }
   const finish = await showProgress(slack, incoming.viewId, ack);
   const late = await withReplyTimeout(slack, reply);
-  const errors = late.kind === "refusal" && begun.byParams ? fieldErrors(late.refusal, fieldOf) : null;
-  const isElsewhere = late.kind === "message" && !fitsInForm(late, begun);
+  const errors = late.kind === "refusal" && outcome.byParams ? fieldErrors(late.refusal, fieldOf) : null;
+  const isElsewhere = late.kind === "message" && !fitsInForm(late, outcome);
   const answered = isElsewhere ? null : viewFor(late, formTitle(incoming), next);
   const view = errors === null ? answered : withErrors(incoming.view, errors);
   // An answer that the form can't show is sent like any other, even if the form was closed meanwhile.
-  if (view === null) await Promise.all([sayElsewhere(late), finish(answerView("Taken", taken))]);
-  else if (!(await finish(view))) await sayElsewhere(late);
+  if (view === null) await Promise.all([sendAsMessage(late), finish(answerView("Taken", taken))]);
+  else if (!(await finish(view))) await sendAsMessage(late);
 }
 
 /** A form can't carry the files of a read, such as a long log or a plot. */
@@ -186,12 +186,12 @@ function beginByParams(
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } {
   const values = formValues(memo, incoming.values);
   const outdated = outdatedFields(memo, values);
-  if (outdated.length > 0) return { errors: Object.fromEntries(outdated.map((field) => [field, ofAnother])) };
+  if (outdated.length > 0) return { errors: Object.fromEntries(outdated.map((field) => [field, outdatedListError])) };
   const reply = slack.surface.command({ origin, text: memo.text, document: null, values });
   return { reply, origin, fieldOf: () => memo.fields[0]?.[0] ?? null, byParams: true };
 }
 
-const ofAnother = "This list belongs to what was chosen above before. Choose that again to see its own.";
+const outdatedListError = "This list belongs to what was chosen above before. Choose that again to see its own.";
 
 /** The follow-up form that replaces the submitted one, with the same manifest. */
 function nextForm(slack: SlackContext, form: Form, { origin, manifest }: Outcome): ModalView {

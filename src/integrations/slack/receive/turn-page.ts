@@ -42,11 +42,11 @@ export const turnBack = (slack: SlackContext, press: Press): Promise<void> => re
 
 export const unfold = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
 
-async function renderAgain(slack: SlackContext, { origin, view }: Press, by: -1 | 0): Promise<void> {
+async function renderAgain(slack: SlackContext, { origin, view }: Press, offset: -1 | 0): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   // With the hash, a late page can't replace the answer to a vote that was submitted meanwhile.
-  await show(slack, view.id, pageView(await loadPage(slack, turn, by)), view.hash);
+  await show(slack, view.id, pageView(await loadPage(slack, turn, offset)), view.hash);
 }
 
 interface Turn {
@@ -66,7 +66,7 @@ function formOrigin(slack: SlackContext, { userId, metadata, deliveryKey }: Turn
 
 const noPages = refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card.");
 
-async function loadPage(slack: SlackContext, turn: Turn, by: -1 | 0 | 1): Promise<Page> {
+async function loadPage(slack: SlackContext, turn: Turn, offset: -1 | 0 | 1): Promise<Page> {
   const memo = readVoteMemo(turn.metadata);
   if (memo?.cardTs === undefined) return { kind: "refusal", refusal: noPages };
   const { request, version, choice, channelId } = memo;
@@ -75,6 +75,6 @@ async function loadPage(slack: SlackContext, turn: Turn, by: -1 | 0 | 1): Promis
   const value = [request, version, ...(token === undefined ? [] : [token])].join(":");
   const form = await slack.surface.openVote(formOrigin(slack, turn), choice, value, card);
   if (isRefusal(form)) return { kind: "refusal", refusal: form };
-  const page = Math.max(0, (memo.page ?? 0) + by);
+  const page = Math.max(0, (memo.page ?? 0) + offset);
   return { kind: "page", view: voteView(form, { ...memo, token: form.token, page }, "open") };
 }

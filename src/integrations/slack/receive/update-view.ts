@@ -12,8 +12,8 @@ import type { Ack, SlackContext } from "./context.ts";
 export const ackMs = 700;
 
 /**
- * Nothing orders an acknowledgement and a later call, and an "In progress" that Slack acts on last stays for ever.
- * With `ackMs`, this is past the three seconds in which Slack takes an acknowledgement.
+ * Slack may apply an acknowledgement after a later call, and an "In progress" that it applies last stays forever.
+ * Together with `ackMs`, this wait exceeds the three seconds in which Slack accepts an acknowledgement.
  */
 const settleMs = 2_500;
 
@@ -54,7 +54,7 @@ function notShownView(): ModalView {
   return answerView("Answer", message("Answer", [{ kind: "text", icon: "info", text }]));
 }
 
-/** After this the answer goes another way. */
+/** After this time the answer is sent another way. */
 const showMs = 10_000;
 
 /** Returns true if Slack accepted the view. With a `hash` it replaces only that version of the form. */

@@ -46,7 +46,7 @@ function renderNewer(piece: Piece, layout: Layout): Rendered<KnownBlock> {
   return renderOlder(piece, layout);
 }
 
-/** Without the newer types, which a container does not take either. */
+/** Renders without the newer block types, which a container does not accept either. */
 function childBlocks(pieces: readonly Piece[], layout: Layout): ChildBlock[] {
   return joinBlocks(unfoldPieces(pieces).map((leaf) => renderOlder(leaf, layout)));
 }

@@ -9,38 +9,38 @@ export type Checked = "message" | "view";
 
 /** Describes each limit that is exceeded. Empty if none is. */
 export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): readonly string[] {
-  const wrong: string[] = [];
+  const problems: string[] = [];
   const max = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;
-  if (blocks.length > max) wrong.push(`${blocks.length} blocks, at most ${max}`);
+  if (blocks.length > max) problems.push(`${blocks.length} blocks, at most ${max}`);
   const size = blocksSize(blocks);
   if (where === "message" && size > limits.blocksChars)
-    wrong.push(`${size} bytes of blocks, at most ${limits.blocksChars}`);
+    problems.push(`${size} bytes of blocks, at most ${limits.blocksChars}`);
   const json = JSON.parse(JSON.stringify(blocks)) as readonly Json[];
   const actionIds = new Set<string>();
   for (const [index, block] of json.entries()) {
-    for (const one of [block, ...listAt(block, "child_blocks")])
-      for (const message of [...checkBlock(one), ...checkActionIds(one, actionIds)])
-        wrong.push(`block ${index}: ${message}`);
+    for (const part of [block, ...listAt(block, "child_blocks")])
+      for (const message of [...checkBlock(part), ...checkActionIds(part, actionIds)])
+        problems.push(`block ${index}: ${message}`);
   }
-  return wrong;
+  return problems;
 }
 
 export function checkView(view: ModalView | HomeView): readonly string[] {
-  const wrong = [...checkBlocks(view.blocks as readonly KnownBlock[], "view")];
+  const problems = [...checkBlocks(view.blocks as readonly KnownBlock[], "view")];
   const json = JSON.parse(JSON.stringify(view)) as Json;
   if (view.type === "modal") {
-    wrong.push(
+    problems.push(
       ...checkText(json, "title", limits.viewTitle),
       ...checkText(json, "submit", limits.viewButton),
       ...checkText(json, "close", limits.viewButton),
     );
-    const asks = view.blocks.some((block) => block.type === "input");
-    if (asks && view.submit === undefined) wrong.push("input blocks without a submit button");
+    const hasInput = view.blocks.some((block) => block.type === "input");
+    if (hasInput && view.submit === undefined) problems.push("input blocks without a submit button");
   }
-  if (textAt(json, "private_metadata").length > limits.privateMetadata) wrong.push("private_metadata too long");
+  if (textAt(json, "private_metadata").length > limits.privateMetadata) problems.push("private_metadata too long");
   const bytes = Buffer.byteLength(JSON.stringify(view));
-  if (bytes > limits.viewBytes) wrong.push(`${bytes} bytes, at most ${limits.viewBytes}`);
-  return wrong;
+  if (bytes > limits.viewBytes) problems.push(`${bytes} bytes, at most ${limits.viewBytes}`);
+  return problems;
 }
 
 function checkBlock(block: Json): readonly string[] {

@@ -34,17 +34,17 @@ const entryValue = ({ action, value }: Button): string => `${action}:${value}`;
 export function buttonBlocks(row: Omit<Extract<Part, { kind: "buttons" }>, "kind">, part: number): ActionsBlock[] {
   // Slack refuses a menu with the same value twice.
   const more = (row.more ?? []).filter(
-    (one, index, all) => all.findIndex((other) => entryValue(other) === entryValue(one)) === index,
+    (button, index, all) => all.findIndex((other) => entryValue(other) === entryValue(button)) === index,
   );
   const fits = (button: Button): boolean => entryValue(button).length <= limits.optionValue;
   const buttons = [...row.buttons, ...more.filter((button) => !fits(button))];
   const elements = [
     ...buttons.map((button, place) => slackButton(button, actionId(button.action, part, place))),
-    ...chunks(more.filter(fits), limits.overflowOptions).map((some, place) =>
-      overflow(some, actionId(overflowRoute, part, place)),
+    ...chunks(more.filter(fits), limits.overflowOptions).map((group, place) =>
+      overflow(group, actionId(overflowRoute, part, place)),
     ),
   ];
-  return chunks(elements, limits.actionsElements).map((some) => ({ type: "actions", elements: some }));
+  return chunks(elements, limits.actionsElements).map((group) => ({ type: "actions", elements: group }));
 }
 
 function overflow(entries: readonly Button[], id: string): Overflow {
@@ -72,7 +72,7 @@ function slackButton(button: Button, id: string): SlackButton {
 
 type Menu = Extract<Part, { kind: "menu" }>;
 
-/** A menu; where a command is too long for a menu's value, buttons. Choices beyond Slack's number get further menus. */
+/** Renders a menu, or buttons if a command is too long for a menu's value. Choices over Slack's limit get further menus. */
 export function menuBlocks(menu: Menu, part: number): (ActionsBlock | RichTextBlock)[] {
   // Slack refuses a menu with the same value twice; the same command twice is one choice.
   const choices = [
@@ -84,7 +84,7 @@ export function menuBlocks(menu: Menu, part: number): (ActionsBlock | RichTextBl
     const buttons = choices.map(({ label, command }): Button => ({ action: "run-command", label, value: command }));
     return [labelBlock(menu.label), ...buttonBlocks({ buttons }, part)];
   }
-  return chunks(choices, limits.selectOptions).map((some, chunk) => ({
+  return chunks(choices, limits.selectOptions).map((group, chunk) => ({
     type: "actions",
     elements: [
       {
@@ -95,7 +95,7 @@ export function menuBlocks(menu: Menu, part: number): (ActionsBlock | RichTextBl
           text: shorten(visibleLine(menu.label), limits.placeholder) || "Choose",
           emoji: false,
         },
-        options: some.map(({ label, command }) => ({
+        options: group.map(({ label, command }) => ({
           text: { type: "plain_text", text: shorten(visibleLine(label), limits.optionText) || " ", emoji: false },
           value: command,
         })),

@@ -2,7 +2,7 @@
 import { type Attachment, type Message, message } from "../../../core/messages/message.ts";
 import { fit, messageBudget } from "./fit.ts";
 
-/** Slack takes one message a second and channel; more than this many nobody reads there. */
+/** Slack accepts one message per second and channel, and nobody would read more messages than this. */
 const maxParts = 20;
 const partChars = 8_000;
 
@@ -22,7 +22,7 @@ export function fileAsText(file: Attachment, why: string): readonly Message[] {
   ];
 }
 
-/** Cut at the ends of lines where there are any, each part small enough for one message; `rest` is what is left out. */
+/** Splits at line ends where possible, into parts that each fit one message. `rest` counts the characters left out. */
 export function inParts(text: string): { readonly parts: readonly string[]; readonly rest: number } {
   const parts: string[] = [];
   let from = 0;
@@ -38,7 +38,7 @@ export function inParts(text: string): { readonly parts: readonly string[]; read
 function lastParts(text: string): ReturnType<typeof inParts> {
   let from = Math.max(0, text.length - maxParts * partChars);
   for (;;) {
-    // From the start of a line, if one is near.
+    // Begins at the start of a line, if one is near.
     const lineEnd = from === 0 ? -1 : text.slice(from - 1, from + partChars).indexOf("\n");
     from += Math.max(0, lineEnd);
     const { parts, rest } = inParts(text.slice(from).toWellFormed());

@@ -8,7 +8,7 @@ import { viewBudget } from "./views.ts";
 
 type Page = readonly KnownBlock[];
 
-/** One page if all fits. Else `first` has a page of its own, so that a vote that lengthens it moves no line to a page already read. */
+/** If not all fits on one page, `first` gets its own, so that a vote that lengthens it moves no line to a page already read. */
 export function filePages(first: Page, files: readonly Attachment[]): readonly Page[] {
   const blocks = files.flatMap(({ name, title, text }) => [
     ...renderParts([{ kind: "text", text: [{ kind: "bold", text: name }, ` ${title}`] }], "modal"),

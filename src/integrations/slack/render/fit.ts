@@ -53,14 +53,14 @@ type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] 
 function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
   const shown = listLeaves(message.parts).map((part) => ({ part, step: 0 }));
   for (;;) {
-    const laid = shown.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
-    const inOrder = laid.values();
+    const layouts = shown.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
+    const inOrder = layouts.values();
     const blocks = blocksWithin(
       mapLeaves(message.parts, () => inOrder.next().value?.parts ?? []),
       budget,
     );
     if (blocks !== null) {
-      const files = laid.flatMap(({ file }) => (file === null ? [] : [file]));
+      const files = layouts.flatMap(({ file }) => (file === null ? [] : [file]));
       return {
         text: fallbackText(message.summary),
         blocks,
@@ -68,13 +68,13 @@ function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
         whole: true,
       };
     }
-    const largest = largestMovable(shown, laid);
+    const largest = largestMovable(shown, layouts);
     if (largest === null) return lastResort(message, budget);
     largest.step += 1;
   }
 }
 
-/** Null unless the older blocks fit, since Slack may refuse the newer ones. If only those are too large, they are not used. */
+/** Returns null unless the older blocks fit, since Slack may refuse the newer ones. The newer ones are used if they fit too. */
 function blocksWithin(parts: readonly Part[], budget: RenderBudget): readonly KnownBlock[] | null {
   const newer = renderParts(parts, budget.place);
   const older = olderBlocks(newer, budget.place);
@@ -86,18 +86,21 @@ function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
   return blocks.length <= budget.blocks && blocksSize(blocks) <= budget.bytes;
 }
 
-interface Shown {
+interface PartState {
   readonly part: Piece;
-  /** 0 whole, 1 some lines, 2 only a line that names the file. */
+  /** 0: the part stays whole. 1: some lines stay. 2: only a line that names the file stays. */
   step: number;
 }
 
-function largestMovable(shown: readonly Shown[], laid: readonly { readonly parts: readonly Part[] }[]): Shown | null {
-  let largest: Shown | null = null;
+function largestMovable(
+  shown: readonly PartState[],
+  layouts: readonly { readonly parts: readonly Part[] }[],
+): PartState | null {
+  let largest: PartState | null = null;
   let max = 0;
   for (const [index, entry] of shown.entries()) {
     if (entry.step >= 2 || !canMove(entry.part)) continue;
-    const size = JSON.stringify(laid[index]?.parts ?? []).length;
+    const size = JSON.stringify(layouts[index]?.parts ?? []).length;
     if (size > max) {
       max = size;
       largest = entry;
@@ -120,12 +123,12 @@ function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
       `This is too long for Slack. The full text is in the file ${file.name}. It can't be approved from here: make the change smaller, or split it.`,
     ],
   };
-  const must = listLeaves(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
+  const fixedParts = listLeaves(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
     (part) => part.kind !== "line" && !canMove(part),
   );
-  for (let count = must.length; count >= 0; count -= 1) {
-    const buttons = must.slice(count).filter((part) => part.kind === "buttons");
-    const blocks = blocksWithin([...must.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
+  for (let count = fixedParts.length; count >= 0; count -= 1) {
+    const buttons = fixedParts.slice(count).filter((part) => part.kind === "buttons");
+    const blocks = blocksWithin([...fixedParts.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
     if (blocks !== null) {
       const attachments = [...message.attachments, file];
       return { text: fallbackText(message.summary), blocks, attachments, whole: false };

@@ -115,10 +115,10 @@ function choiceElement(field: FormField, form: Form): InputBlock["element"] {
   const options = all.slice(0, limits.selectOptions).map(slackOption);
   const chosen = options.find(({ value }) => value === field.initial);
   // Slack keeps a choice through an update unless the action id changes, and a revision must not outlive its target.
-  const of = field.dependsOn === undefined ? "" : digestOf(initialValue(form, field.dependsOn)).slice(-8);
+  const suffix = field.dependsOn === undefined ? "" : digestOf(initialValue(form, field.dependsOn)).slice(-8);
   return {
     type: "static_select",
-    action_id: `text${of}`,
+    action_id: `text${suffix}`,
     options,
     ...(chosen === undefined ? {} : { initial_option: chosen }),
   };

@@ -1,6 +1,6 @@
 // Checks which URLs may become Slack links, and encodes them so that they can't break out of the markup.
 
-/** The address with everything that could end Slack's `<url|text>` encoded, or null when it may not be a link at all. */
+/** Encodes everything that could end Slack's `<url|text>`. Returns null if the address may not be a link at all. */
 export function linkUrl(url: string): string | null {
   let parsed: URL;
   try {

@@ -3,7 +3,7 @@
 import type { List, Part, Piece } from "../../../core/messages/message.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
-/** More than this nobody reads on a phone. */
+/** Nobody reads more rows than this on a phone. */
 export const maxListRows = 20;
 
 export function countRows(parts: readonly Part[]): number {

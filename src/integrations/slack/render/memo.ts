@@ -87,16 +87,16 @@ export function readFormMemo(text: string): FormMemo | null {
   if (textAt(json, "kind") !== "form" || textAt(json, "verb") === "") return null;
   const fields: (readonly [string, FieldKind])[] = [];
   for (let index = 0; at(json, "fields", index) !== undefined; index += 1) {
-    const kind = fieldKinds.find((one) => one === textAt(json, "fields", index, 1));
+    const kind = fieldKinds.find((candidate) => candidate === textAt(json, "fields", index, 1));
     if (kind === undefined) return null;
     fields.push([textAt(json, "fields", index, 0), kind]);
   }
   const token = textAt(json, "token");
   const [id, name] = [textAt(json, "file", "id"), textAt(json, "file", "name")];
-  const listedFor = listAt(json, "listedFor").map((one) => ({
-    field: textAt(one, "field"),
-    of: textAt(one, "of"),
-    value: textAt(one, "value"),
+  const listedFor = listAt(json, "listedFor").map((entry) => ({
+    field: textAt(entry, "field"),
+    of: textAt(entry, "of"),
+    value: textAt(entry, "value"),
   }));
   const more = {
     ...(token === "" ? {} : { token }),

@@ -87,16 +87,16 @@ function beginning(part: Piece, lines: readonly string[]): { readonly part: Piec
     return rows.length === 0 ? { part: null, lines: 0 } : { part: { ...part, rows }, lines: rows.length + 1 };
   }
   if (part.kind !== "code") return { part: null, lines: 0 };
-  const some: string[] = [];
+  const kept: string[] = [];
   let chars = 0;
   for (const line of lines.slice(0, keptLines)) {
     chars += line.length + 1;
     if (chars > keptChars) break;
-    some.push(line);
+    kept.push(line);
   }
-  return some.length === 0
+  return kept.length === 0
     ? { part: null, lines: 0 }
-    : { part: { kind: "code", text: some.join("\n") }, lines: some.length };
+    : { part: { kind: "code", text: kept.join("\n") }, lines: kept.length };
 }
 
 /** Formats a part as lines of plain text, for the file. */

@@ -14,7 +14,7 @@ export function containerBlocks(title: string, children: readonly ChildBlock[]):
   if (children.length === 0) return [];
   const line = visibleLine(title).trim() || "Details";
   const all = line.length > limits.containerTitle ? [richLine([line]), ...children] : children;
-  return chunks(all, limits.containerChildren).map((some, index) => ({
+  return chunks(all, limits.containerChildren).map((group, index) => ({
     type: "container",
     title: {
       type: "plain_text",
@@ -23,7 +23,7 @@ export function containerBlocks(title: string, children: readonly ChildBlock[]):
     },
     is_collapsible: true,
     default_collapsed: true,
-    child_blocks: some,
+    child_blocks: group,
   }));
 }
 

@@ -6,7 +6,7 @@ import { limits } from "./limits.ts";
 import { linkUrl } from "./link.ts";
 
 /**
- * Rich text is not parsed by Slack: a string stays the string that it is, whoever wrote it. Empty spans are left out, as
+ * Slack does not parse rich text, so a string is shown literally, whoever wrote it. Empty spans are left out, as
  * Slack refuses empty text.
  */
 export function richText(text: Text): RichTextElement[] {
@@ -71,7 +71,7 @@ function contextElement(span: Span): (PlainTextElement | MrkdwnElement)[] {
   }
 }
 
-/** Slack's three control characters, once, at the last moment: docs.slack.dev/messaging/formatting-message-text */
+/** Escapes Slack's three control characters. Call it once, last: docs.slack.dev/messaging/formatting-message-text */
 export function escapeMarkup(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }

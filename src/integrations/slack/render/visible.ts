@@ -6,12 +6,12 @@ import { neededJoiner } from "../../../core/text/joiners.ts";
  * All of Unicode's "other" characters (controls, formats such as zero-width and bidirectional ones, surrogates without a
  * partner, private and unassigned ones) except tab and newline, line and paragraph separators, and letters that are blank.
  */
-const unseen = String.raw`(?![\n\t])[\p{C}\p{Zl}\p{Zp}]|[\u034f\u115f\u1160\u17b4\u17b5\u180b\u180c\u180d\u3164\uffa0]`;
-const each = new RegExp(`(${neededJoiner})|${unseen}`, "gu");
+const invisible = String.raw`(?![\n\t])[\p{C}\p{Zl}\p{Zp}]|[\u034f\u115f\u1160\u17b4\u17b5\u180b\u180c\u180d\u3164\uffa0]`;
+const pattern = new RegExp(`(${neededJoiner})|${invisible}`, "gu");
 
-/** The text with every unseen character as `\uXXXX`. Doing it twice changes nothing more. */
+/** Writes every invisible character as `\uXXXX`. A second call changes nothing. */
 export function visible(text: string): string {
-  return text.replace(each, (char, needed?: string) => {
+  return text.replace(pattern, (char, needed?: string) => {
     if (needed !== undefined) return needed;
     const point = char.codePointAt(0) ?? 0;
     if (point === 0x0d) return "\\r";

@@ -9,7 +9,7 @@ import { type Block, isObjectId, type TreeEntry } from "./host.ts";
 export function toCommitInfo(commit: Json | undefined): CommitInfo {
   return {
     id: textAt(commit, "sha"),
-    parents: listAt(commit, "parents").map((one) => textAt(one, "sha")),
+    parents: listAt(commit, "parents").map((parent) => textAt(parent, "sha")),
     message: textAt(commit, "commit", "message") || textAt(commit, "message"),
     author: textAt(commit, "commit", "author", "name") || textAt(commit, "author", "name"),
   };

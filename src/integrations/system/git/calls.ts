@@ -48,7 +48,7 @@ export interface PagingOptions {
 interface Write<T> extends Pick<JsonRequest, "method" | "path" | "body"> {
   /** Matches "STATUS MESSAGE" responses that mean that the state is not as the caller expected. */
   readonly moved?: RegExp;
-  /** null: the answer does not show that it was done. */
+  /** Returns null if the answer does not show that the write was done. */
   readonly value: (body: Json) => T | null;
 }
 
@@ -75,12 +75,12 @@ export class Calls {
     this.#pageSize = pageSize;
   }
 
-  async send(ask: JsonRequest): Promise<JsonAnswer> {
+  async send(request: JsonRequest): Promise<JsonAnswer> {
     const { credential, signal } = this.#connection;
     const client = await this.#client();
     const answer = await client.send({
-      ...ask,
-      path: this.#home + ask.path,
+      ...request,
+      path: this.#home + request.path,
       maxBytes,
       timeoutMs,
       ...(signal && { signal }),
@@ -92,7 +92,7 @@ export class Calls {
     return { ...answer, refusal: this.api.message(`${answer.why} (${answer.says})`) };
   }
 
-  /** null for 404. */
+  /** Returns null for a 404. */
   async find(path: string, query: Query = {}): Promise<Json | null> {
     const answer = await this.send({ method: "GET", path, query });
     if (answer.status === 404) return null;
@@ -124,7 +124,7 @@ export class Calls {
 
   async all(path: string, pagingOptions?: PagingOptions): Promise<readonly Json[]> {
     const all: Json[] = [];
-    for await (const one of this.each(path, pagingOptions)) all.push(one);
+    for await (const item of this.each(path, pagingOptions)) all.push(item);
     return all;
   }
 
@@ -137,25 +137,26 @@ export class Calls {
     const client = await this.#client();
     const limits = { maxBytes: maxArchiveBytes, timeoutMs: archiveTimeoutMs };
     const url = new URL(`${client.base.href.replace(/\/+$/, "")}${this.#home}${path}`);
-    let got = await client.file(url, limits);
-    const next = isRefusal(got) || got.location === null ? null : URL.parse(got.location, url.href);
+    let response = await client.file(url, limits);
+    const next = isRefusal(response) || response.location === null ? null : URL.parse(response.location, url.href);
     if (next !== null && [url.protocol, "https:"].includes(next.protocol))
-      got = await client.file(next, { ...limits, as: next.origin === url.origin ? "bot" : "nobody" });
-    if (isRefusal(got)) throw new Refused(got);
-    if (got.status === 404) throw this.#missing(path);
-    if (got.status !== 200) throw new Refused(got.refusal ?? this.api.message(`it answered ${got.status}`));
-    return got.bytes;
+      response = await client.file(next, { ...limits, as: next.origin === url.origin ? "bot" : "nobody" });
+    if (isRefusal(response)) throw new Refused(response);
+    if (response.status === 404) throw this.#missing(path);
+    if (response.status !== 200)
+      throw new Refused(response.refusal ?? this.api.message(`it answered ${response.status}`));
+    return response.bytes;
   }
 
   /** Never retries. */
-  async write<T>({ moved, value, ...ask }: Write<T>): Promise<HostAnswer<T>> {
-    const answer = await this.send(ask);
+  async write<T>({ moved, value, ...request }: Write<T>): Promise<HostAnswer<T>> {
+    const answer = await this.send(request);
     const unknown = (why: string) => ({ kind: "unknown", message: `${this.api.system}: ${why}` }) as const;
     if (answer.kind === "unknown") return { kind: "unknown", message: answer.says };
     if (answer.kind === "answer") {
-      if (answer.status === 404) return { kind: "refused", refusal: this.#missing(ask.path).refusal };
-      const made = value(answer.body);
-      return made === null ? unknown("its answer is not understood") : { kind: "done", value: made };
+      if (answer.status === 404) return { kind: "refused", refusal: this.#missing(request.path).refusal };
+      const result = value(answer.body);
+      return result === null ? unknown("its answer is not understood") : { kind: "done", value: result };
     }
     // GitLab answers 400 when its storage timed out, which may have done the work.
     if (/deadline exceeded/i.test(answer.says ?? "")) return unknown("it timed out");
@@ -171,9 +172,9 @@ export class Calls {
   }
 
   #missing(path: string): Refused {
-    const what = path === "" ? `repository ${this.name}` : `${path.slice(1)} in ${this.name}`;
+    const subject = path === "" ? `repository ${this.name}` : `${path.slice(1)} in ${this.name}`;
     const hint = "Ask whoever runs it whether that exists, and whether the bot's credential may see it.";
-    return new Refused(refuse("no-such-target", `${this.api.system} shows no ${what}.`, hint));
+    return new Refused(refuse("no-such-target", `${this.api.system} shows no ${subject}.`, hint));
   }
 
   async #client(): Promise<JsonApi> {

@@ -25,8 +25,8 @@ function parseAddress(written: string): Address | null {
   };
 }
 
-export function isSameUrl(one: string, other: string): boolean {
-  const [a, b] = [parseAddress(one), parseAddress(other)];
+export function isSameUrl(first: string, second: string): boolean {
+  const [a, b] = [parseAddress(first), parseAddress(second)];
   return a !== null && b !== null && a.host === b.host && a.path === b.path && a.port === b.port;
 }
 

@@ -13,7 +13,7 @@ type File = ArchivedFile & TreeEntry;
 
 /** Counts what a tree costs, and throws at a limit. */
 export interface Budget {
-  spend(what: "files" | "bytes" | "calls", amount: number): void;
+  spend(counter: "files" | "bytes" | "calls", amount: number): void;
   refuse(why: string): Refused;
 }
 
@@ -24,14 +24,14 @@ export function budgetFor(name: string, limits = treeLimits): Budget {
     new Refused(refuse("unreadable-file", `The bot can't read ${name}: ${why}.`, "Make this change in Git by hand."));
   return {
     refuse: refused,
-    spend(what, amount) {
-      spent[what] += amount;
+    spend(counter, amount) {
+      spent[counter] += amount;
       if (time.aborted) throw refused(`it takes more than ${limits.ms / 1_000} s`);
-      if (what === "bytes" && amount > limits.fileBytes)
+      if (counter === "bytes" && amount > limits.fileBytes)
         throw refused(`a file has more than ${limits.fileBytes} bytes`);
-      if (spent[what] <= limits[what]) return;
-      const many = "its .gitattributes leave too many files out of its archive, or change them";
-      throw refused(what === "calls" ? many : `it has more than ${limits[what]} ${what}`);
+      if (spent[counter] <= limits[counter]) return;
+      const tooManyCalls = "its .gitattributes leave too many files out of its archive, or change them";
+      throw refused(counter === "calls" ? tooManyCalls : `it has more than ${limits[counter]} ${counter}`);
     },
   };
 }
@@ -40,7 +40,7 @@ export function budgetFor(name: string, limits = treeLimits): Budget {
 export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<readonly ArchivedFile[]> {
   const archived = await archivedFiles(await host.archive(commit), commit, budget);
   const folderIds = await computeFolderIds(archived, commit, budget);
-  const byPath = new Map(archived.map((one) => [one.path, one]));
+  const byPath = new Map(archived.map((file) => [file.path, file]));
   const whole = new Set<string>();
   const single: ArchivedFile[] = [];
   const folders = [rootEntry(commit)];

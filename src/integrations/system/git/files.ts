@@ -35,7 +35,7 @@ export async function entryAt(host: Pick<Host, "list">, commit: string, path: st
   if (path === "") return rootEntry(commit);
   const folder = await entryAt(host, commit, parentFolder(path));
   if (folder?.mode !== modes.folder) return null;
-  return (await host.list(commit, folder)).find((one) => one.path === path) ?? null;
+  return (await host.list(commit, folder)).find((entry) => entry.path === path) ?? null;
 }
 
 export const isFile = ({ mode }: TreeEntry): boolean => mode.startsWith("100");

@@ -57,7 +57,7 @@ export interface Host {
   commitsBetween(from: string, to: string): Promise<CommitList>;
   /** Whether changes to the branch must go through pull requests, whatever the credential could bypass. */
   needsPullRequest(branch: string): Promise<boolean>;
-  /** What a merge into the branch needs besides its checks, as a clause. A rule that the bot can't read counts too. */
+  /** Returns a clause that says what a merge into the branch needs besides checks. A rule that the bot can't read counts too. */
   mergeObstacle(branch: string): Promise<string | null>;
   commit(commit: CheckedCommit): Promise<HostAnswer<CommitInfo>>;
   deleteBranch(branch: string): Promise<HostAnswer<unknown>>;

@@ -43,8 +43,8 @@ export function openServer(
   };
 }
 
-function createRepository(settings: HostedSettings, within: (deadlineMs?: number) => Host): Repository {
-  const host = within();
+function createRepository(settings: HostedSettings, openHost: (deadlineMs?: number) => Host): Repository {
+  const host = openHost();
   const urls = [...cloneUrls(host.web, settings.name), ...settings.urls];
   const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
   return {
@@ -74,16 +74,17 @@ function createRepository(settings: HostedSettings, within: (deadlineMs?: number
       settings.checksStartWithinMs >= withinMs
         ? `a pull request waits ${formatDuration(settings.checksStartWithinMs)} for its checks to start (checksStartWithin)`
         : catchRefusal(() => host.mergeObstacle(branch)),
-    commit: (wanted, deadlineMs) => toHostAnswer(() => commit(within(deadlineMs), settings, wanted)),
+    commit: (request, deadlineMs) => toHostAnswer(() => commit(openHost(deadlineMs), settings, request)),
     deleteBranch: (branch) => toHostAnswer(() => deleteBranch(host, settings, branch)),
-    openPullRequest: (wanted, deadlineMs) => toHostAnswer(() => openPullRequest(within(deadlineMs), settings, wanted)),
+    openPullRequest: (request, deadlineMs) =>
+      toHostAnswer(() => openPullRequest(openHost(deadlineMs), settings, request)),
     findPullRequest: (branch) =>
       catchRefusal(async () => {
         const number = await host.findPullRequest(branch);
         return number === null ? null : withBlock(await host.pullRequest(number), settings);
       }),
     pullRequest: (number) => catchRefusal(async () => withBlock(await host.pullRequest(number), settings)),
-    merge: (number, head, deadlineMs) => toHostAnswer(() => merge(within(deadlineMs), settings, { number, head })),
+    merge: (number, head, deadlineMs) => toHostAnswer(() => merge(openHost(deadlineMs), settings, { number, head })),
     closePullRequest: (number) => toHostAnswer(() => closePullRequest(host, number)),
   };
 }

@@ -74,17 +74,17 @@ export const hostSettings = s.object("Its own settings.", ["repositories"], { re
 /** Checks a host's whole section. With two entries, their order would decide how an app's repository is changed. */
 export function duplicateRepositories(servers: Json, section: string): readonly s.Problem[] {
   const all = listAt(servers).flatMap((server, index) =>
-    listAt(server, "repositories").map((one, place) => {
-      const [url, name] = [textAt(server, "url"), textAt(one, "name")];
+    listAt(server, "repositories").map((entry, place) => {
+      const [url, name] = [textAt(server, "url"), textAt(entry, "name")];
       const own = cloneUrls(section.startsWith("github") ? githubWeb(url) : url, name);
-      const further = listAt(one, "urls").map((address) => textAt(address));
+      const further = listAt(entry, "urls").map((address) => textAt(address));
 
       return { path: [index, "repositories", place], name, urls: [...own, ...further] };
     }),
   );
   return all.flatMap(({ path, name, urls }, index) => {
     const isSame = (other: string) => urls.some((url) => url === other || isSameUrl(url, other));
-    const first = all.slice(0, index).find((one) => one.urls.some(isSame));
+    const first = all.slice(0, index).find((entry) => entry.urls.some(isSame));
     const message = `The repository ${name} has the same address as ${first?.name} above. List each repository once.`;
     return first === undefined ? [] : [{ path, message, actual: name }];
   });

@@ -75,13 +75,13 @@ export class TreeCache {
   }
 
   async #reserve(root: string, tree: Tree, bytes: number): Promise<void> {
-    const sum = (trees: readonly Tree[]) => trees.reduce((all, one) => all + one.bytes, bytes);
+    const sum = (trees: readonly Tree[]) => trees.reduce((all, cached) => all + cached.bytes, bytes);
     if (sum([...this.#trees.values()].filter(({ users }) => users > 0)) > this.#maxBytes)
       throw new Refused(refuse("busy", "The cache of repositories is full.", "Try again in a moment."));
     const evicted: Tree[] = [];
-    for (const [key, one] of this.#trees) {
+    for (const [key, cached] of this.#trees) {
       if (sum([...this.#trees.values()]) <= this.#maxBytes) break;
-      if (one.users === 0 && this.#trees.delete(key)) evicted.push(one);
+      if (cached.users === 0 && this.#trees.delete(key)) evicted.push(cached);
     }
     tree.bytes += bytes;
     for (const { name } of evicted) await remove(join(root, name));
@@ -115,7 +115,7 @@ const volume = "/var/cache/countersign";
 const maxCacheBytes = 500_000_000;
 let shared: TreeCache | null = null;
 
-/** One for the process, so that the limit holds for all servers together. */
+/** The process has one cache, so that the limit holds for all servers together. */
 export function treeCache(): TreeCache {
   if (shared !== null) return shared;
   const cache = new TreeCache(existsSync(volume) ? volume : tmpdir(), maxCacheBytes);

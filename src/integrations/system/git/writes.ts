@@ -25,36 +25,40 @@ function requireBranch({ name, branches }: HostedSettings, branch: string): void
 }
 
 /** Whether the branch was certainly not created by the bot. */
-async function isOthers(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
+async function isForeignBranch(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
   return branches.includes(branch) || branch === textAt(await host.calls.read(""), "default_branch");
 }
 
-export async function commit(host: Host, settings: HostedSettings, wanted: NewCommit): Promise<HostAnswer<CommitInfo>> {
-  const { branch, isNewBranch, parent } = wanted;
+export async function commit(
+  host: Host,
+  settings: HostedSettings,
+  request: NewCommit,
+): Promise<HostAnswer<CommitInfo>> {
+  const { branch, isNewBranch, parent } = request;
   requireBranch(isNewBranch ? { ...settings, branches: [] } : settings, branch);
   const files: CheckedCommit["files"][number][] = [];
-  for (const { path, before, after } of wanted.files) {
+  for (const { path, before, after } of request.files) {
     const entry = await entryAt(host, parent, path);
     if (entry === null || !isFile(entry) || entry.id !== objectId("blob", Buffer.from(before), parent))
       return movedAnswer(`${path} is not as it was read`);
     files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
   }
   const head = await host.branchHead(branch);
-  if (isNewBranch && head !== null && (await isOthers(host, settings, branch)))
+  if (isNewBranch && head !== null && (await isForeignBranch(host, settings, branch)))
     return movedAnswer(`the branch ${branch} exists`);
   if (head !== null && (await host.needsPullRequest(branch))) {
     const message = `The branch ${branch} of ${settings.name} is protected, so it takes only pull requests.`;
     const hint = "The admin of the bot sets `delivery: pullRequest` for the repository.";
     return { kind: "refused", refusal: refuse("target-refuses", message, hint) };
   }
-  // Gitea takes two calls for a new branch. One that is still at the parent is left from a try that ended between them.
+  // Gitea needs two calls for a new branch. A branch still at the parent is left from an attempt that ended between them.
   if (head !== parent && !(isNewBranch && head === null))
     return movedAnswer(isNewBranch ? `the branch ${branch} exists` : `the branch ${branch} has moved`);
-  return host.commit({ ...wanted, isNewBranch: head === null, files });
+  return host.commit({ ...request, isNewBranch: head === null, files });
 }
 
 export async function deleteBranch(host: Host, settings: HostedSettings, branch: string): Promise<HostAnswer<null>> {
-  if (!isBranchName(branch) || (await isOthers(host, settings, branch))) {
+  if (!isBranchName(branch) || (await isForeignBranch(host, settings, branch))) {
     const message = `The bot did not create the branch ${branch} of ${settings.name}.`;
     return { kind: "refused", refusal: refuse("target-refuses", message, "Delete it on the Git host if you must.") };
   }
@@ -77,10 +81,10 @@ export async function withBlock(found: HostedPullRequest, settings: HostedSettin
 export async function openPullRequest(
   host: Host,
   settings: HostedSettings,
-  wanted: NewPullRequest,
+  request: NewPullRequest,
 ): Promise<HostAnswer<PullRequest>> {
-  requireBranch(settings, wanted.base);
-  const answer = await host.openPullRequest(wanted);
+  requireBranch(settings, request.base);
+  const answer = await host.openPullRequest(request);
   if (answer.kind !== "done") return answer;
   const { createdAtMs: _, block: __, ...pull } = answer.value;
   return { kind: "done", value: { ...pull, ...notStarted } };
