@@ -129,7 +129,7 @@ export function agentField({ agent }: { readonly agent?: Agent }): { readonly ag
 /** The rights that one delegation gives its delegate. They always follow the delegator's current rights. */
 export interface DelegatedRights {
   readonly delegation: DelegationId;
-  /** The delegator. The delegate can't use the loan to approve anything that the delegator requested or wrote. */
+  /** The delegator. The delegate can't use these rights to approve anything that the delegator requested or wrote. */
   readonly by: PersonRef;
   /** The delegator's other ids (`Person.alsoKnownAs`), under which they may have requested or voted before. */
   readonly alsoKnownAs?: readonly HumanId[];
@@ -137,7 +137,7 @@ export interface DelegatedRights {
   readonly assurance: Assurance;
   /** The delegated groups of which the delegator is a direct member now. */
   readonly groups: readonly GroupName[];
-  /** The subset of `groups` whose membership is known too weakly for the top tiers. */
+  /** The `groups` that don't count for rules that require sign-in. */
   readonly weakGroups: readonly GroupName[];
   /** Delegated groups that only an outdated sign-in confirms. They are not in `groups`, but still allow a denial. */
   readonly lapsedGroups?: readonly GroupName[];

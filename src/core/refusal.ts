@@ -24,7 +24,7 @@ export interface Refusal {
   readonly choices?: readonly Choice[];
   /** Only the commit is refused. The change may still be made in another way. */
   readonly isOfCommit?: true;
-  /** The cluster leaves nothing to do, but the object's owner may still lack these. Only the planner sees them. */
+  /** The cluster needs no change, but the object's owner may still lack these edits. Only the planner sees them. */
   readonly edits?: Edits;
   /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */
   readonly isOffer?: true;
@@ -71,7 +71,7 @@ export interface Choice {
 
 export function refuse(code: RefusalCode, message: string, hint: string, choices?: readonly Choice[]): Refusal {
   const refusal: Refusal = { kind: "refusal", code, message, hint, ...(choices === undefined ? {} : { choices }) };
-  if (refused.hasSubscribers) refused.publish(refusal);
+  if (refusalChannel.hasSubscribers) refusalChannel.publish(refusal);
   return refusal;
 }
 
@@ -81,7 +81,7 @@ export function withFixes(fixes: NonNullable<Refusal["instead"]>, refusal: Refus
 }
 
 /** Tests subscribe to this to check the text of every refusal that they reach. */
-const refused = channel("countersign:refusal");
+const refusalChannel = channel("countersign:refusal");
 
 export function isRefusal(value: unknown): value is Refusal {
   return typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "refusal";

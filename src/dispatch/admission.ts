@@ -36,7 +36,7 @@ export interface Admission {
 }
 
 export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Admission): Promise<boolean> {
-  // The bot moves an object's version, or its field managers, around a write. That changes nothing.
+  // Around a write, the bot may bump an object's version or change its field managers. That changes no content.
   if (write.operation === "UPDATE" && write.subresource === "" && comparedFields(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
     return isUndo(await deps.store.temporaryChanges.get(write.claim.slice("undo-".length)), write);
@@ -95,7 +95,7 @@ function isOfRelease(
   )
     return true;
   const named = [...unchanged, ...[...objects, ...hooks].map(({ object }) => object)];
-  return named.some((one) => isForObject({ ...one, uid: "" }, { ...write, before: null }));
+  return named.some((ref) => isForObject({ ...ref, uid: "" }, { ...write, before: null }));
 }
 
 function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly string[]): boolean {
@@ -109,7 +109,7 @@ function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly
   if (change.operation === "create")
     return !comparedFields({ before: change.after, after: asStored(write) }).some(counts);
   // A plan names only some fields of a status, and the others must stay as they are.
-  const statusFields = [write.before, write.after].flatMap((one) => Object.keys(mapAt(one, "status")));
+  const statusFields = [write.before, write.after].flatMap((state) => Object.keys(mapAt(state, "status")));
   const written = comparedFields(write, write.subresource === "status" ? { statusFields } : change);
   return isDeepStrictEqual(written.filter(counts), comparedFields(change, change).filter(counts));
 }

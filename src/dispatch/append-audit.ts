@@ -5,7 +5,7 @@ import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import { recordAudit } from "./record-audit.ts";
 import { auditLine } from "./render/audit-line.ts";
 
-/** It imports the sentence of every event, so the executor calls `recordAudit` instead. */
+/** This imports the text of every event, so the executor calls `recordAudit` instead. */
 export function appendAudit(tx: Tx, event: AuditEvent, auditChannel: string): Promise<AuditRecord> {
   return recordAudit({ channels: { audit: auditChannel }, messages: { auditLine } }, tx, event);
 }

@@ -24,30 +24,30 @@ export interface Recorded {
   readonly details?: JsonObject;
 }
 
-/** An event of a request. */
-export function requestEvent(code: AuditCode, request: Request, recorded: Recorded): AuditEvent {
+/** Builds an event that belongs to a request. */
+export function requestEvent(code: AuditCode, request: Request, fields: Recorded): AuditEvent {
   return {
     code,
-    outcome: recorded.outcome ?? "ok",
-    actor: recorded.actor === null ? null : toAuditActor(recorded.actor),
+    outcome: fields.outcome ?? "ok",
+    actor: fields.actor === null ? null : toAuditActor(fields.actor),
     request: request.id,
     version: request.version,
     digest: request.plan.digest,
-    channel: recorded.channel ?? null,
-    details: recorded.details ?? {},
+    channel: fields.channel ?? null,
+    details: fields.details ?? {},
   };
 }
 
-/** An event of no request. */
-export function plainEvent(code: AuditCode, recorded: Recorded): AuditEvent {
+/** Builds an event that belongs to no request. */
+export function plainEvent(code: AuditCode, fields: Recorded): AuditEvent {
   return {
     code,
-    outcome: recorded.outcome ?? "ok",
-    actor: recorded.actor === null ? null : toAuditActor(recorded.actor),
+    outcome: fields.outcome ?? "ok",
+    actor: fields.actor === null ? null : toAuditActor(fields.actor),
     request: null,
     version: null,
     digest: null,
-    channel: recorded.channel ?? null,
-    details: recorded.details ?? {},
+    channel: fields.channel ?? null,
+    details: fields.details ?? {},
   };
 }

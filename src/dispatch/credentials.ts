@@ -18,8 +18,8 @@ export function credentialInCommand(
   { origin, text, document }: CommandInput,
   parsed: Parsed | Refusal,
 ): Refusal | null {
-  const typed = credentialRefusal(origin.surface === "form" ? "form" : "command", credentialKinds(text));
-  if (typed !== null || document === null) return typed;
+  const refusal = credentialRefusal(origin.surface === "form" ? "form" : "command", credentialKinds(text));
+  if (refusal !== null || document === null) return refusal;
   // A verb's own document gets the thorough search, which names the lines.
   const isTaken = !isRefusal(parsed) && Object.values(parsed.action.params).some(({ place }) => place === "document");
   return isTaken ? null : credentialRefusal("attachment", credentialKinds(document.text));
@@ -35,7 +35,7 @@ export function despiteCredential(verb: string, input: CommandInput): CommandInp
   return stops && credentialKinds(text).length === 0 ? { ...input, text, document: null } : null;
 }
 
-/** Once for each delivery. `command` is the verb alone. */
+/** Records the refusal once per delivery. `command` is only the verb. */
 export async function reportCredential(
   deps: Deps,
   { account: { userId }, channelId, deliveryKey }: Origin,

@@ -12,7 +12,7 @@ export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">):
   return tx.seen.mark(deliveryKey, clock.now() + deliveryTtlMs);
 }
 
-/** null: it is the first time. */
+/** Returns null for the first delivery. */
 export async function checkFirstDelivery(
   tx: Tx,
   deliveryKey: string,

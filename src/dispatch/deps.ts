@@ -110,7 +110,7 @@ export interface Deps {
   readonly offerStepUp?: StepUpOffer;
 }
 
-/** Words what people are told about a request. None of it decides whether a write happens, so the executor does not import it. */
+/** Builds the messages about a request. None of this decides whether a write happens, so the executor does not import it. */
 export interface Messages {
   auditLine(record: AuditRecord): Message;
   /** Returns the messages for one effect of a transition. */
@@ -140,4 +140,4 @@ export interface PendingStepUp {
  * Builds a message that links the voter to the sign-in. This casts no vote: `vote` is called once with the proof, and
  * checks everything again. Calling this twice makes two offers, and at most one becomes a vote.
  */
-export type StepUpOffer = (asked: PendingStepUp) => Promise<Message | Refusal>;
+export type StepUpOffer = (pending: PendingStepUp) => Promise<Message | Refusal>;

@@ -97,7 +97,7 @@ export interface Feature {
     readonly procedure?: (
       execution: ExecutionContext,
       request: Request,
-      one: ChangeStep<RunbookChange>,
+      step: ChangeStep<RunbookChange>,
     ) => Promise<StepDone | CutShort>;
     readonly commit?: (execution: ExecutionContext, request: Request, step: CommitStep) => Promise<CommitOutcome>;
   };
@@ -116,9 +116,9 @@ export interface Feature {
   /** Required if the feature stores a cluster's name in a lasting record. */
   readonly clusterRecords?: ClusterRecordHooks;
 
-  /** Without it, only exact commands are understood. */
+  /** If absent, only exact commands are understood. */
   readonly guessing?: GuessingHooks;
-  /** Without it, a missing argument is refused. */
+  /** If absent, a missing argument is refused. */
   readonly forms?: FormHooks;
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
@@ -136,17 +136,17 @@ type FeatureJob = (commandDeps: CommandDeps, ...job: Parameters<JobHandler>) => 
 
 /** Leaves out what belongs to a private incident that the reader is not in. `idOf` gives the id of the item's request. */
 interface PrivacyFilter {
-  one<T>(found: T | null, idOf: (one: T) => string): Promise<T | null>;
-  some<T>(all: readonly T[], idOf: (one: T) => string): Promise<readonly T[]>;
+  one<T>(found: T | null, idOf: (item: T) => string): Promise<T | null>;
+  some<T>(all: readonly T[], idOf: (item: T) => string): Promise<readonly T[]>;
 }
 
-/** A command that one of these hooks finds takes the way of a typed one, with all its checks. */
+/** A command that one of these hooks finds is handled like a typed one, with all its checks. */
 interface GuessingHooks {
   /** Returns null where the line means nothing else. */
   readonly reread: (commandDeps: CommandDeps, failed: Failed) => Promise<Reply | null>;
   /** Whether to read a valid line again, because it would not do what it says. */
   readonly wouldBeMisread: (parsed: Parsed, input: CommandInput) => boolean;
-  /** Words the refusal of a command whose reason is a time. `parsed` is the command without that time. */
+  /** Builds the refusal of a command whose reason is a time. `parsed` is the command without that time. */
   readonly offerForLater: (
     later: { parsed: Parsed; when: string; note: string; now: number } & Pick<Person, "zone">,
   ) => Promise<Refusal>;
@@ -155,7 +155,7 @@ interface GuessingHooks {
 type Incomplete = Pick<ResolvedCommand, "input" | "person" | "parsed" | "context">;
 
 interface FormHooks {
-  /** Returns null where the refusal stands. */
+  /** Returns null to keep the refusal. */
   readonly askForMissing: (commandDeps: CommandDeps, command: Incomplete, refusal: Refusal) => Promise<Reply | null>;
   /** For verbs that find out themselves what is missing. `run` handles the command. */
   readonly orForm: (commandDeps: CommandDeps, command: Incomplete, run: () => Promise<Reply>) => Promise<Reply>;

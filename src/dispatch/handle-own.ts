@@ -12,40 +12,39 @@ import { pickPorts } from "./plan/prepare.ts";
 import { questionOfImmediate } from "./plan/read-question.ts";
 import { recordedRefusal } from "./refused.ts";
 
-export async function runImmediate(commandDeps: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCommand): Promise<Reply> {
   const { deps } = commandDeps;
-  const { invoked, commandContext, person, ports, parsed, input } = understood;
+  const { invoked, commandContext, person, ports, parsed, input } = command;
   const { action } = invoked;
   const where = { userId: person.account.userId, person, input };
   const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
   if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
-    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, understood, decision));
+    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, command, decision));
   if (action.typedOnly === true && input.origin.surface === "button") {
     const typed = commandText(action, invoked.invocation.args);
     const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
     return recordedRefusal(commandDeps, parsed, where, pressed);
   }
-  const asks = await openOwnForm(understood);
-  if (isRefusal(asks))
-    return (await understood.otherReading?.(asks.code)) ?? recordedRefusal(commandDeps, parsed, where, asks);
-  if (asks !== null) return { kind: "form", form: { verb: action.name, ...asks } };
+  const form = await openOwnForm(command);
+  if (isRefusal(form))
+    return (await command.otherReading?.(form.code)) ?? recordedRefusal(commandDeps, parsed, where, form);
+  if (form !== null) return { kind: "form", form: { verb: action.name, ...form } };
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
   if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
   const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, commandContext);
   if (done === undefined) throw new Error(`${action.name} does nothing`);
-  // The one verb here that takes the name of a workload. It is only offered: this delivery has run.
-  const meant =
-    isRefusal(done) && action.name === "incident service" ? await understood.otherReading?.(done.code) : null;
-  if (meant) return meant;
+  // This is the only verb here that takes a workload's name. A correction is only offered, because this delivery has run.
+  const reread = isRefusal(done) && action.name === "incident service" ? await command.otherReading?.(done.code) : null;
+  if (reread) return reread;
   // A form stays open for its answer, and whoever types in a thread does not see the channel.
   const seesChannel = input.origin.surface !== "form" && input.origin.threadTs === null;
   if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel)
     return { kind: "nothing", isAnnounced: true };
   return isRefusal(done)
-    ? ((await understood.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, where, done))
+    ? ((await command.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, where, done))
     : { kind: "message", message: done, audience: "asker" };
 }
 

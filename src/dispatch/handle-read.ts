@@ -19,23 +19,23 @@ import { Visibility } from "./privacy/visibility.ts";
 
 type ReadContext = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "commandContext">;
 
-export async function readAs(commandDeps: CommandDeps, understood: ReadContext): Promise<Message | Refusal> {
-  const answer = await answerAs(commandDeps, understood);
-  noteRead(commandDeps, understood, answer);
+export async function readAs(commandDeps: CommandDeps, command: ReadContext): Promise<Message | Refusal> {
+  const answer = await answerAs(commandDeps, command);
+  noteRead(commandDeps, command, answer);
   return answer;
 }
 
 /** The caller must note the read if it gives this answer. */
-export async function answerAs(commandDeps: CommandDeps, understood: ReadContext): Promise<Message | Refusal> {
+export async function answerAs(commandDeps: CommandDeps, command: ReadContext): Promise<Message | Refusal> {
   const { deps } = commandDeps;
-  const { invoked, person, commandContext } = understood;
-  const looked = await readTargets(understood);
-  if (isRefusal(looked)) return looked;
-  const asked = { person, now: commandContext.requestedAt, dryRun: false };
-  const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, asked, looked));
+  const { invoked, person, commandContext } = command;
+  const targets = await readTargets(command);
+  if (isRefusal(targets)) return targets;
+  const context = { person, now: commandContext.requestedAt, dryRun: false };
+  const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
   return decision.kind === "deny"
-    ? deniedCommand(commandDeps, understood, decision)
-    : withExpiredGroupsNote(deps, await answerFor(commandDeps, understood), { person, action: invoked.action });
+    ? deniedCommand(commandDeps, command, decision)
+    : withExpiredGroupsNote(deps, await answerFor(commandDeps, command), { person, action: invoked.action });
 }
 
 export function noteRead(
@@ -57,7 +57,7 @@ async function readTargets({
   return (await action.looksAt?.(pickPorts(ports, action.needs), args)) ?? null;
 }
 
-/** Without what is private to others. */
+/** Leaves out requests that are private to others. */
 async function answerFor({ deps }: CommandDeps, context: ReadContext): Promise<Message | Refusal> {
   if (!context.invoked.action.needs.some((port) => returnsRequests(deps, port))) return buildAnswer(context);
   const left = new Set<string>();
@@ -92,6 +92,6 @@ export function deniedCommand(
   const isWide = target?.kind === "everything" || target?.kind === "cluster";
   const endsText = isWide && Object.values(params).some(({ target: spec }) => spec?.endsText);
   const takesPlace = params.namespace?.isTypedOnly === true && invoked.invocation.args.namespace === undefined;
-  const narrower = endsText ? examples[0] : takesPlace ? examples.find((one) => one.includes(" -n ")) : undefined;
+  const narrower = endsText ? examples[0] : takesPlace ? examples.find((text) => text.includes(" -n ")) : undefined;
   return refuseDenied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
 }

@@ -68,21 +68,21 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   return reply.kind === "refusal" ? withHints(commandDeps, { input, parsed }, reply) : reply;
 }
 
-type Typed = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
+type ParsedInput = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
 
-async function withHints({ deps }: CommandDeps, { input, parsed }: Typed, reply: Reply): Promise<Reply> {
+async function withHints({ deps }: CommandDeps, { input, parsed }: ParsedInput, reply: Reply): Promise<Reply> {
   if (reply.kind !== "refusal" || input.origin.surface === "form" || input.document !== null) return reply;
-  const said = await withAwaitedApproval(
+  const why = await withAwaitedApproval(
     deps.policyFile,
     isRefusal(parsed) ? undefined : parsed.action.system,
     reply.refusal,
   );
-  return refusal(withoutGuessedChange(parsed, withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, said)));
+  return refusal(withoutGuessedChange(parsed, withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, why)));
 }
 
 async function otherReply(
   commandDeps: CommandDeps,
-  typed: Typed,
+  typed: ParsedInput,
   code: Failed["code"],
   refused: Refuse,
 ): Promise<Reply | null> {
@@ -100,7 +100,7 @@ async function replyToParsed(commandDeps: CommandDeps, input: CommandInput, pars
   const { origin } = input;
   if (isRefusal(parsed))
     return (
-      (await otherReply(commandDeps, { input, parsed }, parsed.code, async (said) => refusal(said))) ?? refusal(parsed)
+      (await otherReply(commandDeps, { input, parsed }, parsed.code, async (why) => refusal(why))) ?? refusal(parsed)
     );
   const person = await deps.people.person(origin.account.userId);
   if (isRefusal(person))
@@ -110,30 +110,30 @@ async function replyToParsed(commandDeps: CommandDeps, input: CommandInput, pars
 }
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
-export async function replyAs(commandDeps: CommandDeps, input: CommandInput, asked: Asked): Promise<Reply> {
-  return replyToSignInAgain(commandDeps.deps, asked.person, await replyToPerson(commandDeps, input, asked));
+export async function replyAs(commandDeps: CommandDeps, input: CommandInput, sender: Actor): Promise<Reply> {
+  return replyToSignInAgain(commandDeps.deps, sender.person, await replyToPerson(commandDeps, input, sender));
 }
 
-type Asked = Pick<ResolvedCommand, "parsed" | "person">;
+type Actor = Pick<ResolvedCommand, "parsed" | "person">;
 
-async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { parsed, person }: Asked): Promise<Reply> {
+async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { parsed, person }: Actor): Promise<Reply> {
   const { deps } = commandDeps;
   const { origin } = input;
   const where = { userId: origin.account.userId, person, input };
   const channel = await deps.people.channel(origin.channelId);
   if (isRefusal(channel)) return recordedRefusal(commandDeps, parsed, where, channel);
-  const refused: Refuse = (said) => recordedRefusal(commandDeps, parsed, where, said);
+  const refused: Refuse = (why) => recordedRefusal(commandDeps, parsed, where, why);
   const otherReading = (code: Failed["code"]) => otherReply(commandDeps, { input, parsed }, code, refused);
-  const never = checkEverAllowed(deps, parsed.action, person);
-  if (never !== null) return (await otherReading(never.code)) ?? refused(never);
-  const untimely = await checkReason(deps, parsed, { input, person });
-  if (untimely !== null) return refusal(untimely);
+  const denied = checkEverAllowed(deps, parsed.action, person);
+  if (denied !== null) return (await otherReading(denied.code)) ?? refused(denied);
+  const badReason = await checkReason(deps, parsed, { input, person });
+  if (badReason !== null) return refusal(badReason);
   const meant = guessingIn(commandDeps)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
   if (meant !== null) return meant;
   const commandContext = await buildCommandContext(deps, input, { parsed, person, channel });
   if (isRefusal(commandContext)) return recordedRefusal(commandDeps, parsed, where, commandContext);
   const hidden = await findHidden(deps, parsed, commandContext);
-  // Privacy takes from nobody the right to stop something. A change would name it on a card.
+  // Anybody may stop something, even if it is private. A change is refused, because its card would name it.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(commandDeps, parsed, where, privateRefusal(hidden));
   const scope = await findDefaultScope(deps, origin, {
@@ -149,16 +149,16 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
     : invoke(ports.clusters, settled, context));
-  const asking = { input, person, parsed, context };
+  const partial = { input, person, parsed, context };
   const forms = firstResult(deps, (feature) => feature.forms);
-  const orForm = (run: () => Promise<Reply>) => forms?.orForm(commandDeps, asking, run) ?? run();
+  const orForm = (run: () => Promise<Reply>) => forms?.orForm(commandDeps, partial, run) ?? run();
   if (isRefusal(invoked))
     return (
       (await otherReading(invoked.code)) ??
-      (await forms?.askForMissing(commandDeps, asking, invoked)) ??
+      (await forms?.askForMissing(commandDeps, partial, invoked)) ??
       refused(invoked)
     );
-  const understood = {
+  const command = {
     input,
     person,
     ports,
@@ -170,13 +170,13 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
   };
   switch (parsed.action.kind) {
     case "read":
-      return read(commandDeps, understood);
+      return read(commandDeps, command);
     case "change":
-      return orForm(() => handleChange(commandDeps, understood));
+      return orForm(() => handleChange(commandDeps, command));
     case "own":
       return hidden === null
-        ? orForm(() => runImmediate(commandDeps, understood))
-        : withoutDetails(await runImmediate(commandDeps, understood), parsed.action.name, hidden);
+        ? orForm(() => runImmediate(commandDeps, command))
+        : withoutDetails(await runImmediate(commandDeps, command), parsed.action.name, hidden);
   }
 }
 
@@ -193,30 +193,30 @@ type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclu
 async function readDocument(
   commandDeps: CommandDeps,
   parsed: Parsed,
-  said: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
+  source: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
 ): Promise<WithDocument> {
   const key = Object.entries(parsed.action.params).find(([, param]) => param.place === "document")?.[0];
   if (key === undefined) return { kind: "parsed", parsed };
-  const { document, text } = said.input;
+  const { document, text } = source.input;
   const { documentForm, name: verb } = parsed.action;
   if (document === null && documentForm !== undefined) return { kind: "form", form: { ...documentForm, verb, text } };
-  if (document === null) return { kind: "form", form: manifestForm(commandDeps.deps, parsed, said.context, text) };
+  if (document === null) return { kind: "form", form: manifestForm(commandDeps.deps, parsed, source.context, text) };
   const found = await commandDeps.credentialsIn(document.text);
   const leak = credentialRefusal(documentForm === undefined ? "manifest" : key, found);
   if (leak !== null)
-    return reportCredential(commandDeps.deps, said.input.origin, { command: verb, refusal: leak, by: said.person });
+    return reportCredential(commandDeps.deps, source.input.origin, { command: verb, refusal: leak, by: source.person });
   return { kind: "parsed", parsed: { ...parsed, typed: { ...parsed.typed, [key]: document.text } } };
 }
 
-async function read(commandDeps: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+async function read(commandDeps: CommandDeps, command: ResolvedCommand): Promise<Reply> {
   const { deps } = commandDeps;
-  let answer = await answerAs(commandDeps, understood);
+  let answer = await answerAs(commandDeps, command);
   const code = isRefusal(answer) ? answer.code : answer.isEmpty && "no-metrics";
-  const meant = code ? await understood.otherReading?.(code) : null;
+  const meant = code ? await command.otherReading?.(code) : null;
   if (meant) return meant;
-  noteRead(commandDeps, understood, answer);
+  noteRead(commandDeps, command, answer);
   for (const { afterRead } of deps.features)
-    if (afterRead !== undefined) answer = await afterRead(deps, understood, answer);
+    if (afterRead !== undefined) answer = await afterRead(deps, command, answer);
   if (isRefusal(answer)) return refusal(answer);
-  return { kind: "message", message: answer, audience: understood.commandContext.isShared ? "channel" : "asker" };
+  return { kind: "message", message: answer, audience: command.commandContext.isShared ? "channel" : "asker" };
 }

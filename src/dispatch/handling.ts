@@ -121,7 +121,7 @@ export interface StepDone {
   readonly request: Request;
 }
 
-/** A line that can't be taken as typed. */
+/** A command line that can't be run as typed. */
 export interface Failed {
   readonly input: CommandInput;
   readonly parsed: Parsed | Refusal;

@@ -16,13 +16,15 @@ type WithFeatures = Pick<Deps, "features">;
 
 /** Finds the verb of a stored request. */
 export function findVerb({ verbs, features }: Pick<Deps, "verbs" | "features">, name: string): AnyAction | undefined {
-  return verbs.get(name) ?? features.flatMap((feature) => feature.internalVerbs ?? []).find((one) => one.name === name);
+  return (
+    verbs.get(name) ?? features.flatMap((feature) => feature.internalVerbs ?? []).find((verb) => verb.name === name)
+  );
 }
 
 export async function withFacts(deps: Deps, question: Question): Promise<Question> {
-  let known = question;
-  for (const { facts } of deps.features) if (facts !== undefined) known = await facts(deps, known);
-  return known;
+  let result = question;
+  for (const { facts } of deps.features) if (facts !== undefined) result = await facts(deps, result);
+  return result;
 }
 
 /** Returns the first feature's refusal, or null. */
@@ -60,11 +62,11 @@ export async function beforeChange(
 export async function executeInFeature(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<RunbookChange>,
+  step: ChangeStep<RunbookChange>,
 ): Promise<StepDone | CutShort> {
-  const { kind } = one.change;
+  const { kind } = step.change;
   const executor = firstResult(execution.deps, ({ changes }) => changes?.[kind]);
-  if (executor !== undefined) return executor(execution, request, one);
+  if (executor !== undefined) return executor(execution, request, step);
   return { kind: "stopped", outcome: "failed", message: `This bot has no feature that executes a “${kind}” change.` };
 }
 

@@ -1,4 +1,4 @@
-// Says whose text may be interpreted, shows what it was read as, and gives a misspelled change no button.
+// Decides whose text may be interpreted, shows how it was read, and removes the buttons of a misspelled change.
 
 import { code, type Message } from "../core/messages/message.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
@@ -11,15 +11,15 @@ import type { Parsed } from "./parse/parsed.ts";
 export const mayGuess = ({ isFromPerson, origin }: CommandInput): boolean =>
   isFromPerson === true && origin.surface !== "form";
 
-/** The parser takes some questions for commands, and of their subject only the first word. */
+/** The parser reads some questions as commands, and uses only the first word of their subject. */
 export const isQuestion = (text: string): boolean => /^\W*(?:why|what|whats|is|are)\b/i.test(text);
 
 /** Shows which command an answer came from, so that people can check it and learn it. */
 export function withCommandShown(reply: Reply, text: string, parsed: Parsed | Refusal): Reply {
   if (reply.kind !== "message") return reply;
-  const isAsked = !isRefusal(parsed) && parsed.action.name !== "why" && isQuestion(text);
+  const wasQuestion = !isRefusal(parsed) && parsed.action.name !== "why" && isQuestion(text);
   const ran =
-    reply.ran ?? (isAsked ? commandText(parsed.action, parsed.typed, { ...parsed, place: parsed }) : undefined);
+    reply.ran ?? (wasQuestion ? commandText(parsed.action, parsed.typed, { ...parsed, place: parsed }) : undefined);
   if (ran === undefined) return reply;
   const { parts } = reply.message;
   const shown: Message = { ...reply.message, parts: [{ kind: "small", text: [code(`/ops ${ran}`)] }, ...parts] };

@@ -13,7 +13,7 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invoca
   return `waiting for a replica of another version: this one does not know this “${invocation.verb}”`;
 }
 
-/** An older replica would plan another verb's Helm upgrade again as a patch, so such a plan counts one higher. */
+/** An older replica would replan another verb's Helm upgrade as a patch, so such a plan's schema is one higher. */
 export function planSchema({ name, schema = 1 }: AnyAction, changes: readonly PlannedChange[]): number {
   return name !== helmUpgradeVerb && releaseIn(changes)?.action === "upgrade" ? schema + 1 : schema;
 }

@@ -1,4 +1,4 @@
-// Gathers the functions that word a request's cards, notices and audit lines, for `Deps`.
+// Collects the functions that build a request's cards, notices and audit lines, for `Deps`.
 
 import { troubleNotice } from "./after-change/notice.ts";
 import { autoUndoNotice } from "./auto-undo/notice.ts";

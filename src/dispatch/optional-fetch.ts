@@ -57,7 +57,7 @@ async function decide(
   { invoked, commandContext, runbook }: PlanContext,
 ): Promise<Decision | Refusal> {
   const { person, requestedAt: now, reason = null } = commandContext;
-  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
-  const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
+  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
+  const question = await withIncidents(deps, base, typedIn(commandContext, invoked.action.name));
   return isRefusal(question) ? question : decideNow(deps, question);
 }

@@ -8,19 +8,19 @@ import { withoutColours } from "../text/without-colours.ts";
 const validationResultPattern =
   /["'](?:(?:partial_)?unexpected_(?:list|counts|rows|index_list)|expectation_(?:config|type)|exception_info|evaluated_(?:expectations|validations)|great_expectations_version)\\*["']: ?|^\s+["']result_url["']:/;
 /** A line of a pretty-printed document. */
-const ofDocument = /^\s+(?:["'{}[\]\d-]|true|false|null|NaN|Infinity)|^[{}[\]],?\s*$/;
+const documentLinePattern = /^\s+(?:["'{}[\]\d-]|true|false|null|NaN|Infinity)|^[{}[\]],?\s*$/;
 
 export const leftOut = "(A validation result is left out: it may hold rows. To see its score: /ops quality)";
 
 export const isValidationResultLine = (line: string): boolean => validationResultPattern.test(withoutColours(line));
 /** Only the log's other lines show whether the document is a validation result. */
-export const isJsonDocumentLine = (line: string): boolean => ofDocument.test(withoutColours(line));
+export const isJsonDocumentLine = (line: string): boolean => documentLinePattern.test(withoutColours(line));
 
 export function withoutRows(log: string): string {
   if (!/unexpected_|expectation|exception_info|result_url/.test(log)) return log;
   const lines = log.split("\n");
   const plain = lines.map(withoutColours);
   if (!plain.some((line) => validationResultPattern.test(line))) return log;
-  const isHidden = plain.map((line) => validationResultPattern.test(line) || ofDocument.test(line));
+  const isHidden = plain.map((line) => validationResultPattern.test(line) || documentLinePattern.test(line));
   return lines.flatMap((line, at) => (!isHidden[at] ? [line] : isHidden[at - 1] ? [] : [leftOut])).join("\n");
 }

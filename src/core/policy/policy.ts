@@ -168,7 +168,7 @@ export interface GroupConfig {
   readonly isFormer?: true;
 }
 
-/** The policy as loaded; only `approvals` reads its insides. */
+/** The loaded policy. Only `approvals` reads its fields. */
 export interface Policy {
   readonly digest: Digest;
   /** The traits that the bot's verbs declare. They are outside the digest. */
@@ -197,7 +197,7 @@ export interface Rule {
     | { readonly kind: "allow" }
     | { readonly kind: "deny"; readonly reason: string }
     | { readonly kind: "approvals"; readonly requirement: Requirement };
-  /** Names a rule that no longer counts where this one matches. */
+  /** Names a rule that is ignored where this one matches. */
   readonly replaces: string | null;
   /** Where the rule matches, a request that exceeds one of these limits is denied. */
   readonly limits?: Limits;

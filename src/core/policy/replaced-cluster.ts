@@ -17,11 +17,11 @@ export function findReplacedCluster(
 }
 
 export function formatReplaced({ cluster, accepted, answered, knownAs }: ReplacedCluster): string {
-  const what =
+  const mismatch =
     accepted === ""
       ? `The cluster that answers as ${cluster} has not been accepted: its kube-system has the uid ${answered}.`
       : `Another cluster answers as ${cluster}: its kube-system has the uid ${answered}, and the accepted one has ${accepted}.`;
-  return knownAs === null ? what : `${what} It is the cluster ${knownAs}.`;
+  return knownAs === null ? mismatch : `${mismatch} It is the cluster ${knownAs}.`;
 }
 
 /** The command to use when nobody can approve. */

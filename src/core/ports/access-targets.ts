@@ -50,10 +50,7 @@ export interface OpenedTarget extends AccessTarget {
 
 export interface Membership {
   readonly isMember: boolean;
-  /**
-   * A sentence if the person is also a member another way (a parent team, a rule), which can't be ended here. Otherwise
-   * "".
-   */
+  /** Describes any other way in which the person is a member (a parent team, a rule), which can't be ended here, or "". */
   readonly otherwise: string;
 }
 

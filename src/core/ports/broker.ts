@@ -64,7 +64,7 @@ export interface Broker {
   respond(subject: string, answer: (text: string) => Promise<string>, signal: AbortSignal): Promise<void>;
   /** Creates the bucket, unless it exists. */
   makeBucket(bucket: string): Promise<void>;
-  /** null also where there is no such bucket. */
+  /** Returns null if the key or the bucket does not exist. */
   get(bucket: string, key: string): Promise<Entry | null>;
   /** Compare-and-set: false where the key is not at `after.revision`. 0 is the revision of a key that was never written. */
   set(bucket: string, key: string, after: Entry): Promise<boolean>;

@@ -7,10 +7,7 @@ import type { SystemPlace, TypedArgs } from "../verbs/context.ts";
 import type { Target } from "../verbs/params.ts";
 
 export interface Checks {
-  /**
-   * Returns null if the policy lets the reader run this read in these scopes. Otherwise a sentence that names no
-   * object.
-   */
+  /** Returns null if the policy allows the reader this read in these scopes, or else a sentence that names no object. */
   denies(verb: string, places: readonly (Target | SystemPlace)[], args?: TypedArgs): string | null;
   /** The facts about pods and rights that a plan would show if it created the object. */
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];

@@ -58,7 +58,7 @@ export interface Cluster {
 
   /** All kinds that the server serves, from discovery; kept for a minute, and looked up again for an unknown word. */
   kinds(): Promise<readonly Kind[] | Refusal>;
-  /** By plural, singular, short name, kind or `resource.group`; refuses with the nearest. */
+  /** Finds a kind by plural, singular, short name, kind or `resource.group`. A refusal suggests the nearest names. */
   kindOf(word: string): Promise<Kind | Refusal>;
   /** The kind of a manifest's apiVersion and kind; refuses when the cluster does not serve it. */
   kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal>;
@@ -99,7 +99,7 @@ export interface Cluster {
   table(query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal>;
   logs(query: LogQuery): Promise<LogText | Refusal>;
   /** Pods' or nodes' usage; refuses with `no-metrics` where the metrics API is missing. */
-  usage(what: "pods" | "nodes", namespace: string | null): Promise<readonly Usage[] | Refusal>;
+  usage(resource: "pods" | "nodes", namespace: string | null): Promise<readonly Usage[] | Refusal>;
   /**
    * Checks whether the subject, with its role, has the access. Sends a (Self)SubjectAccessReview each time. It is only
    * a preview: the real call decides.
@@ -126,7 +126,7 @@ export interface Cluster {
    * it is bound to. Each call issues a new one. It goes only to its holder, is stored only encrypted, and is never
    * logged.
    */
-  tokenFor(wanted: TokenSpec): Promise<IssuedToken | Refusal>;
+  tokenFor(spec: TokenSpec): Promise<IssuedToken | Refusal>;
 
   /**
    * Returns the cached workloads and pods that the caller may list, without waiting. Returns null while no cache is
@@ -138,7 +138,7 @@ export interface Cluster {
    * list nothing.
    */
   loadOverview(scope: OverviewScope): Promise<Overview | null | Refusal>;
-  /** From a watch that the first call starts. null while there is none, or the caller may not list them: then ask `list`. */
+  /** Reads from a watch that the first call starts. Use `list` if it returns null: no watch yet, or the caller may not list them. */
   watchedApps(kind: Kind, namespace: string | null): Promise<readonly AppRow[] | null>;
   /** Returns the changes that the watches saw in the last day, limited to what the caller may list. */
   changes(query: ChangesQuery): Promise<SeenChanges | Refusal>;
@@ -164,13 +164,13 @@ export interface Cluster {
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**
    * Watches a goal with the caller's role until it is reached, it fails or the signal aborts. Reports progress as it
-   * changes. An object that was deleted and recreated is never watched. `seen` gets each state that is judged.
+   * changes. An object that was deleted and recreated is never watched. `onState` gets each state that is judged.
    */
   follow(
     goal: WatchedGoal,
     signal: AbortSignal,
     progress: (step: Progress) => void,
-    seen?: (object: KubeObject) => void,
+    onState?: (object: KubeObject) => void,
   ): Promise<GoalOutcome>;
   /**
    * Identifies the cluster whatever its address, by the uid of its kube-system namespace. Refuses with
@@ -267,7 +267,7 @@ export interface IssuedToken {
   /** The server's address for a client and, below, its CA in PEM (null: the default CAs). */
   readonly server: string;
   readonly certificateAuthority: string | null;
-  /** The name that its certificate has, where that is not the address's. */
+  /** The name in the server's certificate, if it differs from the address. */
   readonly tlsServerName?: string;
   readonly proxyUrl?: string;
 }

@@ -4,7 +4,7 @@ import type { CommitChange } from "../records/git.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Clusters } from "./clusters.ts";
 
-/** `clusters` are the requester's. */
+/** `clusters` use the requester's rights. */
 export interface CommitUndos {
   /** Before the commit is made: whether its undo could be merged within the window, and synced alone. */
   checkPossible(clusters: Clusters, change: CommitChange, windowMs: number): Promise<Refusal | null>;

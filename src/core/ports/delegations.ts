@@ -21,12 +21,12 @@ export interface Delegations {
    * Records the delegation and notifies both people. Refuses with `cannot-lend` for a group that the person is not in,
    * too long a time or themselves; with `not-a-member` for a non-member; and with `already-so` for a duplicate.
    */
-  delegate(lend: DelegationRequest): Promise<Delegation | Refusal>;
+  delegate(request: DelegationRequest): Promise<Delegation | Refusal>;
   /**
    * The delegator or the delegate may end it. Refuses with `no-delegation` if it has ended, and with `not-yours` for
    * anybody else.
    */
   revoke(id: DelegationId, by: Person): Promise<Delegation | Refusal>;
-  /** The longest time that may be lent for. */
+  /** The longest duration of a delegation. */
   readonly maxMs: number;
 }

@@ -104,16 +104,16 @@ export interface GitRepository {
   withTree<T>(commit: string, use: (directory: string) => Promise<T>): Promise<T | Refusal>;
   /** null: there is no such file. Refuses one that is not UTF-8. A byte order mark and the line ends stay. */
   readFile(commit: string, path: string): Promise<string | null | Refusal>;
-  /** The commits that `to` has and `from` has not, newest first. Empty if `from` contains `to`. */
+  /** Lists the commits that are in `to` but not in `from`, newest first. Empty if `from` contains `to`. */
   commitsBetween(from: string, to: string): Promise<CommitList | Refusal>;
 
   /**
-   * Why the bot could not merge a pull request into the branch within this time without a person, or can't tell. null: at
-   * most checks stand in the way.
+   * Returns why the bot could not merge a pull request into the branch in this time without a person, or why it can't tell.
+   * Returns null if only checks could block the merge.
    */
   mergeObstacle(branch: string, withinMs: number): Promise<string | null | Refusal>;
 
-  /** Where the host can't bind the parent, a push at the last moment shows in the answer's `parents`. */
+  /** If the host can't enforce the parent, a concurrent push shows in the answer's `parents`. */
   commit(commit: NewCommit, deadlineMs: number): Promise<HostAnswer<CommitInfo>>;
   /** Only for branches that the bot has created. A branch that is gone counts as done. */
   deleteBranch(branch: string): Promise<HostAnswer<null>>;

@@ -98,7 +98,7 @@ export interface Helm {
    * The release after this upgrade. Writes nothing. Refuses if the running version of the chart does not give the stored
    * manifest with unchanged values, or if two renders differ.
    */
-  render(head: RevisionHead, wanted: WantedUpgrade): Promise<RenderedRelease | Refusal>;
+  render(head: RevisionHead, upgrade: WantedUpgrade): Promise<RenderedRelease | Refusal>;
   /**
    * Runs Helm to completion with the caller's role, and returns its redacted error or null. Only `history` shows what
    * was stored. A second rollback or upgrade for the same change writes nothing; a second test runs again.

@@ -56,7 +56,7 @@ export type Renewal = (
   /** Only a new sign-in helps: the token is invalid, or the answer is about somebody else or incomplete. */
   | { readonly kind: "refused"; readonly message: string }
 ) & {
-  /** The one to use next. The provider may have replaced it, whatever the outcome. */
+  /** The token to use next. The provider may have replaced it, whatever the outcome. */
   readonly refreshToken: string;
 };
 
@@ -77,7 +77,7 @@ export interface IdentityProvider {
    * is refused by the provider.
    */
   finish(
-    cameBackTo: URL,
+    callbackUrl: URL,
     secrets: SignInSecrets,
     redirectUri: string,
     demands: SignInDemands,

@@ -33,10 +33,8 @@ export interface Bookmark {
  * names the missing scope or workspace setting.
  */
 export interface IncidentChannels {
-  /**
-   * Reuses a channel of that name and kind that the bot created after `since`. `taken`: another channel has the name.
-   */
-  create(wanted: {
+  /** Reuses a channel of that name and kind that the bot created after `since`. `taken`: another channel has the name. */
+  create(spec: {
     readonly name: string;
     readonly isPrivate: boolean;
     readonly since: number;

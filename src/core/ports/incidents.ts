@@ -41,9 +41,9 @@ export interface IncidentReads {
   withOpenFollowUps(owner: string | null, limit: number): Promise<readonly Incident[]>;
   /** Returns the entries with this key from all incidents. */
   entries(key: string): Promise<readonly TimelineEntry[]>;
-  /** The starts of these alerts that have not ended. */
+  /** Returns the occurrences of these alerts that have not ended. */
   firing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
-  /** All starts of these alerts in ongoing incidents. */
+  /** Returns all occurrences of these alerts in ongoing incidents. */
   inOngoing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
   alerts(keys: readonly string[]): Promise<readonly KnownAlert[]>;
   alertsOf(incident: string): Promise<readonly KnownAlert[]>;

@@ -42,7 +42,7 @@ export interface Ports {
   readonly prices: PriceList;
   /** For the planner, not for verbs. Absent: no change is a commit. */
   readonly gitOwner?: Owner;
-  /** Likewise. Absent: no edit is a Helm upgrade. */
+  /** For the planner, not for verbs. Absent: no edit is a Helm upgrade. */
   readonly helmOwner?: Owner;
   /** For automatic undos, not for verbs. Absent: no commit has one. */
   readonly commitUndos?: CommitUndos;

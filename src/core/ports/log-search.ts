@@ -14,7 +14,7 @@ export interface LogSearchQuery {
   readonly namespace: string | null;
   /** null where the server has no cluster label. */
   readonly cluster: ClusterMatcher | null;
-  /** A pattern for whole pod names, from `podsOf` in src/kubernetes/pod-names.ts. null matches all pods. */
+  /** A pattern for whole pod names, from src/kubernetes/pod-names.ts. null matches all pods. */
   readonly pods: string | null;
   readonly fromMs: number;
   /** The exclusive end of the time range. */

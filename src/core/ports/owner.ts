@@ -14,7 +14,7 @@ export interface DryRunDraft {
 
 export interface OwnerInput {
   readonly invocation?: Invocation | undefined;
-  /** Their `before` is what the cluster has. */
+  /** The `before` of each edit is the value in the cluster. */
   readonly edits: Edits;
   /** The call that makes the edits in the cluster, or the verb's refusal where the cluster leaves nothing to do. */
   readonly direct: DryRunDraft | Refusal;
@@ -23,11 +23,11 @@ export interface OwnerInput {
    * `draft.edits` then start from those. Its one change goes from the owner's values to the new ones, and is never sent.
    */
   readonly decideFrom: (declared: Declared) => Promise<DryRunDraft | Refusal>;
-  /** As the verb sees them. */
+  /** The same view of the clusters that the verb has. */
   readonly clusters: Clusters;
   readonly commandContext: CommandContext;
   readonly digestKey: string;
 }
 
-/** Returns its own draft, or a refusal with a way out. null: it does not own these fields. */
+/** Returns the owner's draft, or a refusal that suggests an alternative. Returns null if it does not own these fields. */
 export type Owner = (input: OwnerInput) => Promise<DryRunDraft | Refusal | null>;

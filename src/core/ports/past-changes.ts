@@ -9,7 +9,7 @@ export interface PastChange {
   readonly state: RequestState;
   /** " in inc-1 by r-4k7m2qx", to follow a verb. Empty for a private request. */
   readonly credit: string;
-  /** The check after it found things worse. */
+  /** The check after the change found that it made things worse. */
   readonly isWorse?: boolean;
   /** Its automatic undo has run. */
   readonly isUndone?: boolean;

@@ -5,7 +5,7 @@ import type { SendOutcome } from "./effects.ts";
 
 export interface Pipelines {
   /** Queries the system each time. Returns null if the result is unknown, or the repository is not configured. */
-  result(wanted: CiCondition, commit: Commit | undefined): Promise<CiResult | null>;
+  result(condition: CiCondition, commit: Commit | undefined): Promise<CiResult | null>;
   /** null where no environment is protected. */
   readonly gate: Gate | null;
 }

@@ -44,11 +44,11 @@ export interface Leftovers {
   readonly delegations: number;
   /** Digests of people for whom nothing waits. */
   readonly digests: number;
-  /** Messages that were given up. */
+  /** Messages that the bot gave up sending. */
   readonly unsent: number;
   /** Records of where messages were posted. That of a request's card stays as long as the request. */
   readonly sent: number;
-  /** Ended ones without open follow-ups, each with its timeline, reports and alerts. */
+  /** Ended incidents without open follow-ups, each with its timeline, reports and alerts. */
   readonly incidents: number;
 }
 

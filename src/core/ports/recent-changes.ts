@@ -11,7 +11,7 @@ export const recentChangeKinds = [
   "changed",
   /** `from` and `to` are images. */
   "image",
-  /** The pod template, but for its images. */
+  /** The pod template changed, apart from its images. */
   "template",
   "restarted",
   /** `from` and `to` are numbers of replicas; `from` is absent where it was not seen. */

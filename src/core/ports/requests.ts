@@ -84,8 +84,7 @@ export interface PolicyView {
 }
 
 export interface AuditView {
-  /** Returns what people did, one sentence each. A request id alone returns that request's whole history. */
-  /** With `kept` where the search went through all that there is, and that is less than was asked for. */
+  /** Returns what people did, or a request's whole history for a lone id. `kept` is set if the log begins after the asked time. */
   search(question: AuditQuestion): Promise<AuditAnswer & { readonly kept?: KeptSince }>;
   /** Verifies the whole log and its checkpoints. Returns a sentence and the counts. */
   verify(): Promise<{ readonly ok: boolean; readonly message: string; readonly records: number }>;

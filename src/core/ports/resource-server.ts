@@ -5,7 +5,7 @@ import type { Subject } from "../person.ts";
 import type { Bearer } from "./agents.ts";
 
 export interface ResourceServer {
-  /** The metadata. */
+  /** The routes that serve the OAuth metadata. */
   readonly routes: Route[];
   /**
    * Returns the token's bearer, or an error response (it has `status`). With `query`, a token in the URL is refused

@@ -11,7 +11,7 @@ export interface SignalPlace {
   /** null: the whole cluster. */
   readonly namespace: string | null;
   readonly workload: string | null;
-  /** A pattern for whole pod names, from `podsOf` in src/kubernetes/pod-names.ts. null matches all pods. */
+  /** A pattern for whole pod names, from src/kubernetes/pod-names.ts. null matches all pods. */
   readonly pods: string | null;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -25,9 +25,7 @@ export interface Signal {
   readonly since: number | null;
   /** The object that the signal names, or null for the whole scope. */
   readonly on: { readonly kind: string; readonly namespace: string; readonly name: string } | null;
-  /**
-   * `alert`: an alert fires. `symptom`: something that users notice. `throttling`: a container waits at its CPU limit.
-   */
+  /** `alert`: an alert fires. `symptom`: something that users notice. `throttling`: a container waits at its CPU limit. */
   readonly kind: "alert" | "symptom" | "throttling";
   /** For a symptom: requests are slow. */
   readonly isSlow?: true;

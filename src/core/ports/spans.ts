@@ -12,7 +12,7 @@ type SpanName =
   | "verification"
   | "recovery";
 
-interface SpanOf {
+interface SpanInfo {
   readonly name: SpanName;
   /** The request, if it is known from the start. The span then joins that request's trace, in every process. */
   readonly request: RequestId | null;
@@ -22,7 +22,7 @@ interface SpanOf {
 
 export interface Spans {
   /** Runs the work in a span and passes on its result or error. It never throws an error of its own. */
-  within<T>(span: SpanOf, work: () => Promise<T>): Promise<T>;
+  within<T>(span: SpanInfo, work: () => Promise<T>): Promise<T>;
 }
 
 /** For when tracing is off. */

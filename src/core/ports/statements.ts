@@ -24,7 +24,7 @@ export interface ServiceSettings {
 export interface Statements {
   /** The public keys that verify statements. */
   jwks(purpose: "approval" | "refusal"): JsonObject;
-  /** As accepted now; null while the service is off. */
+  /** Returns the accepted settings, or null while the service is off. */
   settings(): ServiceSettings | null;
   /** A compact JWS. Only an approval is signed with the key for approvals. */
   sign(claims: JsonObject & { readonly decision: Outcome }): Promise<string>;

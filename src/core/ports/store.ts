@@ -321,7 +321,7 @@ export interface StoredLine {
 export type OutboxClaim = "refused" | "claimed" | "taken-over";
 
 export interface MarkSentOptions {
-  /** For a living message: updates that were queued meanwhile may now be sent. */
+  /** For a message that is updated in place (`living`): updates that were queued meanwhile may now be sent. */
   readonly living: boolean;
   /** It was posted where no message of its key was before. */
   readonly isNew: boolean;
@@ -352,7 +352,7 @@ export interface OutboxReads {
    */
   claim(ids: readonly number[], until: number): Promise<OutboxClaim>;
   /** Marks these rows as sent in one message, which is remembered under each row's key. */
-  markSent(ids: readonly number[], sent: SentMessage, how: MarkSentOptions): Promise<void>;
+  markSent(ids: readonly number[], sent: SentMessage, options: MarkSentOptions): Promise<void>;
   /** Retries at that time. A newer row of the same living message waits as long, and shares its `doubtUntil`. */
   markLater(
     row: Pick<OutboxRow, "id" | "key" | "living">,

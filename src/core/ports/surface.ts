@@ -131,7 +131,7 @@ export interface Forms {
   /** The form of the verb in `text`, filled in with `values`. */
   open(input: CommandInput): Promise<Reply>;
   /** The options of a `search` field that match `query`, as far as the person may read them. */
-  suggest(origin: Origin, wanted: Suggestion): Promise<readonly FieldOption[]>;
+  suggest(origin: Origin, suggestion: Suggestion): Promise<readonly FieldOption[]>;
 }
 
 export interface Suggestion {
@@ -189,8 +189,8 @@ export interface Surface {
   /** Buttons other than votes; `value` is as the bot rendered it. */
   press(origin: Origin, action: string, value: string, card: CardOrigin): Promise<Reply>;
   home(account: SlackAccount): Promise<Message | Refusal>;
-  /** An answer with these values in its vote buttons stays in a conversation. Its buttons work from now on. */
+  /** Reports that an answer with these vote button values stays in a conversation. Its buttons work from then on. */
   answerPosted(place: CardOrigin, values: readonly string[], announces?: RequestId): Promise<void>;
   /** A post of the bot was edited or deleted by somebody else. */
-  postAltered(channelId: string, ts: string, how: "edited" | "deleted", byUserId: string | null): Promise<void>;
+  postAltered(channelId: string, ts: string, change: "edited" | "deleted", byUserId: string | null): Promise<void>;
 }

@@ -45,7 +45,7 @@ export interface AccessConfig {
   readonly namespace: string;
   /** Groups whose members may end any grant. */
   readonly admins: readonly GroupName[];
-  /** The configuration's, which names the label of grants. */
+  /** The installation's name from the configuration, which is used in the label of grants. */
   readonly installation?: string;
 }
 
@@ -132,9 +132,7 @@ export interface Grant {
   readonly notBefore: number | null;
   /** The binding's creationTimestamp, by the cluster's clock. */
   readonly activeAt: number | null;
-  /**
-   * For a token grant, the token's expiry as the API server reported it. Never later than `activeAt` plus the length.
-   */
+  /** For a token grant, the token's expiry as the API server reported it. Never later than `activeAt` plus the length. */
   readonly endsAt: number | null;
   /** How, by whom and when it was ended, or null until then. `by` is null if it ended by itself. */
   readonly ending: {

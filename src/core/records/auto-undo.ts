@@ -6,7 +6,7 @@ import type { Requirement } from "../policy/policy.ts";
 import type { StepQuestion } from "../policy/question.ts";
 import type { RiskFact } from "../policy/risk.ts";
 
-/** What an undo says whose window ended without a sign of harm. */
+/** The message for an undo whose window ended without a sign of harm. */
 export const expiredUnused = "The undo expired unused.";
 
 /** The plan of the undo, made for the object as the change will leave it. It holds none of the object's other fields. */
@@ -27,12 +27,12 @@ export interface PlannedUndo {
   readonly left: WorkloadState;
 }
 
-/** What people write in a workload. */
+/** A summary of the fields that people write in a workload. */
 export interface WorkloadState {
-  /** Of its labels, its annotations, and its spec without the replicas. */
+  /** The digest of its labels, its annotations, and its spec without the replicas. */
   readonly digest: Digest;
   readonly replicas: number;
-  /** Of a Deployment; otherwise 0. */
+  /** A Deployment's revision, or 0 for other kinds. */
   readonly revision: number;
   /** Its full name, where an owner makes the change. Absent: the plan has no other object. */
   readonly object?: string;
@@ -43,7 +43,7 @@ export interface LeftState extends WorkloadState {
   readonly since?: number;
 }
 
-/** Stored with the claim of the change, so that none is written without it. */
+/** The undo's state. It is stored when the change is claimed, so that no change is written without it. */
 export type AutoUndo =
   /** `isDelayed`: it is due, and could not be requested at once. */
   | { readonly state: "armed"; readonly left: WorkloadState; readonly isDelayed?: true }

@@ -24,14 +24,14 @@ export interface ReplacedCluster {
 /** Reads the setting `cluster-identities`. */
 export function parseIdentities(stored: Json): ClusterIdentities {
   return new Map(
-    Object.entries(mapAt(stored)).map(([name, one]) => [
+    Object.entries(mapAt(stored)).map(([name, entry]) => [
       name,
-      { uid: textAt(one, "uid"), address: textAt(one, "address"), other: textAt(one, "other") },
+      { uid: textAt(entry, "uid"), address: textAt(entry, "address"), other: textAt(entry, "other") },
     ]),
   );
 }
 
 export function withIdentity(all: ClusterIdentities, name: string, change: Partial<ClusterIdentity>): JsonObject {
   const changed = { uid: "", address: "", other: "", ...all.get(name), ...change };
-  return { ...Object.fromEntries([...all].map(([known, one]) => [known, { ...one }])), [name]: changed };
+  return { ...Object.fromEntries([...all].map(([key, entry]) => [key, { ...entry }])), [name]: changed };
 }

@@ -1,4 +1,4 @@
-// Types for a cause that a diagnosis names, as a request that follows from it needs it.
+// Types for a diagnosed cause, with the fields that a resulting request needs.
 
 export interface DiagnosedCause {
   readonly says: string;

@@ -20,7 +20,7 @@ export interface Edit {
   readonly after: Json | undefined;
 }
 
-/** All that a verb wants of one object, also the fields that have their value already. They may hold secrets. */
+/** All edits that a verb wants for one object, including fields that already have their value. They may hold secrets. */
 export interface Edits {
   readonly object: ObjectRef;
   readonly fields: readonly Edit[];

@@ -72,5 +72,5 @@ export function formatFreezeScope(scope: FreezeScope): string {
 }
 
 function formatPlaces(where: readonly string[], namespaces: readonly string[]): readonly string[] {
-  return where.flatMap((one) => namespaces.map((namespace) => `${one}/${namespace}`));
+  return where.flatMap((place) => namespaces.map((namespace) => `${place}/${namespace}`));
 }

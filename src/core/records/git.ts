@@ -87,7 +87,7 @@ export const committedObjects = ({ objects, waiting }: CommitChange): readonly P
 
 export function applySplices(text: string, splices: readonly Splice[]): string {
   return splices.reduceRight(
-    (now, one) => now.slice(0, one.offset) + one.text + now.slice(one.offset + one.length),
+    (now, edit) => now.slice(0, edit.offset) + edit.text + now.slice(edit.offset + edit.length),
     text,
   );
 }

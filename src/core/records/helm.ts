@@ -7,7 +7,7 @@ import type { PreviewedChange } from "./object-change.ts";
 
 export const helmUpgradeVerb = "helm upgrade";
 
-/** Whether an upgrade takes the place of the typed verb's patch. A rollback or a promotion has no choice of way. */
+/** Whether an upgrade replaces the typed verb's patch. This excludes rollbacks and promotions, which have no alternative. */
 export const isEditViaHelm = ({ typedAs }: { readonly typedAs?: { readonly verb: string } }): boolean =>
   typedAs !== undefined && !["rollback", promotionVerb].includes(typedAs.verb);
 

@@ -1,9 +1,9 @@
-// Types for what the bot last measured of an incident's impact.
+// Types for the bot's latest measurement of an incident's impact.
 
 import type { PodsSeen } from "../messages/message.ts";
 import type { Unit } from "../text/value-text.ts";
 
-/** The metric that showed the trouble. Its limits are set then, because later the trouble would count as usual. */
+/** The metric that showed the problem. Its thresholds are fixed at that time, because later the problem would look normal. */
 export interface ImpactMetric {
   /** The argument of `metrics`. */
   readonly query: string;

@@ -221,7 +221,7 @@ export interface IncidentsConfig {
 /** The outbox key of its pinned summary. */
 export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
 
-export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
+export const isWorse = (a: Severity, b: Severity): boolean => severities.indexOf(a) < severities.indexOf(b);
 
 /** Returns the channel for its messages. null before Slack has created the channel, and after it is archived. */
 export function channelOf({ room }: Incident): string | null {

@@ -15,16 +15,16 @@ export type KnownCluster = {
 
 /** The configured clusters that have not answered yet, and so may be this removed one. */
 function possibleSuccessors(all: readonly KnownCluster[], name: string): readonly KnownCluster[] {
-  const isAwaited = all.some((one) => one.name === name && one.isRemoved === true && one.uid !== "");
+  const isAwaited = all.some((row) => row.name === name && row.isRemoved === true && row.uid !== "");
   return isAwaited ? all.filter(({ uid, isRemoved }) => uid === "" && isRemoved !== true) : [];
 }
 
 /** Whether records stored under this name may still belong to a configured cluster. */
 export function isOrMayBeConfigured(all: readonly KnownCluster[], name: string): boolean {
-  return all.some((one) => one.name === name && one.isRemoved !== true) || possibleSuccessors(all, name).length > 0;
+  return all.some((row) => row.name === name && row.isRemoved !== true) || possibleSuccessors(all, name).length > 0;
 }
 
-/** Of a freeze or a rule. An empty list matches every cluster. */
+/** The clusters that a freeze or a rule selects. An empty list matches every cluster. */
 export interface ClusterSelector {
   readonly clusters: readonly string[];
   readonly environments: readonly string[];
@@ -45,7 +45,7 @@ export function withSuccessors<S extends ClusterSelector>(scope: S, all: readonl
 /** False while no clusters are stored. */
 export function selectsNoCluster(scope: ClusterSelector, all: readonly KnownCluster[]): boolean {
   const widened = withSuccessors(scope, all);
-  return all.length > 0 && !all.some((one) => one.isRemoved !== true && selects(widened, one));
+  return all.length > 0 && !all.some((row) => row.isRemoved !== true && selects(widened, row));
 }
 
 /** Returns a cluster's new name, or the same one. All names change at once, so two can swap. */

@@ -33,7 +33,7 @@ export interface OutboxRow extends OutboxMessage {
   readonly id: number;
   readonly createdAt: number;
   readonly attempts: number;
-  /** Not before this. */
+  /** The earliest time to send it. */
   readonly dueAt: number;
   /** For a living message: until this time an earlier attempt may still arrive in Slack. 0 if none is in doubt. */
   readonly doubtUntil: number;

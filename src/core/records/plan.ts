@@ -136,7 +136,7 @@ export type Goal =
   | { readonly kind: "drained"; readonly object: ObjectRef }
   /** The object exists and still holds what was written. */
   | { readonly kind: "present"; readonly object: ObjectRef }
-  /** The object is there and the cluster's authorizer says that the subject may. */
+  /** The object exists, and the cluster's authorizer confirms that the subject has the access. */
   | { readonly kind: "access"; readonly object: ObjectRef; readonly subject: ClusterNames; readonly access: Access }
   /** The outside system confirms that the change at this index of the plan is as approved. */
   | { readonly kind: "effect"; readonly change: number }
@@ -169,7 +169,7 @@ export interface Draft {
   /** One sentence in the imperative: "Roll back checkout in shop from revision 42 to 41". */
   readonly title: string;
   readonly changes: readonly Change[];
-  /** What the one change is for. The object's owner may plan these in its place. A finished plan does not keep them. */
+  /** The edits that the single change makes. The object's owner may plan them instead. A finished plan does not keep them. */
   readonly edits?: Edits;
   readonly goals: readonly Goal[];
   readonly undo: Undo;
@@ -210,7 +210,7 @@ export interface Draft {
   readonly triggeredBy?: TriggeredBy;
   /** For a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
   readonly replacesFailing?: true;
-  /** For a rollback to the previous revision: an older one that is healthy, where that one is not. A commit takes it. */
+  /** For a rollback to an unhealthy previous revision: an older revision that is healthy. A commit uses this one. */
   readonly lastHealthy?: number;
   /** For a rollback: the revision that it promises. The plan keeps it without its template. */
   readonly restores?: Restores;
@@ -267,8 +267,8 @@ export const planRemarks = ({ notRestored = [], highlights = [], notes }: Plan):
 /** Copies the typed command, and the revision that it meant, to a plan that was prepared again and lacks them. */
 export function withTypedAs(first: Pick<Plan, "typedAs" | "typedWord" | "restored">, again: Plan): Plan {
   const { typedAs, typedWord, restored } = first;
-  const worded = typedWord === undefined ? again : { ...again, typedWord };
-  return typedAs === undefined ? worded : { ...(restored && { restored }), typedAs, ...worded };
+  const withWord = typedWord === undefined ? again : { ...again, typedWord };
+  return typedAs === undefined ? withWord : { ...(restored && { restored }), typedAs, ...withWord };
 }
 
 /**

@@ -13,7 +13,7 @@ export interface RunbookChange {
   readonly runbook: Pick<Runbook, "name" | "version" | "digest"> | null;
   readonly values: Readonly<Record<string, string>>;
   readonly account: string;
-  /** In the order in which they can come: the steps, their undos in reverse, then what always runs. */
+  /** In execution order: the steps, their undos in reverse, then the `finally` steps. */
   readonly steps: readonly ApprovedStep[];
   readonly objectives: Objectives;
   readonly repeat: Repeat | null;

@@ -15,7 +15,7 @@ export interface HealthCondition {
   readonly forMs: number;
 }
 
-/** null for the first one, and for one that is not in the order. */
+/** Returns null for the first environment, and for one that is not listed. */
 export function environmentBefore({ environments }: PromotionConfig, environment: string): string | null {
   return environments[environments.indexOf(environment) - 1] ?? null;
 }

@@ -4,8 +4,8 @@ import type { PrunedRequest } from "../ports/pruning.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 
 /** Says what a pruned request was, when its content was deleted, and where the archive copy is. */
-export function prunedRefusal(left: PrunedRequest): Refusal {
-  const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = left;
+export function prunedRefusal(pruned: PrunedRequest): Refusal {
+  const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = pruned;
   const ended = endedAt === null ? "" : `, ended on ${formatDay(endedAt)}`;
   const where = archive === null ? "There is no archive copy." : `Archive copy: ${archive}.`;
   return refuse(

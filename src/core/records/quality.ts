@@ -29,7 +29,7 @@ export const maxValidations = 30;
 export interface QualityHistory {
   /** Identifies the cluster and the uid of the dataset's CronJob. */
   readonly id: string;
-  /** When it last grew, in ms. */
+  /** When a validation was last added, in ms. */
   readonly at: number;
   /** Newest first. */
   readonly validations: readonly Validation[];

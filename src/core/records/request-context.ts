@@ -41,7 +41,7 @@ export interface StoredFinding {
   readonly at: number;
   /** It is about the incident, and the diagnosis did not offer the requested command. */
   readonly isBackground?: true;
-  /** The fullest first: a reader gets the first that they may read. */
+  /** The most detailed comes first. A reader gets the first that they may read. */
   readonly wordings: readonly GuardedFact[];
   /** What users notice. */
   readonly impact: GuardedFact | null;

@@ -190,7 +190,7 @@ export interface Request {
   /** null when the policy allowed it without approvals. */
   readonly requirement: Requirement | null;
   readonly votes: readonly Vote[];
-  /** In every vote form; a vote without it did not come from the server's own form. */
+  /** Included in every vote form. A vote without it did not come from the server's own form. */
   readonly nonce: Nonce;
   /**
    * A random key for this request. Secret values enter the digest as HMACs under it, so that a weak one can't be
@@ -234,7 +234,7 @@ export interface Request {
   readonly brokenGlass?: BreakGlassUse;
   /** It ended as done without running, since its goal was reached. `by` is null where no request may be named. */
   readonly alreadyDone?: { readonly by: RequestId | null };
-  /** When the backup was restored in which it was open. It may have run after that backup, and had other cards. */
+  /** When a backup was restored in which this request was open. It may have run after that backup, and had other cards. */
   readonly restoredAt?: number;
   /** Whether something keeps it from starting; `says` names that. Only meaningful while it is approved. */
   readonly onHold?: boolean;
@@ -251,7 +251,7 @@ export function isApprovedWithRun(request: Request): request is Request & { read
   return request.under !== undefined && request.requirement === null;
 }
 
-/** Also true while the job that records it is overdue, as it is after downtime. */
+/** Also true while the job that records the expiry is overdue, as it is after downtime. */
 export function hasExpired({ state, expiresAt, startBy }: Request, now: number): boolean {
   if (state === "planned" || state === "pending") return now >= expiresAt;
   return state === "expired" || (state === "approved" && now >= Math.max(expiresAt, startBy ?? expiresAt));

@@ -23,5 +23,5 @@ export interface Restoration {
   readonly ranBefore?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** It is true only of a plan that changes one object. */
+/** This note is true only of a plan that changes one object. */
 export const onlyTemplateNote = "Only the pod template goes back.";

@@ -70,7 +70,7 @@ export interface CurrentStep extends Pick<Step, "name" | "role"> {
   readonly request?: RequestId | undefined;
   /** How many requests it has made. */
   readonly tries: number;
-  /** When it is given up, once it was seen beyond its deadline. */
+  /** When the bot gives up on the step. It is set once the step is found past its deadline. */
   readonly givenUpAt?: number | undefined;
   /** For a metric step: since when the value has been within bounds, and when that was last seen. */
   readonly holds?: { readonly since: number; readonly seenAt: number } | undefined;
@@ -85,7 +85,7 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
   readonly outcome: "done" | "failed";
   readonly says: string;
   readonly request?: RequestId;
-  /** Where something was, or may have been, written. */
+  /** Set if something was, or may have been, written. */
   readonly changed?: StepChanges;
   /** Its Job may still be running, because its end was not seen. */
   readonly mayGoOn?: true;

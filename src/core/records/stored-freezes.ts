@@ -8,17 +8,17 @@ import type { Rename } from "./known-clusters.ts";
 export function readStoredFreezes(value: Json | null): readonly StoredFreeze[] | null {
   if (value === null) return [];
   if (!Array.isArray(value)) return null;
-  const read = (value as readonly Json[]).map(readOne);
-  return read.every((one) => one !== null) ? read : null;
+  const freezes = (value as readonly Json[]).map(readFreeze);
+  return freezes.every((entry) => entry !== null) ? freezes : null;
 }
 
-function readOne(value: Json): StoredFreeze | null {
+function readFreeze(value: Json): StoredFreeze | null {
   const scope = {
-    environments: scopeNamesFor(value, "environments"),
-    clusters: scopeNamesFor(value, "clusters"),
-    namespaces: scopeNamesFor(value, "namespaces"),
-    kinds: scopeNamesFor(value, "kinds"),
-    verbs: scopeNamesFor(value, "verbs"),
+    environments: readScopeNames(value, "environments"),
+    clusters: readScopeNames(value, "clusters"),
+    namespaces: readScopeNames(value, "namespaces"),
+    kinds: readScopeNames(value, "kinds"),
+    verbs: readScopeNames(value, "verbs"),
   };
   const [from, until] = [numberAt(value, Number.NaN, "from"), numberAt(value, Number.NaN, "until")];
   const name = textAt(value, "name");
@@ -29,9 +29,9 @@ function readOne(value: Json): StoredFreeze | null {
   const window = at(value, "window");
   if (window === undefined) return freeze;
   const [environments, clusters, namespaces] = [
-    scopeNamesFor(window, "environments"),
-    scopeNamesFor(window, "clusters"),
-    scopeNamesFor(window, "namespaces"),
+    readScopeNames(window, "environments"),
+    readScopeNames(window, "clusters"),
+    readScopeNames(window, "namespaces"),
   ];
   if (environments === null || clusters === null || namespaces === null) return null;
   return {
@@ -45,13 +45,13 @@ export function renamedScope<S extends WindowScope>(scope: S, rename: Rename): S
 }
 
 function hasNoNull(scope: Readonly<Record<keyof FreezeScope, readonly string[] | null>>): scope is FreezeScope {
-  return Object.values(scope).every((words) => words !== null);
+  return Object.values(scope).every((names) => names !== null);
 }
 
 /** Returns null if the list is missing or malformed, because a half-read freeze would freeze something else. */
-function scopeNamesFor(value: Json, part: keyof FreezeScope): readonly string[] | null {
+function readScopeNames(value: Json, part: keyof FreezeScope): readonly string[] | null {
   const list = at(value, "scope", part);
   if (!Array.isArray(list)) return null;
-  const words = (list as readonly Json[]).filter((one): one is string => typeof one === "string" && one !== "");
-  return words.length === list.length ? words : null;
+  const names = (list as readonly Json[]).filter((entry): entry is string => typeof entry === "string" && entry !== "");
+  return names.length === list.length ? names : null;
 }

@@ -15,7 +15,7 @@ export type PlannedEnd = {
   /** null: the field is absent. */
   readonly before: Json;
   readonly during: Json;
-  /** With it, `before` and `during` are only the weights in the field, so other edits of the route do not block the undo. */
+  /** For a canary, `before` and `during` are only the weights in the field, so other edits of the route do not block the undo. */
   readonly canary?: PlannedCanary;
 };
 

@@ -24,7 +24,7 @@ export interface WatchScope {
 export interface Watch {
   readonly id: string;
   readonly source: "command" | "configuration" | "annotation";
-  /** A person's id with `isUntilHealthy`. "" if it has no channel: `suspended` then says why. */
+  /** With `isUntilHealthy`, this is a person's id. It is "" if the watch has no channel: `suspended` then says why. */
   readonly channelId: string;
   /** For a watch made by a command: the person who typed it last. It works only while they may read what it shows. */
   readonly createdBy?: PersonRef;
@@ -57,7 +57,7 @@ export const watchableKinds = [
 ] as const;
 
 export const watchedResource = (kind: string): string | undefined =>
-  watchableKinds.find((one) => one.kind === kind)?.resource;
+  watchableKinds.find((entry) => entry.kind === kind)?.resource;
 
 /** Reads `deployment/checkout`. */
 export function parseWorkload(text: string): NonNullable<WatchScope["workload"]> | null {
@@ -100,7 +100,7 @@ export interface Notice {
   /** When it first began. */
   readonly firstSince: number;
   readonly endedAt: number | null;
-  /** How often it began. */
+  /** How many times it began. */
   readonly times: number;
   readonly title: string;
   readonly about: readonly NamedObject[];
@@ -124,7 +124,7 @@ export type CausePath = readonly string[];
 
 /** What a notice's messages have already reported. An edit notifies nobody, so anything new needs a new message. */
 export interface NotifiedState {
-  /** When the latest was posted. */
+  /** When the latest message was posted. */
   readonly at: number;
   /** Each step of a cause is replaced by its digest. */
   readonly causes: readonly CausePath[];

@@ -29,9 +29,9 @@ export function findPlaceholders(text: string): readonly string[] {
   return [...new Set(names)].filter((name) => !templateKeywords.includes(name));
 }
 
-function mapStrings(value: unknown, by: (whole: string, name: string) => string): unknown {
-  if (typeof value === "string") return value.replace(placeholder, by);
-  if (Array.isArray(value)) return value.map((one) => mapStrings(one, by));
+function mapStrings(value: unknown, replace: (whole: string, name: string) => string): unknown {
+  if (typeof value === "string") return value.replace(placeholder, replace);
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, replace));
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, mapStrings(one, by)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapStrings(item, replace)]));
 }

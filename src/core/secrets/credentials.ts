@@ -33,13 +33,13 @@ export function credentialKinds(text: string): readonly string[] {
   return Object.entries(shapes).flatMap(([kind, shape]) => (shape.test(text) ? [kind] : []));
 }
 
-/** `what` is “command”, “manifest” and so on. null when nothing was found. */
+/** `what` names the input, such as “command” or “manifest”. Returns null if nothing was found. */
 export function credentialRefusal(what: string, found: readonly string[]): Refusal | null {
   if (found.length === 0) return null;
-  const named = found.slice(0, 10).join("; ") + (found.length > 10 ? ` and ${found.length - 10} more` : "");
+  const kinds = found.slice(0, 10).join("; ") + (found.length > 10 ? ` and ${found.length - 10} more` : "");
   return refuse(
     "contains-credential",
-    `The ${what} seems to contain a credential: ${named}.`,
+    `The ${what} seems to contain a credential: ${kinds}.`,
     "Nothing was done. Send it again without the credential. Then replace the credential: it has been in Slack. Keep the new one in a Secret.",
   );
 }

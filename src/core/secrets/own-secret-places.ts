@@ -20,7 +20,7 @@ export interface OwnSecret {
 
 type NamedVariable = readonly [variable: string | undefined, what: string, isFor?: Receiver];
 
-const usual: readonly NamedVariable[] = [
+const common: readonly NamedVariable[] = [
   ["SLACK_BOT_TOKEN", "the bot's Slack token"],
   ["SLACK_APP_TOKEN", "the bot's Slack app token"],
   ["SLACK_SIGNING_SECRET", "Slack's signing secret"],
@@ -36,24 +36,24 @@ const usual: readonly NamedVariable[] = [
 
 function configuredVariables({ database, jobs, identity, incidents, file }: Config): readonly NamedVariable[] {
   const callers = listAt(file, approvalService, "callers");
-  const ofGithub = listAt(file, pipelineSystem).map((one) => textAt(one, "protects", "webhookSecretEnv") || undefined);
+  const webhooks = listAt(file, pipelineSystem).map((app) => textAt(app, "protects", "webhookSecretEnv") || undefined);
   return [
     [database.urlEnv, "the address or password of the bot's database"],
     [jobs.redisUrlEnv, "the address or password of the bot's Redis"],
     [identity?.provider.clientSecretEnv, "the client secret of the bot's sign-in", "provider"],
     [identity?.slack.clientSecretEnv, "the client secret of the bot's Slack app", "slack"],
     [incidents.alerts?.tokenEnv, "the token of the bot's alert webhook"],
-    ...ofGithub.map((variable): NamedVariable => [variable, "the secret of the bot's GitHub webhook"]),
+    ...webhooks.map((variable): NamedVariable => [variable, "the secret of the bot's GitHub webhook"]),
     ...callers.map(
       (caller): NamedVariable => [textAt(caller, "tokenEnv"), "the token of a caller of the approval service"],
     ),
   ];
 }
 
-export function ownVariables(config: Config | null, named: Lookup): readonly OwnSecret[] {
-  return [...usual, ...(config === null ? [] : configuredVariables(config))].flatMap(([variable, what, isFor]) => {
+export function ownVariables(config: Config | null, lookup: Lookup): readonly OwnSecret[] {
+  return [...common, ...(config === null ? [] : configuredVariables(config))].flatMap(([variable, what, isFor]) => {
     if (variable === undefined) return [];
-    const value = named(variable)?.trim() ?? "";
+    const value = lookup(variable)?.trim() ?? "";
     const password = /^[\w+]+:\/\/[^:/]*:(.*)@/.exec(value)?.[1] ?? "";
     return [{ what, variable, isFor, values: [value, password, decodeText(password)] }];
   });
@@ -77,20 +77,20 @@ const cloudFiles = [
 ];
 
 /** Files are compared by content, so that a link or a copy is recognised too. Files that are meant for `to` are not read. */
-export function ownFiles(config: Config | null, named: Lookup, to: Receiver | undefined): readonly OwnSecret[] {
+export function ownFiles(config: Config | null, lookup: Lookup, to: Receiver | undefined): readonly OwnSecret[] {
   const keys = config === null ? [] : keyNames.map((name) => join(config.dataDirectory, "keys", name));
-  const ofKeys = { what: "one of the bot's keys", values: keys.map(tryReadText).flatMap(withoutArmor) };
-  if (to === "cluster") return [ofKeys];
+  const ownKeys = { what: "one of the bot's keys", values: keys.map(tryReadText).flatMap(withoutArmor) };
+  if (to === "cluster") return [ownKeys];
   return [
-    ofKeys,
+    ownKeys,
     { what: "the token of the bot's service account", values: [tryReadText(serviceAccountToken)] },
-    { what: "the bot's cloud credential", values: cloudFiles.map((variable) => tryReadText(named(variable) ?? "")) },
-    { what: "the bot's credential for a cluster", values: kubeconfigPaths(config, named).flatMap(findCredentials) },
+    { what: "the bot's cloud credential", values: cloudFiles.map((variable) => tryReadText(lookup(variable) ?? "")) },
+    { what: "the bot's credential for a cluster", values: kubeconfigPaths(config, lookup).flatMap(findCredentials) },
   ];
 }
 
-function kubeconfigPaths(config: Config | null, named: Lookup): readonly string[] {
-  const listed = named("KUBECONFIG");
+function kubeconfigPaths(config: Config | null, lookup: Lookup): readonly string[] {
+  const listed = lookup("KUBECONFIG");
   const byDefault = listed ? listed.split(delimiter) : kubeconfigInHome();
   const files = config?.clusters.flatMap(({ access }) =>
     access.kind === "kubeconfig" ? (access.file ?? byDefault) : [],

@@ -21,9 +21,9 @@ export class OwnSecretError extends Error {
 }
 
 /** Files are read on each call, because tokens rotate. */
-export function createOwnSecrets(config: Config, named: Lookup = () => undefined): OwnSecrets {
-  const variables = ownVariables(config, named);
-  return (outgoing) => findOwn(variables, outgoing) ?? findOwn(ownFiles(config, named, outgoing.to), outgoing);
+export function createOwnSecrets(config: Config, lookup: Lookup = () => undefined): OwnSecrets {
+  const variables = ownVariables(config, lookup);
+  return (outgoing) => findOwn(variables, outgoing) ?? findOwn(ownFiles(config, lookup, outgoing.to), outgoing);
 }
 
 /** For a caller without a configuration: knows the usual variables by name, and the service account's token. */
@@ -34,16 +34,16 @@ export const usualOwnSecrets: OwnSecrets = (outgoing) => {
 
 /** Returns the value, or throws `OwnSecretError`. `source` is the variable or the file, as the admin wrote it. */
 export function unlessOwn(own: OwnSecrets, outgoingValue: OutgoingValue, source = outgoingValue.variable): string {
-  const what = own(outgoingValue);
-  if (what === null) return outgoingValue.value;
-  throw new OwnSecretError(`${source} holds ${what}, and ${sendsNoOwnSecret}`);
+  const label = own(outgoingValue);
+  if (label === null) return outgoingValue.value;
+  throw new OwnSecretError(`${source} holds ${label}, and ${sendsNoOwnSecret}`);
 }
 
 function findOwn(secrets: readonly OwnSecret[], { value, variable, to }: OutgoingValue): string | null {
-  const isIt = (secret: OwnSecret): boolean =>
+  const matches = (secret: OwnSecret): boolean =>
     (variable !== undefined && secret.variable === variable) ||
     secret.values.some((own) => containsSecret(value.trim(), own));
-  return secrets.find((secret) => (to === undefined || secret.isFor !== to) && isIt(secret))?.what ?? null;
+  return secrets.find((secret) => (to === undefined || secret.isFor !== to) && matches(secret))?.what ?? null;
 }
 
 /** A short value, such as the password `postgres`, may be a part of another by chance. */

@@ -2,7 +2,7 @@
 import { isHarmless } from "./secret-names.ts";
 import { matchAt, type Span } from "./secret-spans.ts";
 
-/** Each search from here reads a bounded length, so the whole is linear. */
+/** Each search from these prefixes reads a bounded length, so the total time is linear. */
 const starts = /:\/\/|jdbc:oracle:[a-z]{3,4}:|@(?:tcp|unix)\(/g;
 const rest = /[^\s"'<>`]{0,600}/y;
 

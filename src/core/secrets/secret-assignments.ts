@@ -68,18 +68,18 @@ function readAssignment(text: string, { 0: word, index }: RegExpExecArray, kind:
   const end = index + word.length;
   // The `n` of an escaped line end is no part of the name.
   const name = text[index - 1] === "\\" ? word.slice(1) : word;
-  const made = (form: Form, between: string) => ({ name, form, index, start: end + between.length });
-  const own = kind === "config" ? matchAt(name.startsWith("-") ? nextItem : settingSeparator, text, end) : "";
-  if (own !== "" && name.startsWith("-")) return made("flag", own);
-  if (own !== "" && indentOf(text, index) !== null) return made("colon", own);
+  const build = (form: Form, between: string) => ({ name, form, index, start: end + between.length });
+  const separator = kind === "config" ? matchAt(name.startsWith("-") ? nextItem : settingSeparator, text, end) : "";
+  if (separator !== "" && name.startsWith("-")) return build("flag", separator);
+  if (separator !== "" && indentOf(text, index) !== null) return build("colon", separator);
   for (const [form, pattern] of separators) {
     const between = matchAt(pattern, text, end);
     if (between === "") continue;
     if (form === "element" && text[index - 1] !== "<") return null;
     // In a sentence, `shop/secret/db-password: …` names an object.
     if (form === "colon" && kind === "prose" && text[index - 1] === "/") return null;
-    if (form !== "flag" || name.startsWith("-")) return made(form, between);
-    return between.includes(",") ? null : made("space", between);
+    if (form !== "flag" || name.startsWith("-")) return build(form, between);
+    return between.includes(",") ? null : build("space", between);
   }
   return null;
 }
@@ -93,11 +93,11 @@ function indentOf(text: string, index: number): number | null {
 }
 
 /** If the value is a map of secrets, returns the offset at which it ends. Otherwise returns null. */
-function nestedMapEnd(text: string, { name, form, index, start }: Assignment, known: number): number | null {
+function nestedMapEnd(text: string, { name, form, index, start }: Assignment, outerEnd: number): number | null {
   if (form !== "colon") return null;
   const isFlow = matchAt(/\{(?!\{)|\[\s{0,80}\{/y, text, start) !== "";
   if (!isFlow && matchAt(/\r?\n[\s-]{0,200}["']?[\w./-]{1,200}["']?:\s/y, text, start) === "") return null;
-  if (index < known || !isSecretMapName(name) || isReferenceName(name)) return known;
+  if (index < outerEnd || !isSecretMapName(name) || isReferenceName(name)) return outerEnd;
   return isFlow ? nextMatch(/\}/g, text, start) : blockEnd(text, start, indentOf(text, index) ?? 0);
 }
 
@@ -108,7 +108,7 @@ function isCandidate({ name, form }: Assignment, kind: TextKind, place: "in-map"
   return isSecretName(name) || (place === "in-map" && form === "colon" && !isAboutSecret(name));
 }
 
-/** A card's line has two: `password: OLD → NEW`. */
+/** Finds up to two values, because a card's line has the form `password: OLD → NEW`. */
 function findValues(text: string, { name, form, index, start }: Assignment, kind: TextKind): readonly Extent[] {
   const indent = form === "flag" || name.startsWith("-") ? null : indentOf(text, index);
   // `PGPASSWORD=X psql` is a command, and `db.password=X Y` a line of a properties file.
@@ -121,7 +121,7 @@ function findValues(text: string, { name, form, index, start }: Assignment, kind
   const arrow = first === null ? "" : matchAt(/["']? → /y, text, first.end);
   const second =
     first === null || arrow === "" ? null : findValue(text, first.end + arrow.length, { kind, reach, indent });
-  return [first, second].filter((one) => one !== null);
+  return [first, second].filter((value) => value !== null);
 }
 
 function isSecret(text: string, found: Assignment, { value, kind }: { value: Extent; kind: TextKind }): boolean {
@@ -146,7 +146,7 @@ function isSecret(text: string, found: Assignment, { value, kind }: { value: Ext
 
 /** A vendor or an error: `GitHub`, `NotFound`. */
 const camelCase = /^(?:[A-Z][a-z]{1,12}){2,3}$/;
-/** A shell runs it, so a mask would hide code from approvers. */
+/** Matches a shell's command substitution. Masking it would hide code from approvers. */
 const substitution = /(?:\$\(|`)[\w./-]{1,80}[ |]/;
 
 /** `bad password: connection refused` continues as a sentence. */

@@ -22,7 +22,7 @@ const wordEnd = /\s|\\?["'`](?!\w)|,\\?["']|[;,&](?=[\w.-]{1,40}=|\s|$)/g;
 const proseWordEnd = new RegExp(`${wordEnd.source}|\\\\n`, "g");
 const scheme = /(?:bearer|basic|token|apikey) (?=\S)/iy;
 
-/** null where there is no single value, or only a mask. */
+/** Returns null if there is no single value, or only a mask. */
 export function findValue(text: string, from: number, { kind, reach, indent }: ExtentOptions): Extent | null {
   const quote = matchAt(/\\{0,3}["']/y, text, from);
   const start = from + quote.length + matchAt(scheme, text, from + quote.length).length;
@@ -38,7 +38,7 @@ export function findValue(text: string, from: number, { kind, reach, indent }: E
   return plain(nextMatch(kind === "prose" ? proseWordEnd : wordEnd, text, start));
 }
 
-/** The line's end, if the quote is not closed before. */
+/** Returns the offset of the closing quote, or the line's end if there is none. */
 function closingQuote(text: string, start: number, quote: string): number {
   for (let at = start; at < text.length; at += 1) {
     if (text[at] === "\n") return at;
@@ -49,13 +49,13 @@ function closingQuote(text: string, start: number, quote: string): number {
   return text.length;
 }
 
-/** YAML's block of lines under a key. Without the key's column, the first line's indentation counts. */
+/** Finds the YAML block under a key. If the key's column is unknown, it uses the first line's indentation. */
 function findBlock(text: string, lineStart: number, indent: number | null): Extent | null {
-  const own = matchAt(/ {0,200}/y, text, lineStart).length;
-  const start = lineStart + own;
+  const depth = matchAt(/ {0,200}/y, text, lineStart).length;
+  const start = lineStart + depth;
   const isList = text.startsWith("- ", start);
-  if (own + (isList ? 1 : 0) <= (indent ?? 0) || maskStart.test(text.slice(start, start + 12))) return null;
-  return { start, end: blockEnd(text, start, indent ?? own - 1), isQuoted: true };
+  if (depth + (isList ? 1 : 0) <= (indent ?? 0) || maskStart.test(text.slice(start, start + 12))) return null;
+  return { start, end: blockEnd(text, start, indent ?? depth - 1), isQuoted: true };
 }
 
 /** The end of the lines after `from` that are indented deeper than `indent`, or are items of a list at that column. */

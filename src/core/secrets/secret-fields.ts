@@ -20,7 +20,7 @@ interface Place {
   readonly mask: Mask;
 }
 
-/** Keeps the structure. Doing it twice changes nothing more. */
+/** Keeps the structure. Idempotent. */
 export function maskFields<T extends Json>(value: T, mask: Mask): T {
   return maskValue(value, { name: "", within: "plain", mask }) as T;
 }

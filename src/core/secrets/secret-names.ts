@@ -6,8 +6,8 @@ export type Mask = (secret: string, kind: string) => string;
 /** Converts `spark.ssl.keyPassword` to `spark_ssl_key_password_`. An annotation's domain is ignored. */
 function toSnakeCase(name: string): string {
   const end = name.slice(-120);
-  const own = end.slice(end.lastIndexOf("/") + 1);
-  return `${own.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");
+  const localName = end.slice(end.lastIndexOf("/") + 1);
+  return `${localName.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");
 }
 
 /** Every name that the rules below accept contains one of these. Most names contain none, so those rules are skipped. */
@@ -42,7 +42,7 @@ const notSecret =
 const isExempt = (name: string, words: string): boolean =>
   notSecret.test(words) || name.endsWith("kubernetes.io/auth-secret");
 
-function promisesSecret(name: string, words: string): boolean {
+function suggestsSecret(name: string, words: string): boolean {
   const last = toSnakeCase(name.slice(name.lastIndexOf(".") + 1));
   return secretWord.test(words) || settingWord.test(words) || authWord.test(last);
 }
@@ -51,7 +51,7 @@ function promisesSecret(name: string, words: string): boolean {
 export function isSecretName(name: string): boolean {
   if (!secretHint.test(name)) return false;
   const words = toSnakeCase(name);
-  return secretAddress.test(words) || (promisesSecret(name, words) && !isAboutSecret(name));
+  return secretAddress.test(words) || (suggestsSecret(name, words) && !isAboutSecret(name));
 }
 
 /** Whether a value of this name stays readable among secrets, as `mountPath` does under `credentials`. */
@@ -68,7 +68,7 @@ export function isReferenceName(name: string): boolean {
 
 /** Whether a map of this name holds secrets under names of any kind: `credentials`, `secretEnv`. */
 export function isSecretMapName(name: string): boolean {
-  return secretHint.test(name) && promisesSecret(name, toSnakeCase(name)) && !isReferenceName(name);
+  return secretHint.test(name) && suggestsSecret(name, toSnakeCase(name)) && !isReferenceName(name);
 }
 
 /** `--password X` takes a secret, and `--no-password X` does not. */
@@ -99,7 +99,7 @@ const switchWord = /^(?:|true|false|yes|no|on|off|null|none|nil|<nil>|undefined|
 const placeholder = /^(?:\$[A-Z_][A-Z0-9_]*$|\$\d$|\$\{(?:env:|file:)?[\w./-]+\}$|\$\([\w<]|\$?\{\{)/;
 /** A parameter of SQL, or where AWS keeps the secret. */
 const pointer = /^(?:(?:\?|%s)[);]*|arn:aws[a-z-]*:(?:secretsmanager|ssm|kms):[a-z\d-]+:\d{12}:[\w/:+=.@!-]+)$/;
-/** Base64 may begin with a slash too, but hardly with a lower-case word after it. */
+/** Base64 can begin with a slash too, but rarely with a lower-case word after it. */
 const path = /^(?:file:\/\/|[.~]{0,2})\/[a-z][a-z0-9._-]{2,}\/[\w./@-]*$/;
 
 /** A boolean, a path, a variable or template that stands for the value, or a mask. */

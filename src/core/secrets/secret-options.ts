@@ -40,8 +40,8 @@ export function optionReader(): (word: string) => number {
 }
 
 function programNamed(word: string): Program | undefined {
-  const own = word.split(/[/"'(]/).at(-1) ?? "";
-  return programs.find(({ name }) => name.test(own));
+  const basename = word.split(/[/"'(]/).at(-1) ?? "";
+  return programs.find(({ name }) => name.test(basename));
 }
 
 export function optionSpans(text: string): Iterable<Span> {

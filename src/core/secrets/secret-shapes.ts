@@ -5,7 +5,7 @@ import { vendorTokens } from "./vendor-tokens.ts";
 
 interface Shape {
   readonly kind: string;
-  /** A text without any of these cannot match: saves the search for nearly all text. */
+  /** A text without any of these can't match, which skips the search for nearly all texts. */
   readonly hints: readonly string[];
   /** Compiled on first use, because compiling all patterns would take 5% of the start-up time. */
   readonly pattern: () => RE2JS;

@@ -11,7 +11,7 @@ import { maskSpans } from "./secret-spans.ts";
 
 export const redactedMask: Mask = (_secret, kind) => `[redacted: ${kind}]`;
 
-/** The text with each secret replaced by `[redacted: kind]`. Doing it twice changes nothing more. */
+/** Replaces each secret with `[redacted: kind]`. Idempotent. */
 export function redact(text: string): string {
   return maskText(text, "prose", redactedMask);
 }
@@ -25,7 +25,7 @@ export function maskText(text: string, kind: TextKind, mask: Mask): string {
 }
 
 /** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
-export function withoutFileSecrets(file: string, complaint: string): string {
+export function withoutFileSecrets(file: string, message: string): string {
   const quoted = new Set<string>();
   maskText(file, "config", (secret) => {
     // Parser errors never quote plain words, and the error's own text may contain the same words.
@@ -35,11 +35,11 @@ export function withoutFileSecrets(file: string, complaint: string): string {
     for (const form of [secret, secret.replace(/^[!&*|>]+/, "")]) if (form.length > 3) quoted.add(form);
     return "***";
   });
-  const known = [...quoted].slice(0, 1_000);
-  return redact(known.reduce((text, secret) => text.replaceAll(secret, "***"), complaint));
+  const secrets = [...quoted].slice(0, 1_000);
+  return redact(secrets.reduce((text, secret) => text.replaceAll(secret, "***"), message));
 }
 
-/** A JSON value of the bot's own with every string in it redacted, keys included. */
+/** Redacts every string, including keys, in one of the bot's own JSON values. */
 export function redactJson<T extends Json>(value: T): T {
   return redactAny(value) as T;
 }

@@ -9,7 +9,7 @@ export function mergeOptionValues(option: string, values: readonly string[]): st
   const distinct = [...new Set(values)];
   if (distinct.length <= 1) return distinct[0];
   if (listOptions.includes(option)) return distinct.join(",");
-  // Scripts override an earlier option by repeating it. Only kubectl reads several files, so that one would be misread.
+  // Scripts override an option by repeating it. `--file` is the exception, because kubectl would read all the files.
   if (option !== "--file") return values.at(-1);
   const error = new Error(`${option} is given more than once, and takes only one value. Keep one.`);
   throw Object.assign(error, { code: "ERR_PARSE_ARGS_REPEATED_OPTION" });

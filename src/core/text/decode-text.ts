@@ -59,7 +59,7 @@ function describeInvalidBytes(bytes: Uint8Array): TextDecodeProblem {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b)
     return notTextProblem(1, "is compressed with gzip", "Unpack it first: gunzip FILE.");
   if (bytes.includes(0)) return notTextProblem(1, "is no text", "Hand in a text file.");
-  const { line, offset } = firstWrong(bytes);
+  const { line, offset } = findInvalidByte(bytes);
   const byte = bytes[offset] ?? 0;
   const where = `line ${line} holds the byte 0x${byte.toString(16).toUpperCase()} (byte ${offset + 1} of all)`;
   const character = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
@@ -72,18 +72,18 @@ function describeInvalidBytes(bytes: Uint8Array): TextDecodeProblem {
 }
 
 /** No multi-byte UTF-8 character contains a newline byte, so each line can be checked separately. */
-function firstWrong(bytes: Uint8Array): { readonly line: number; readonly offset: number } {
+function findInvalidByte(bytes: Uint8Array): { readonly line: number; readonly offset: number } {
   let [start, line] = [0, 1];
   for (;;) {
     const end = bytes.indexOf(0x0a, start);
     const within = bytes.subarray(start, end === -1 ? bytes.length : end);
-    if (end === -1 || !isUtf8(within)) return { line, offset: start + findInvalidLine(within) };
+    if (end === -1 || !isUtf8(within)) return { line, offset: start + invalidOffsetIn(within) };
     start = end + 1;
     line += 1;
   }
 }
 
-function findInvalidLine(line: Uint8Array): number {
+function invalidOffsetIn(line: Uint8Array): number {
   let offset = 0;
   for (const character of new TextDecoder("utf-8", { ignoreBOM: true }).decode(line)) {
     const length = Buffer.byteLength(character);

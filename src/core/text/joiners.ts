@@ -11,7 +11,7 @@ const flags = String.raw`\u{E0067}(?<=\u{1F3F4}.)\u{E0062}(?:\u{E0065}\u{E006E}\
 const virama = String.raw`[\u094D\u09CD\u0A4D\u0ACD\u0B4D\u0BCD\u0C4D\u0CCD\u0D3B\u0D3C\u0D4D\u0DCA\u1039]`;
 const conjunct = String.raw`[\u{200C}\u{200D}](?<=\p{L}\p{M}*${virama}.)|\u{200D}(?<=\u09B0.)(?=\u09CD)`;
 
-/** Arabic letters that join to the next one; the others end where a non-joiner would stand, so that it shows nothing. */
+/** Arabic letters that join to the next one. After the others, a non-joiner has no visible effect. */
 const joining = String.raw`(?![\u0621-\u0625\u0627\u0629\u062F-\u0632\u0648\u0671-\u0677\u0688-\u0699\u06C0\u06C3-\u06CB\u06CD\u06CF\u06D2\u06D3\u06D5\u06EE\u06EF])(?=\p{L})\p{Script=Arabic}`;
 const apart = String.raw`\u{200C}(?<=${joining}\p{Mn}*.)(?=\p{Mn}*(?=\p{L})\p{Script=Arabic})`;
 

@@ -16,7 +16,7 @@ type ErrorCandidate = LogError & Pick<LogLine, "level" | "isEntry">;
 /** What the log has contained since the best candidate so far. */
 type SinceCandidate = "text" | "work" | "shutdown" | "its-effect";
 
-/** A line is judged by its start, so that a huge one costs no more than another. */
+/** Only the start of a line is checked, so that a huge line costs no more than a short one. */
 const judgedLength = 1_000;
 
 /** `lines` must not contain colour codes. */
@@ -44,7 +44,7 @@ export function findLogError(lines: readonly string[]): LogError | null {
   return best;
 }
 
-interface Around {
+interface LineContext {
   readonly start: string;
   readonly next: string | undefined;
   readonly inTraceback: boolean;
@@ -55,7 +55,7 @@ interface Around {
 
 function classifyLine(
   line: LogLine,
-  { start, next = "", inTraceback, levelBefore, best }: Around,
+  { start, next = "", inTraceback, levelBefore, best }: LineContext,
 ): LogError["kind"] | null {
   const { level, isEntry, trace } = line;
   const text = line.text.slice(0, judgedLength);
@@ -95,6 +95,6 @@ function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySe
 function errorText({ text, trace }: LogLine, next: string): string {
   const inTrace = trace === "" ? null : findLogError(trace.split("\n"));
   if (inTrace !== null) return inTrace.text;
-  const goesOn = text.endsWith(":") && !patterns.noise.test(next.slice(0, judgedLength)) && !readLogLine(next).isEntry;
-  return goesOn ? `${text} ${next.trim()}` : text;
+  const wraps = text.endsWith(":") && !patterns.noise.test(next.slice(0, judgedLength)) && !readLogLine(next).isEntry;
+  return wraps ? `${text} ${next.trim()}` : text;
 }

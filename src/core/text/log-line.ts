@@ -38,9 +38,9 @@ const logger = /^(?:\d+ --- (?:\[[^\]]{0,80}\] ){1,3}\S{1,100} {1,40}: |(?:\[[^\
 export function readLogLine(line: string): LogLine {
   const fields = line.startsWith("{") ? tryJson(line) : null;
   if (isJsonObject(fields)) return fromFields(fields, line);
-  const [ofKlog, letter = ""] = klog.exec(line) ?? [];
-  if (ofKlog !== undefined)
-    return { level: parseLevel(letter), isEntry: true, text: line.slice(ofKlog.length), trace: "" };
+  const [prefix, letter = ""] = klog.exec(line) ?? [];
+  if (prefix !== undefined)
+    return { level: parseLevel(letter), isEntry: true, text: line.slice(prefix.length), trace: "" };
   if (/^(?:time|ts|t|level|lvl)=/.test(line)) return fromFields(logfmtFields(line), line);
   const rest = line.replace(time, "");
   const [before = "", word, other] = marked.exec(rest) ?? capitals.exec(rest) ?? [];

@@ -1,11 +1,11 @@
 // Finds the names closest to what was typed, for "did you mean".
 
 /** Returns up to `limit` names within a third of their length in edits (a swap counts as one), nearest first. */
-export function nearest(typed: string, names: readonly string[], limit = 3): readonly string[] {
-  const wanted = typed.toLowerCase();
+export function nearest(input: string, names: readonly string[], limit = 3): readonly string[] {
+  const lower = input.toLowerCase();
   return names
-    .map((name) => ({ name, far: distance(wanted, name.toLowerCase()) }))
-    .filter(({ name, far }) => far <= Math.max(1, Math.ceil(name.length / 3)) || name.toLowerCase().startsWith(wanted))
+    .map((name) => ({ name, far: distance(lower, name.toLowerCase()) }))
+    .filter(({ name, far }) => far <= Math.max(1, Math.ceil(name.length / 3)) || name.toLowerCase().startsWith(lower))
     .toSorted((a, b) => a.far - b.far || a.name.localeCompare(b.name))
     .slice(0, limit)
     .map(({ name }) => name);

@@ -3,17 +3,17 @@
 import { neededJoiner } from "./joiners.ts";
 
 // Control, format (bidi, zero-width, soft hyphen, tags), lone surrogates, line and paragraph separators, blank fillers.
-const unseen = String.raw`[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u{115F}\u{1160}\u{3164}\u{FFA0}]|\u{34F}`;
-const each = new RegExp(`(${neededJoiner})|${unseen}`, "gu");
+const invisible = String.raw`[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u{115F}\u{1160}\u{3164}\u{FFA0}]|\u{34F}`;
+const pattern = new RegExp(`(${neededJoiner})|${invisible}`, "gu");
 
-/** The text on one line, each unseen character as `\uXXXX`, line ends as `\n`, tabs as `\t`. */
+/** Returns the text on one line, with invisible characters as `\uXXXX`, line ends as `\n` and tabs as `\t`. */
 export function visible(text: string): string {
-  return text.replace(each, (found, needed?: string) => needed ?? escapeCharacter(found));
+  return text.replace(pattern, (found, needed?: string) => needed ?? escapeCharacter(found));
 }
 
 /** As `visible`, with line ends and tabs left as they are: for texts of several lines. */
 export function visibleLines(text: string): string {
-  return text.replace(each, (found, needed?: string) =>
+  return text.replace(pattern, (found, needed?: string) =>
     found === "\n" || found === "\t" ? found : (needed ?? escapeCharacter(found)),
   );
 }

@@ -13,7 +13,7 @@ export function withoutColours(text: string): string {
   return [first, ...titled.map(afterTitle)].map((part) => stripVTControlCharacters(part)).join("");
 }
 
-/** A title needs a terminator. */
+/** Returns the text after the title's terminator, or all of it if there is none. */
 function afterTitle(text: string): string {
   const from = ends.flatMap((end) => (text.includes(end) ? [text.indexOf(end) + end.length] : []));
   return from.length === 0 ? text : text.slice(Math.min(...from));

@@ -21,7 +21,7 @@ export function causeNear(
   line: number,
   more: readonly YamlMistakeDetector[] = [],
 ): Cause | null {
-  for (const detect of [detectTabs, otherSpaces, ...more, detectIndentation, detectColons, detectReserved])
+  for (const detect of [detectTabs, detectSpaces, ...more, detectIndentation, detectColons, detectReserved])
     for (const near of [line, line + 1, line - 1]) {
       const found = detect(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));
       if (found !== null) return { line: near, ...found };
@@ -34,7 +34,7 @@ function detectTabs(text: string): YamlMistake | null {
   return { message: "it is indented with a tab, and YAML knows only spaces there", hint: "Put spaces for the tab." };
 }
 
-function otherSpaces(text: string): YamlMistake | null {
+function detectSpaces(text: string): YamlMistake | null {
   const found = otherSpace.exec(text)?.[0].at(-1);
   if (found === undefined) return null;
   const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");

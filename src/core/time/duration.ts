@@ -4,14 +4,14 @@ export const minuteMs = 60_000;
 export const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
-/** By the letter that people type after a number. */
+/** Milliseconds per unit, keyed by the letter that people type after a number. */
 const unitMs = { s: 1_000, m: minuteMs, h: hourMs, d: dayMs } as const;
 
 /** `90m` or `1h30m`: each unit at most once, the longest first. It matches "" too, because RE2 has no lookahead. */
 export const durationPattern = "^([0-9]{1,6}d)?([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$";
 const durationForm = new RegExp(durationPattern);
 
-/** In milliseconds; null for a text that is no duration. */
+/** Returns milliseconds, or null if the text is not a duration. */
 export function parseDuration(text: string): number | null {
   if (text === "" || !durationForm.test(text)) return null;
   const parts = [...text.matchAll(/(\d+)(\D)/g)];
@@ -32,7 +32,7 @@ export function formatDuration(ms: number): string {
 
 /** One argument that `readDuration` parses back: whole hours, else whole minutes, else seconds. */
 export function formatDurationArg(ms: number): string {
-  const unit = (["h", "m"] as const).find((one) => ms % unitMs[one] === 0) ?? "s";
+  const unit = (["h", "m"] as const).find((name) => ms % unitMs[name] === 0) ?? "s";
   return `${Math.floor(ms / unitMs[unit])}${unit}`;
 }
 

@@ -31,7 +31,7 @@ export function formatWholeDaysOrHours(ms: number): string {
 }
 
 /**
- * As kubectl shows ages: `45s`, `5m12s`, `3h20m`, `2y10d`. Negative beyond a second, as clocks differ: `<invalid>`.
+ * Formats an age as kubectl does: `45s`, `5m12s`, `3h20m`, `2y10d`. An age below -1 s, from clock skew, is `<invalid>`.
  * Source: apimachinery pkg/util/duration HumanDuration.
  */
 export function formatKubectlAge(ms: number): string {

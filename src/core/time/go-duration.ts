@@ -2,7 +2,7 @@
 
 const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 3.6e6 };
 
-/** In milliseconds; null for what is no duration. Go has no unit for days. */
+/** Returns milliseconds, or null if the text is not a duration. Go has no unit for days. */
 export function parseGoDuration(duration: string): number | null {
   const [, sign, text = ""] = /^([+-]?)(.{1,64})$/.exec(duration) ?? [];
   if (text === "0") return 0;

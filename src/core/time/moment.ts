@@ -24,12 +24,12 @@ export function readMoment(text: string, here: { readonly now: number; readonly 
   const format = zoneFormatter(zone);
   if (format === null)
     return refuse("bad-argument", `Unknown time zone “${zone}”.`, "Write it like Europe/Berlin or UTC.");
-  if (year !== undefined) return formatAt(format, `${year}-${month}-${day}`, clock) ?? noSuchMoment(text);
+  if (year !== undefined) return timestampAt(format, `${year}-${month}-${day}`, clock) ?? noSuchMoment(text);
   const today = localText(format, here.now).slice(0, 10);
-  const first = formatAt(format, today, clock);
+  const first = timestampAt(format, today, clock);
   if (first !== null && first > here.now) return first;
   const tomorrow = new Date(Date.parse(`${today}T00:00:00Z`) + dayMs).toISOString().slice(0, 10);
-  return formatAt(format, tomorrow, clock) ?? noSuchMoment(text);
+  return timestampAt(format, tomorrow, clock) ?? noSuchMoment(text);
 }
 
 function refuseMoment(text: string): Refusal {
@@ -57,20 +57,20 @@ function zoneFormatter(zone: string): Intl.DateTimeFormat | null {
   }
 }
 
-/** `2026-12-23 18:00:00`, as clocks there show it. */
+/** Formats the local time in the formatter's zone: `2026-12-23 18:00:00`. */
 function localText(format: Intl.DateTimeFormat, ms: number): string {
   return format.format(ms);
 }
 
-/** The first moment at which clocks there show it, or null. */
-function formatAt(format: Intl.DateTimeFormat, day: string, clock: string): number | null {
+/** Returns the first timestamp with this local date and time, or null. */
+function timestampAt(format: Intl.DateTimeFormat, day: string, clock: string): number | null {
   if (!isDay(day)) return null;
   const asUtc = Date.parse(`${day}T${clock}Z`);
   if (Number.isNaN(asUtc)) return null;
-  const wanted = `${day} ${clock}`;
+  const expected = `${day} ${clock}`;
   const offsets = [asUtc - dayMs, asUtc + dayMs].map(
     (ms) => Date.parse(`${localText(format, ms).replace(" ", "T")}Z`) - Math.floor(ms / 1_000) * 1_000,
   );
-  const moments = offsets.map((offset) => asUtc - offset).filter((ms) => localText(format, ms) === wanted);
+  const moments = offsets.map((offset) => asUtc - offset).filter((ms) => localText(format, ms) === expected);
   return moments.length === 0 ? null : Math.min(...moments);
 }

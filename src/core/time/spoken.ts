@@ -21,9 +21,9 @@ export function readSpokenNumber(words: readonly string[]): Spoken<number> | nul
   const [, ten = "", joined] = /^([a-z]+)(?:-([a-z]+))?$/.exec(first) ?? [];
   if (!tens.includes(ten)) return null;
   const round = (tens.indexOf(ten) + 2) * 10;
-  const one = ones.slice(1, 10).indexOf(joined ?? second) + 1;
-  if (joined !== undefined) return one === 0 ? null : { value: round + one, length: 1 };
-  return { value: round + one, length: one === 0 ? 1 : 2 };
+  const digit = ones.slice(1, 10).indexOf(joined ?? second) + 1;
+  if (joined !== undefined) return digit === 0 ? null : { value: round + digit, length: 1 };
+  return { value: round + digit, length: digit === 0 ? 1 : 2 };
 }
 
 const units: readonly (readonly [RegExp, number])[] = [
@@ -54,13 +54,13 @@ const fractions: readonly (readonly [string, number])[] = [
  * The length of time that the words begin with, spelled as commands take it: `an hour and a half` is `1h30m`. null if there
  * is none. Vague lengths, such as `a while` and `a few hours`, are none.
  */
-export function readSpokenDuration(typed: readonly string[]): Spoken<string> | null {
-  const words = typed.slice(0, 12).map((word) => word.toLowerCase());
+export function readSpokenDuration(input: readonly string[]): Spoken<string> | null {
+  const words = input.slice(0, 12).map((word) => word.toLowerCase());
   let [ms, length, lastUnit] = [0, 0, Number.POSITIVE_INFINITY];
   for (;;) {
     const at = length > 0 && words[length] === "and" ? length + 1 : length;
     const part = readDurationPart(words.slice(at));
-    // Only ever smaller units add up: `1 hour 30 minutes`.
+    // Each further part must have a smaller unit: `1 hour 30 minutes`.
     if (part === null || part.unit >= lastUnit) break;
     [ms, length, lastUnit] = [ms + part.value, at + part.length, part.unit];
   }
@@ -75,7 +75,7 @@ function readDurationPart(words: readonly string[]): (Spoken<number> & { readonl
   if (joined !== undefined) return { value: Math.round(Number(digits) * joined), length: 1, unit: joined };
   const exact = parseDuration(first);
   if (exact !== null) return { value: exact, length: 1, unit: 0 };
-  const [phrase, share] = fractions.find(([one]) => startsWithWords(words, 0, one)) ?? [];
+  const [phrase, share] = fractions.find(([text]) => startsWithWords(words, 0, text)) ?? [];
   const count =
     letters === ""
       ? { value: Number(digits), length: 1 }

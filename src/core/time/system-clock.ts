@@ -17,7 +17,7 @@ export const systemClock: Clock = {
     }),
 };
 
-/** Adds the clocks that nobody can set. They carry the time forward, also the database's between two readings. */
+/** Adds the clocks that can't be set. They measure elapsed time, also between two readings of the database's clock. */
 export const localClock: MachineClock = {
   ...systemClock,
   monotonic: () => performance.now(),

@@ -2,7 +2,7 @@
 import { BoundedMap } from "../bounded-map.ts";
 import { dayMs, minuteMs } from "./duration.ts";
 
-const clocks = new Map<string, Intl.DateTimeFormat>();
+const formatters = new Map<string, Intl.DateTimeFormat>();
 
 export interface LocalDate {
   readonly year: number;
@@ -61,8 +61,8 @@ const changes = new BoundedMap<string, Change>(20_000, "clear");
 function changeNear(wall: number, zone: string): Change {
   const day = Math.floor(wall / dayMs) * dayMs;
   const key = `${zone} ${day}`;
-  const known = changes.get(key);
-  if (known !== undefined) return known;
+  const cached = changes.get(key);
+  if (cached !== undefined) return cached;
   const found = findChange(zone, day - 2 * dayMs, day + 3 * dayMs);
   changes.set(key, found);
   return found;
@@ -95,8 +95,8 @@ export function wallTimeAt(ms: number, zone: string): number {
 }
 
 function zoneFormatter(zone: string): Intl.DateTimeFormat {
-  const known = clocks.get(zone);
-  if (known !== undefined) return known;
+  const cached = formatters.get(zone);
+  if (cached !== undefined) return cached;
   const clock = new Intl.DateTimeFormat("en-US", {
     timeZone: zone,
     hourCycle: "h23",
@@ -106,6 +106,6 @@ function zoneFormatter(zone: string): Intl.DateTimeFormat {
     hour: "numeric",
     minute: "numeric",
   });
-  clocks.set(zone, clock);
+  formatters.set(zone, clock);
   return clock;
 }

@@ -13,9 +13,7 @@ import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-tra
 
 export type PortName = keyof Ports;
 
-/**
- * The RBAC rights that a verb's calls need. `listed` stands for the kinds that the admin allows the verb to work on.
- */
+/** The RBAC rights that a verb's calls need. `listed` stands for the kinds that the admin allows the verb to work on. */
 export type AccessRule =
   | {
       readonly group: string;

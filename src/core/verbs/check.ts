@@ -61,5 +61,5 @@ export interface Check {
   /** One word, which people type to run it alone. */
   readonly name: string;
   readonly set: (typeof checkSets)[number];
-  readonly run: (checking: CheckContext) => Promise<readonly Verdict[]>;
+  readonly run: (context: CheckContext) => Promise<readonly Verdict[]>;
 }

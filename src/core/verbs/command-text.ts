@@ -1,6 +1,5 @@
 // Finds and rewrites the commands in the bot's messages.
-// The source always writes them as `/ops restart shop/checkout`, in backticks, whatever the configured slash command
-// is.
+// The source always writes them as `/ops restart shop/checkout`, in backticks, whatever the configured slash command is.
 import { code, type Text } from "../messages/message.ts";
 
 /** Converts one of the bot's sentences to `Text`. Each command in backticks becomes a code span. */

@@ -8,8 +8,8 @@ import { type Refusal, refuse } from "../refusal.ts";
 export async function findRequest(requests: Requests, id: RequestId): Promise<Request | Refusal> {
   const found = await requests.get(id);
   if (found !== null) return found;
-  const left = await requests.pruned(id);
-  if (left !== null) return prunedRefusal(left);
+  const pruned = await requests.pruned(id);
+  if (pruned !== null) return prunedRefusal(pruned);
   return refuse(
     "no-such-request",
     `There is no request ${id}.`,

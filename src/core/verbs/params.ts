@@ -44,11 +44,11 @@ export interface Param<T> {
 }
 
 export interface TargetSpec {
-  /** Resources as `deployments.apps`; empty means any kind. A name that several kinds have brings a menu. */
+  /** Resources such as `deployments.apps`; empty means any kind. If several kinds have the name, the person gets a menu. */
   readonly kinds: readonly string[];
   /** Further kinds, tried only if no object of `kinds` has the name. Without `kinds`: if no workload has it. */
   readonly otherwise?: readonly string[];
-  /** Further kinds, taken only if the kind is typed, so that no bare name means another object than it did. */
+  /** Further kinds, used only if the kind is typed, so that a bare name keeps its meaning. */
   readonly withKind?: readonly string[];
   /**
    * `object-or-scope` also accepts a namespace or a cluster. `place` accepts only those, and the requester need not be

@@ -8,7 +8,7 @@ const typedNames: ReadonlyMap<string, string> = new Map([
   ["fetch", "kubeconfig"],
 ]);
 
-/** Still understood, but another verb does the same: help names that one. */
+/** Whether the verb still works but has a replacement, which help names instead. */
 export const isReplaced = (name: string): boolean => name === "done";
 
 /** The word for a verb's name. */

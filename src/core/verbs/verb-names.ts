@@ -1,6 +1,6 @@
 // The names of verbs that the kernel treats specially, although features define them.
 
-/** Promotion's name in rules and the audit log. Not even `promote*` allows it: that was written for Argo Rollouts. */
+/** Promotion's name in rules and the audit log. Rules for `promote*` don't match it, because they are meant for Argo Rollouts. */
 export const promotionVerb = "promotion";
 
 /** The verb of a step that only asks people whether the run may go on. */

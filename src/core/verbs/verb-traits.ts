@@ -34,7 +34,7 @@ export interface ChangeTraits {
   readonly usableBy: readonly Automation[];
   /** The verb stops or reverts running work, so the bot stops watching earlier requests on the same objects. */
   readonly stops: boolean;
-  /** How its edits reach what Helm owns. Absent: by an upgrade if it has the flag `--via`, and else by a patch. */
+  /** How its edits are applied to objects that Helm owns. Absent: by an upgrade if it has `--via`, or else by a patch. */
   readonly defaultVia?: Via;
 }
 

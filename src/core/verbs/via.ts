@@ -4,5 +4,5 @@ export type Via = "helm" | "cluster";
 
 export const viaParam = "via";
 
-/** In the arguments of any verb. */
+/** Reads `--via` from the arguments of any verb. */
 export const viaIn = (args: unknown): Via | undefined => (args as { readonly via?: Via }).via;

@@ -1,4 +1,4 @@
-// Finds the workloads that a plan can affect, and notes how their pods are before the first write.
+// Finds the workloads that a plan can affect, and records the state of their pods before the first write.
 
 import { withTimeout } from "../../core/async/within.ts";
 import { at } from "../../core/json/json.ts";
@@ -23,9 +23,9 @@ import { podsBefore } from "./pods-before.ts";
 const workloadKinds = ["deployment.apps", "statefulset.apps", "daemonset.apps", "rollout.argoproj.io"];
 const isWorkload = ({ kind }: ObjectRef): boolean => workloadKinds.includes(`${kind.kind.toLowerCase()}.${kind.group}`);
 
-/** Each one costs calls at every check. */
+/** Each workload costs API calls at every check. */
 const maxWorkloads = 20;
-/** The change does not wait longer for what only its check needs. */
+/** The longest that a change waits for data that only its check needs. */
 const timeoutMs = 1_000;
 /** Without the pods from before, no crash counts as harm, and an approved undo would never run. */
 const timeoutWithUndoMs = 10_000;
@@ -47,7 +47,7 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: R
   const awaited = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));
   const runners = awaited.filter(({ kind }) => kind.kind === "Rollout").filter(isWorkload);
   const deployed = plan.verb === "suspend" ? [] : await Promise.all(changes.map((change) => deployedBy(deps, change)));
-  const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((one) => [fullName(one), one])).values()];
+  const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((ref) => [fullName(ref), ref])).values()];
   if (all.length === 0) return null;
   const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noteWorkload(deps, plan, object, as)));
   const left = findCommit(plan.changes) && plan.undoIfWorse?.left;
@@ -70,24 +70,24 @@ function affectsPods({ object, before, after, statusFields }: PreviewedChange): 
 
 async function deployedBy(deps: Deps, { object, deploys = [] }: PreviewedChange): Promise<readonly ObjectRef[]> {
   const cluster = deps.clusters.get(object.cluster);
-  const named = async ({ namespace, kind: word, name, isRemote }: Deployed): Promise<readonly ObjectRef[]> => {
+  const resolveRefs = async ({ namespace, kind: word, name, isRemote }: Deployed): Promise<readonly ObjectRef[]> => {
     if (cluster === null || isRemote || namespace === null) return [];
     if (word === "")
       return cluster.overview({ kind: "namespace", namespace })?.workloads.map((row) => row.object) ?? [];
     const kind = workloadKinds.includes(word) ? await cluster.kindOf(word.replace(".", "s.")) : null;
     return kind === null || isRefusal(kind) ? [] : [{ cluster: object.cluster, kind, namespace, name, uid: "" }];
   };
-  return (await Promise.all(deploys.map(named))).flat();
+  return (await Promise.all(deploys.map(resolveRefs))).flat();
 }
 
 async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: Reader): Promise<CheckedWorkload> {
   const { person, reads } = reader;
-  const change = objectChanges(plan.changes).findLast((one) => fullName(one.object) === fullName(object));
+  const change = objectChanges(plan.changes).findLast((item) => fullName(item.object) === fullName(object));
   const cached = cachedPods(deps, object);
   const isScale = change?.after?.kind === "Scale";
   const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(object.cluster);
   // The cache does not tell how the pods behaved at their start, nor which container restarts.
-  const needsPods = plan.undoIfWorse !== undefined || !isCalm(cachedOverview(deps, object));
+  const needsPods = plan.undoIfWorse !== undefined || !isHealthy(cachedOverview(deps, object));
   const read = async (): Promise<{ readonly live: KubeObject | null; readonly before: PodsBefore | null }> => {
     const live = cluster === null || (!needsPods && !isScale) ? undefined : await reads.read(cluster, object);
     if (cluster === null || live === undefined || isRefusal(live)) return { live: null, before: cached };
@@ -105,6 +105,6 @@ async function noteWorkload(deps: Deps, plan: Plan, object: ObjectRef, reader: R
   return { object, before, ...replicas, ...(isExact ? { spec } : {}) };
 }
 
-const isCalm = (overview: Overview | null): boolean =>
+const isHealthy = (overview: Overview | null): boolean =>
   overview?.pasts === undefined &&
   overview?.eachPod?.every(({ restarts, reason }) => restarts === 0 && reason === "") === true;

@@ -27,13 +27,13 @@ import { checkWindowEnd } from "./schedule.ts";
 const maxLateMs = 10 * minuteMs;
 const plotTimeoutMs = 5_000;
 
-type Checked = Request & { readonly afterChange: AfterChange };
+type CheckedRequest = Request & { readonly afterChange: AfterChange };
 
-export const isBeingChecked = (request: Request | null): request is Checked =>
+export const isBeingChecked = (request: Request | null): request is CheckedRequest =>
   request?.afterChange !== undefined && request.afterChange.closedAt === undefined && !isUnmerged(request);
 
-/** Empty where nothing is new. */
-export async function checkChange(deps: Deps, request: Checked): Promise<Found> {
+/** Returns an empty object if nothing is new. */
+export async function checkChange(deps: Deps, request: CheckedRequest): Promise<Found> {
   const { afterChange, state, endedAt, createdAt } = request;
   const { verdict: shown, windowMs } = afterChange;
   const now = deps.clock.now();
@@ -41,7 +41,7 @@ export async function checkChange(deps: Deps, request: Checked): Promise<Found> 
   const startedAt = changeStartedAt(request) ?? createdAt;
   const moment: Moment = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
   const closing = moment.isFinal ? { closedAt: now } : {};
-  const plain = ({ isUnread: _, ...found }: Finding): ChangeVerdict => ({
+  const toVerdict = ({ isUnread: _, ...found }: Finding): ChangeVerdict => ({
     isOnCard: true,
     servers: [],
     isChangedSince: false,
@@ -50,36 +50,36 @@ export async function checkChange(deps: Deps, request: Checked): Promise<Found> 
   });
   const changed = (): Found => ({
     closedAt: now,
-    verdict: { ...plain(verdictAfterLaterChange(shown)), isChangedSince: true },
+    verdict: { ...toVerdict(verdictAfterLaterChange(shown)), isChangedSince: true },
   });
-  // Its card says already that a later request, or a person, ended the watching.
+  // The card already says that a later request, or a person, stopped the watching.
   if (state === "superseded") return shown && request.says.startsWith("superseded") ? changed() : { closedAt: now };
   const unread = (why: string): Found => {
     const next = nextVerdict(shown, { ...unknownFinding(why), isUnread: true }, moment);
-    return { ...closing, ...(next && { verdict: plain(next) }) };
+    return { ...closing, ...(next && { verdict: toVerdict(next) }) };
   };
   if (now > end + maxLateMs) return unread("the bot was not running at the end of the window");
   const person = await lookUpRequester(deps, request);
   if (isRefusal(person) || checkSamePerson(request.requester, person) !== null)
     return unread("the requester's rights could not be checked");
   const written = afterChange.workloads.filter(({ object }) => wasWritten(request, object));
-  const how = { person, moment, isScale: request.plan.verb === "scale" };
-  const reads = await Promise.all(written.map((workload) => readWorkload(deps, workload, how)));
+  const options = { person, moment, isScale: request.plan.verb === "scale" };
+  const reads = await Promise.all(written.map((workload) => readWorkload(deps, workload, options)));
   if (reads.some(({ isChanged }) => isChanged === true)) return changed();
   const existing = reads.filter(({ live }) => live !== null);
   const readings = existing.map(({ reading }) => reading);
   const hasOtherCause = shown?.hasOtherCause === true;
   const { of, ...found } = judgeAll(readings, { ...moment, hasOtherCause }, afterChange.leftOut);
   const isOwnFailure = !hasOtherCause && readings.some((reading) => hasFailedByItself(reading, moment));
-  // The undo that this failure sets off tells people itself.
+  // The undo that this failure triggers sends its own notice.
   const isLeftToUndo = isOwnFailure && found.kind === "mixed" && mayStillUndo(request);
   const next = isLeftToUndo ? null : nextVerdict(shown, found, { ...moment, mayStillUndo: mayStillUndo(request) });
   const failure = isOwnFailure && afterChange.ownFailureAt === undefined ? { ownFailureAt: now } : {};
-  const kept = { ...closing, ...failure, ...newMarks(request, reads) };
+  const kept = { ...closing, ...failure, ...newFingerprints(request, reads) };
   if (next === null || (next.says === shown?.says && next.hasOtherCause === shown.hasOtherCause)) return kept;
   const servers = of?.metrics.kind === "read" ? [of.metrics.server] : [];
   const isOnCard = next.says === next.brief || (await mayShowOnCard(deps, request, servers));
-  const verdict = { ...plain(next), servers, isOnCard };
+  const verdict = { ...toVerdict(next), servers, isOnCard };
   const object = existing.find(({ reading }) => reading === of)?.workload.object;
   const isPlotted = isOnCard && next.says !== next.brief && object !== undefined;
   const plot = isPlotted ? await buildPlot(deps, object, { verdict, person, moment, id: request.id }) : null;
@@ -96,7 +96,7 @@ function wasWritten({ plan, execution }: Request, object: ObjectRef): boolean {
 }
 
 /** Helm and GitOps controllers write the workloads themselves, so their result is known only when the request has ended. */
-function newMarks(request: Checked, reads: readonly WorkloadRead[]): Found {
+function newFingerprints(request: CheckedRequest, reads: readonly WorkloadRead[]): Found {
   if (!isOver(request)) return {};
   const before = request.afterChange.workloads;
   const workloads = before.map((workload) => {
@@ -129,6 +129,6 @@ async function buildPlot(
   const picture = await withTimeout(deps.clock, plotTimeoutMs, server.gauge.errorPlot(object, range), () => null);
   if (picture === null) return null;
   const file = plotFile({ ...picture, moments: [{ atMs: moment.startedAt, says: id }] }, verdict.says);
-  // A thread gets each name once.
+  // A thread gets each file name only once.
   return { ...file, name: `${moment.isFinal ? "final" : verdict.kind}-${file.name}` };
 }

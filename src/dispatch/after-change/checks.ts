@@ -16,7 +16,7 @@ import { cachedPods } from "./pods.ts";
 import { recordFound } from "./record.ts";
 import { checkJob, checkWindowEnd } from "./schedule.ts";
 
-/** The watch cache is free to look at. */
+/** Reading the watch cache costs no API call. */
 const maxTickMs = 5_000;
 const minTickMs = 100;
 /** The cluster and the metrics are asked at every sixth tick, and at once when the cache shows trouble. */
@@ -26,7 +26,7 @@ const maxChecks = 500;
 
 export interface RunningChecks extends ChangeChecks {
   job(job: Job, signal: AbortSignal): Promise<undefined | { readonly againAt: number }>;
-  /** Takes up the windows that are open. Never rejects. */
+  /** Resumes the checks whose windows are open. Never rejects. */
   resume(): Promise<void>;
   /** Waits for no read. Never rejects. */
   stop(): Promise<void>;
@@ -48,11 +48,11 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
     for (const earlier of running.values()) if (isOvertaken(earlier.request, request)) earlier.abort.abort("overtaken");
     if (running.size >= maxChecks) return;
     const abort = new AbortController();
-    const own: Running = { abort, request };
-    running.set(request.id, own);
+    const entry: Running = { abort, request };
+    running.set(request.id, entry);
     const signal = until === undefined ? abort.signal : AbortSignal.any([abort.signal, until]);
-    void keepChecking(deps, own, signal).finally(() => {
-      if (running.get(request.id) === own) running.delete(request.id);
+    void keepChecking(deps, entry, signal).finally(() => {
+      if (running.get(request.id) === entry) running.delete(request.id);
     });
   };
   return {
@@ -91,12 +91,14 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
   };
 }
 
-/** All that is left to say is that it was changed again. With nothing on its card to correct, that can wait for its job. */
+/** Whether a later request changed the same workload. If the card has no verdict to correct, the job can report that later. */
 function isOvertaken({ afterChange, execution, state }: Request, later: Request): boolean {
   if (state !== "done" || afterChange === undefined || afterChange.verdict !== undefined) return false;
   if ((execution?.startedAt ?? 0) >= (later.execution?.startedAt ?? 0)) return false;
   const isChanged = (object: ObjectRef): boolean =>
-    objectChanges(later.plan.changes).some((one) => one.object.uid === object.uid && one.object.name === object.name);
+    objectChanges(later.plan.changes).some(
+      (item) => item.object.uid === object.uid && item.object.name === object.name,
+    );
   return afterChange.workloads.some(({ object }) => isChanged(object));
 }
 
@@ -106,9 +108,9 @@ async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal)
   return signal.aborted || Object.keys(found).length === 0 ? request : recordFound(deps, request, found);
 }
 
-/** Ends before the window does: the final verdict is the job's. */
-async function keepChecking(deps: Deps, own: Running, signal: AbortSignal): Promise<void> {
-  let request: Request | null = own.request;
+/** Stops before the window ends, because the job gives the final verdict. */
+async function keepChecking(deps: Deps, entry: Running, signal: AbortSignal): Promise<void> {
+  let request: Request | null = entry.request;
   for (let tick = 1; isBeingChecked(request); tick += 1) {
     const { windowMs, workloads, verdict } = request.afterChange;
     await deps.clock.wait(Math.max(minTickMs, Math.min(maxTickMs, windowMs / 60)), signal);
@@ -119,14 +121,14 @@ async function keepChecking(deps: Deps, own: Running, signal: AbortSignal): Prom
       const isOutage = now.ready === 0 && before.ready > 0 && replicas !== 0 && verdict?.isOutage !== true;
       return isOutage || now.restarting > before.restarting || now.stuck > before.stuck;
     });
-    const isTold = verdict?.kind === "worse" || (verdict?.kind === "mixed" && request.autoUndo?.state !== "armed");
-    if (tick % ticksPerCheck !== 0 && (!hasTrouble || isTold)) continue;
+    const isReported = verdict?.kind === "worse" || (verdict?.kind === "mixed" && request.autoUndo?.state !== "armed");
+    if (tick % ticksPerCheck !== 0 && (!hasTrouble || isReported)) continue;
     try {
       request = await checkAndRecord(deps, request, signal);
-      own.request = request ?? own.request;
+      entry.request = request ?? entry.request;
     } catch (error) {
       if (!signal.aborted)
-        deps.log.info("a change was not checked", { request: own.request.id, why: errorMessage(error) });
+        deps.log.info("a change was not checked", { request: entry.request.id, why: errorMessage(error) });
     }
   }
 }

@@ -30,4 +30,4 @@ export const openDoubts = {
 type ValueOf<T> = T[keyof T];
 export type Doubt = ValueOf<typeof otherCauses> | ValueOf<typeof openDoubts>;
 
-export const isOtherCause = (doubt: Doubt | null): boolean => Object.values(otherCauses).some((one) => one === doubt);
+export const isOtherCause = (doubt: Doubt | null): boolean => Object.values(otherCauses).some((text) => text === doubt);

@@ -5,7 +5,7 @@ import type { RequestState } from "../../core/records/request.ts";
 import { type Doubt, isOtherCause } from "./doubts.ts";
 
 export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage" | "hasOtherCause" | "hadTrouble"> & {
-  /** The pods could not be read, so it takes back nothing. */
+  /** The pods could not be read, so this finding does not withdraw an earlier verdict. */
   readonly isUnread?: true;
 };
 
@@ -26,7 +26,7 @@ export interface Moment {
 
 const usualWindowMs = 600_000;
 
-/** A time that is meant for a window of ten minutes, and shrinks with a shorter one. */
+/** Scales a duration that is meant for a ten-minute window down to a shorter window. */
 export const scaled = (ms: number, { windowMs }: Moment): number => ms * Math.min(1, windowMs / usualWindowMs);
 
 export function unknownFinding(why: string, figures = ""): Finding {
@@ -40,7 +40,7 @@ export interface Seen {
   readonly brief: string;
 }
 
-/** `doubt` says what speaks against the change as the cause. */
+/** `doubt` is the evidence against the change as the cause. */
 export function mixedFinding({ message, brief }: Seen, doubt: Doubt | null = null): Finding {
   const but = doubt === null ? "" : `, but ${doubt}`;
   const cause = isOtherCause(doubt) ? ({ hasOtherCause: true } as const) : {};

@@ -19,13 +19,13 @@ export interface Harm {
 export const slowStartMs = 5 * minuteMs;
 /** While no pod is ready, the bot waits only this long. */
 const outageMs = 3 * minuteMs;
-/** A container that ends sooner than this after each start is mostly seen waiting. */
+/** A container that exits sooner than this after each start is usually seen in the waiting state. */
 export const shortRunMs = minuteMs / 2;
 
-/** `patience` is 0 to ask what a failed rollout has waited for in vain. */
+/** Pass `patience` 0 for a rollout that has already failed, to skip the grace periods. */
 export function findHarm(all: Signs, patience: 0 | 1 = 1): Harm | null {
   const own = all.signs.filter(({ isOfChange }) => isOfChange);
-  const crashing = own.filter((sign) => keepsEnding(sign, all, patience));
+  const crashing = own.filter((sign) => keepsExiting(sign, all, patience));
   if (crashing.length > 0) {
     const isMemory = crashing.every(({ kind }) => kind === "out-of-memory");
     return { message: isMemory ? "pods restart, killed for memory" : "pods restart", signs: crashing };
@@ -37,7 +37,7 @@ export function findHarm(all: Signs, patience: 0 | 1 = 1): Harm | null {
     return { message: isImage ? "pods can't pull their image" : "pods can't start", signs: stuck };
   }
   const evicted = own.filter((sign) => isOverDiskLimit(sign, all));
-  // Pods that are evicted in one go may have met one large request. Their successors tell.
+  // Pods that are evicted together may have hit one large request, so wait to see if their replacements are evicted too.
   const times = evicted.map(({ lastAt }) => lastAt);
   if (Math.max(...times) - Math.min(...times) >= scaled(minuteMs, all.moment) && evicted.length > all.health.desired)
     return { message: "pods are evicted for their disk limit", signs: evicted };
@@ -46,14 +46,14 @@ export function findHarm(all: Signs, patience: 0 | 1 = 1): Harm | null {
   return { message: all.health.ready === 0 ? "no pod is ready" : "pods are not ready", signs: unready };
 }
 
-/** Many programs exit a few times while what they need is still starting. The fourth end comes after half a minute. */
-function keepsEnding(sign: Sign, { moment }: Signs, patience: number): boolean {
+/** Many programs exit a few times while their dependencies start. The fourth exit comes after half a minute. */
+function keepsExiting(sign: Sign, { moment }: Signs, patience: number): boolean {
   const { trouble, level, kind, status, usualRestarts, lastedMs } = sign;
   if (trouble !== "restarts" || level !== "failing" || status === undefined) return false;
   const restarts = status.restarts - usualRestarts;
   if (status.state !== "running")
     return restarts >= 3 || (restarts >= 2 * patience && lastedMs >= patience * scaled(minuteMs, moment));
-  // It runs for a while between its ends, so it may never be seen to wait.
+  // The container runs for a while between exits, so it may never be seen in the waiting state.
   const hasRun = status.lastEnd !== null && runLengthMs(status.lastEnd) >= shortRunMs;
   return hasRun && restarts >= (kind === "out-of-memory" ? 2 : 3);
 }

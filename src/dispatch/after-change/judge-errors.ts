@@ -31,11 +31,11 @@ export function judgeErrors(before: ServedRequests, after: ServedRequests): Find
 export const isHigher = (before: ServedRequests, after: ServedRequests): boolean =>
   judgeErrors(before, after)?.kind === "worse";
 
-/** By the pooled standard error of the difference between two proportions. */
-export function isBeyondChance(one: ServedRequests, other: ServedRequests): boolean {
-  const [low, high] = one.errors < other.errors ? [one, other] : [other, one];
-  const pooled = (one.errors * one.count + other.errors * other.count) / (one.count + other.count);
-  const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / one.count + 1 / other.count));
+/** Tests significance with the pooled standard error of the difference between two proportions. */
+export function isBeyondChance(a: ServedRequests, b: ServedRequests): boolean {
+  const [low, high] = a.errors < b.errors ? [a, b] : [b, a];
+  const pooled = (a.errors * a.count + b.errors * b.count) / (a.count + b.count);
+  const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / a.count + 1 / b.count));
   return high.errors * high.count >= minFailures && high.errors - low.errors >= minDistance * standardError;
 }
 

@@ -12,7 +12,7 @@ import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
 import { type Sign, type Signs, troublesBefore } from "./signs.ts";
 
-const words: Readonly<Record<PodTrouble, { readonly over: string; readonly still: string }>> = {
+const troubleTexts: Readonly<Record<PodTrouble, { readonly over: string; readonly still: string }>> = {
   restarts: { over: "pods no longer restart", still: "pods still restart" },
   start: { over: "pods start again", still: "pods still can't start" },
   evictions: { over: "pods are no longer evicted", still: "pods are still evicted" },
@@ -20,7 +20,7 @@ const words: Readonly<Record<PodTrouble, { readonly over: string; readonly still
   room: { over: "all pods run", still: "pods are still missing" },
 };
 
-const seenAs: Readonly<Record<Sign["kind"], string>> = {
+const signTexts: Readonly<Record<Sign["kind"], string>> = {
   "crash-loop": "pods restart",
   restarts: "pods have restarted",
   "out-of-memory": "pods were killed for memory",
@@ -39,44 +39,44 @@ export const readyText = ({ health, changed, unchanged }: Signs): string =>
 export function judgePods(all: Signs): Finding {
   const { before, health, moment } = all;
   const ready = readyText(all);
-  const seen = (brief: string): Seen => ({ message: `${brief} (${ready})`, brief });
+  const observe = (brief: string): Seen => ({ message: `${brief} (${ready})`, brief });
   if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
   const had = troublesBefore(before);
   const harm = findHarm(all);
   const doubt = harm && (doubtAboutHarm(all, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
   if (harm !== null && doubt === null)
     return { kind: "worse", says: `Worse: ${harm.message} (${ready}).`, brief: `Worse: ${harm.message}.` };
-  if (isOutage(all)) return { ...mixedFinding(seen("no pod is ready"), doubt), isOutage: true };
+  if (isOutage(all)) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
   const signs = all.signs.filter((sign) => counts(sign, all));
   const wasDown = before.total > 0 && before.ready === 0;
   const fresh = signs.filter(({ trouble }) => !had.includes(trouble) && !(wasDown && health.ready === 0));
-  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixedFinding(seen(harm.message), doubt);
-  const worthReporting = fresh.filter((sign) => isWorthTelling(sign, all));
-  const [worst] = Object.entries(seenAs).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
-  if (worst !== undefined) return mixedFinding(seen(worst[1]));
+  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixedFinding(observe(harm.message), doubt);
+  const worthReporting = fresh.filter((sign) => isReportable(sign, all));
+  const [worst] = Object.entries(signTexts).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
+  if (worst !== undefined) return mixedFinding(observe(worst[1]));
   if (moment.isFinal && health.ready < Math.min(before.ready, health.desired))
-    return mixedFinding(seen("fewer pods are ready"));
+    return mixedFinding(observe("fewer pods are ready"));
   const lasting = signs.find((sign) => sign.level !== "noted" && !fresh.includes(sign));
   if (lasting !== undefined) {
-    const brief = `Not better: ${words[lasting.trouble].still}`;
+    const brief = `Not better: ${troubleTexts[lasting.trouble].still}`;
     return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.` };
   }
   if (signs.length > 0 || health.state === "failing" || health.state === "unsettled")
     return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
-  const [over] = had.map((trouble) => words[trouble].over);
-  // Pods that were ready between their troubles look the same when they are new.
+  const [over] = had.map((trouble) => troubleTexts[trouble].over);
+  // If the old pods were ready between failures, new pods look healthy at first even when nothing is fixed.
   if (over !== undefined && before.ready === before.total && !moment.isFinal) return unknownFinding("it is too early");
   if (over !== undefined) return { kind: "better", says: `Better: ${over} (${ready}).`, brief: `Better: ${over}.` };
   return { kind: "same", says: `No change: ${ready}.`, brief: "No change." };
 }
 
-/** Whether the rollout has failed by the change's own pods, and not for want of a node, say. */
+/** Whether the rollout failed because of the change's own pods, and not, for example, for lack of a node. */
 export function isOwnFailure(all: Signs): boolean {
   const harm = findHarm(all, 0);
   return harm !== null && doubtAboutHarm(all, harm) === null;
 }
 
-/** The first seconds are spared for a quick start under `Recreate`, and so is the start of pods that an autoscaler woke. */
+/** Ignores the first seconds, to allow for a quick start under `Recreate`, and the start of pods that an autoscaler woke. */
 function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
   if (before.ready === 0 || health.ready > 0 || health.desired === 0) return false;
   const isLater = changed.every((pod) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) > (moment.endedAt ?? 0));
@@ -99,7 +99,7 @@ const isLateCrash = ({ kind, lastAt, status }: Sign): boolean =>
   kind === "restarts" && status?.end !== null && lastAt - (status?.podStart ?? 0) >= startingMs;
 
 /** False while the sign may still pass, or turn into certain harm. */
-function isWorthTelling(sign: Sign, { moment }: Signs): boolean {
+function isReportable(sign: Sign, { moment }: Signs): boolean {
   const { kind, level, isPresent, lastedMs, count, usualRestarts } = sign;
   const isStarting = isPresent && level === "noted";
   if (moment.isFinal) return !isStarting && !(kind === "not-ready" && !isPresent);
@@ -111,8 +111,8 @@ function isWorthTelling(sign: Sign, { moment }: Signs): boolean {
 }
 
 /**
- * A container in its first back-off, or one that has just started again after a short run, shows within seconds whether it
- * keeps ending. The kubelet is no quicker for a short window.
+ * A container in its first back-off, or just restarted after a short run, shows within seconds whether it keeps exiting.
+ * These times are not scaled, because the kubelet's timing does not depend on the window.
  */
 function isSoonDecided({ trouble, status }: Sign, now: number): boolean {
   if (trouble !== "restarts" || status === undefined || status.lastEnd === null) return false;

@@ -54,21 +54,21 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   };
   const isLasting = (rise: Rise): boolean =>
     isHeld && isHigher(rise.before, rise.after) && lasts(rise.present, rise.measure, rise.threshold);
-  const blamed = (rise: Rise, seen: Seen): Finding => {
+  const blame = (rise: Rise, observed: Seen): Finding => {
     const why = doubt ?? doubtAboutRise(traffic, rise, neighbours);
     return why === null
-      ? { kind: "worse", says: `Worse: ${seen.message}.`, brief: "Worse than before." }
-      : mixedFinding(seen, why);
+      ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before." }
+      : mixedFinding(observed, why);
   };
   const [errors, refusals] = [riseBy(failed), riseBy(failedOrRejected)];
-  if (isLasting(errors)) return blamed(errors, { message: `errors rose ${fromTo(errors)}`, brief: "errors rose" });
+  if (isLasting(errors)) return blame(errors, { message: `errors rose ${fromTo(errors)}`, brief: "errors rose" });
   const fall = findTrafficDrop(traffic, lastPoints(points, steps, 0));
   // A change may be meant to reject some requests, but not nearly all.
   if (fall !== null && isLasting(refusals) && refusals.after.errors >= 0.9 && refusals.before.errors < 0.5)
-    return blamed(refusals, { message: `errors, 4xx included, rose ${fromTo(refusals)}`, brief: "errors rose" });
-  const seen = fall ?? findSlowdown(traffic);
-  if (seen !== null)
-    return isHeld || moment.isFinal ? mixedFinding(seen) : unknownFinding("its requests have not settled");
+    return blame(refusals, { message: `errors, 4xx included, rose ${fromTo(refusals)}`, brief: "errors rose" });
+  const observed = fall ?? findSlowdown(traffic);
+  if (observed !== null)
+    return isHeld || moment.isFinal ? mixedFinding(observed) : unknownFinding("its requests have not settled");
   const passing = passingRise(points, errors);
   const rise = passing ?? lesserRise(errors);
   if (rise === null) return judgeErrors(errors.before, errors.after);
@@ -77,7 +77,7 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
 
 export const windowEnd = ({ now, endedAt, windowMs }: Moment): number => Math.min(now, (endedAt ?? now) + windowMs);
 
-/** Old pods drop requests while they end, so that time counts only if the rollout drags on. */
+/** Old pods drop requests while they terminate, so that time counts only if the rollout takes long. */
 const countsFrom = (moment: Moment): number =>
   moment.state === "done" && moment.endedAt !== null
     ? moment.endedAt + Math.min(30_000, moment.windowMs / 10)
@@ -86,7 +86,7 @@ const countsFrom = (moment: Moment): number =>
 const fromTo = ({ before, after }: Pick<Rise, "before" | "after">): string =>
   `from ${shareText(before)} to ${shareText(after)}`;
 
-/** Good answers have collapsed: the requests are gone, or are answered with 4xx. */
+/** Detects a sharp drop in successful responses: the requests are gone, or are answered with 4xx. */
 function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Seen | null {
   // Use the lower one, so that the end of a short peak does not count as a drop.
   const was = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
@@ -102,7 +102,7 @@ function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficP
   return hasFallen ? { message, brief: "it gets far fewer requests" } : null;
 }
 
-/** By the limits of `diagnose`. */
+/** Uses the same thresholds as `diagnose`. */
 function findSlowdown({ latency, after }: Traffic): Seen | null {
   if (latency === null || latency.after < Math.max(0.25, 3 * latency.before)) return null;
   if (requestShare(after, failed).count < 2 * minRequests) return null;
@@ -110,7 +110,7 @@ function findSlowdown({ latency, after }: Traffic): Seen | null {
   return { message: `one of 20 requests takes over ${to}, ${from} before`, brief: "it answers more slowly" };
 }
 
-/** Too small, or of too few requests, to undo a change for, and too large for "No change". */
+/** Finds a rise that is too small, or has too few requests, to justify an undo, but is too large for "No change". */
 function lesserRise({ before, after }: Rise): Seen | null {
   if (after.errors - before.errors < 0.05 || !isBeyondChance(before, after)) return null;
   return { message: `errors rose ${fromTo({ before, after })}`, brief: "errors rose" };

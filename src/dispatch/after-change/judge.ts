@@ -27,7 +27,7 @@ export interface Reading {
   readonly metrics: Metrics;
 }
 
-/** Stands in where nothing is known of before, so that no harm to the pods is sure. */
+/** The fallback if the earlier state is unknown. With it, no harm to the pods is certain. */
 const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
 
 export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment): Finding {
@@ -44,8 +44,8 @@ export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment
     const doubted = [byPods, read].find(({ hasOtherCause }) => hasOtherCause);
     if (doubted !== undefined) return first.isOutage ? { ...first, hasOtherCause: true } : doubted;
     if (first.kind === "worse" || first.kind === "mixed") return first;
-    const isWell = now.kind === "better" || (now.kind === "same" && pods.health.state !== "failing");
-    if (!isWell) return read.kind === "better" ? { ...byPods, says: `${byPods.says} ${read.says}` } : byPods;
+    const isHealthy = now.kind === "better" || (now.kind === "same" && pods.health.state !== "failing");
+    if (!isHealthy) return read.kind === "better" ? { ...byPods, says: `${byPods.says} ${read.says}` } : byPods;
     return read.kind === "same" && byPods.kind !== "same" ? byPods : read;
   }
   const why = metrics.kind === "read" ? (read ?? "there are too few requests") : metrics.why;
@@ -88,7 +88,7 @@ export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut =
   };
 }
 
-/** Whether the rollout has failed by the change's own pods. */
+/** Whether the rollout failed because of the change's own pods. */
 export const hasFailedByItself = ({ before, pods }: Reading, moment: Moment): boolean =>
   moment.state === "failed" &&
   before !== null &&

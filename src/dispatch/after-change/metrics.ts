@@ -26,12 +26,12 @@ export function checkMayReadMetrics(
   const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
     inSystem(server.system, { cluster, environment: placeContext(deps).environmentOf(cluster) }),
   );
-  const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
+  const details = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), {
     verb: "metrics",
     verbKind: "read",
     who: toPolicyRequester(person),
-    ...about,
+    ...details,
   });
   if (decision.kind === "deny") return refuseDenied(decision, { verb: "metrics" });
   return null;

@@ -12,7 +12,7 @@ import type { Moment } from "./finding.ts";
 import { listAll } from "./pods.ts";
 import { findTrouble } from "./signs.ts";
 
-/** null if they can't be read. */
+/** Returns null if the namespace's pods can't be read. */
 export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, moment: Moment): Promise<boolean | null> {
   const pods = await listAll(cluster, "pods", { namespace: object.namespace });
   if (isRefusal(pods)) return null;

@@ -4,13 +4,13 @@ import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Finding, type Moment, noted, unknownFinding } from "./finding.ts";
 
-interface Showing extends Moment {
+interface VerdictContext extends Moment {
   /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
   readonly mayStillUndo?: boolean;
 }
 
 /** The verdict to store now, or null if the card stays as it is. */
-export function nextVerdict(shown: ChangeVerdict | undefined, found: Finding, moment: Showing): Finding | null {
+export function nextVerdict(shown: ChangeVerdict | undefined, found: Finding, moment: VerdictContext): Finding | null {
   const { isFinal, mayStillUndo } = moment;
   if (found.kind === "worse" && shown?.hasOtherCause === true) return null;
   if (found.kind === "worse") return shown?.kind !== "worse" || isFinal ? found : null;
@@ -35,13 +35,13 @@ export function nextVerdict(shown: ChangeVerdict | undefined, found: Finding, mo
   if (shown?.kind === "better") return found.kind === "same" ? noted(found, "The improvement did not last.") : null;
   const { endedAt, now, windowMs, state } = moment;
   const hasHeld = state === "done" && endedAt !== null && now - endedAt >= Math.min(minuteMs, windowMs / 4);
-  // Once corrected, it waits for the end: a card that keeps changing is not believed.
+  // After one correction the card waits for the final verdict, because people distrust a card that keeps changing.
   return shown === undefined && found.kind === "better" && hasHeld ? found : null;
 }
 
 const troubleNote = "There was trouble for a while.";
 
-/** "No change" would not be true of the whole time. */
+/** Rewords "No change", which would not be true of the whole window. */
 function afterTrouble(found: Finding, note: string): Finding {
   const again = (text: string): string => text.replace(/^No change/, "As before again");
   return { ...noted({ ...found, says: again(found.says), brief: again(found.brief) }, note), hadTrouble: true };

@@ -13,7 +13,7 @@ import { podName, type Sign, type Signs, troublesBefore } from "./signs.ts";
 const registryDown =
   /i\/o timeout|handshake timeout|deadline exceeded|connection (?:refused|reset)|toomanyrequests|Too Many Requests|\b50[0234] [A-Z]|QPS exceeded/;
 
-/** null if nothing does. */
+/** Returns null if there is no evidence against the change as the cause. */
 export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
   const { signs, before, health, isScale } = all;
   const isAtStart = harm.signs.every(({ trouble }) => trouble === "start");
@@ -25,7 +25,7 @@ export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
   if (isScale && health.desired > before.total) {
     // More pods don't make each of them need more memory.
     if (harm.signs.every(({ kind }) => kind === "out-of-memory")) return otherCauses.overload;
-    // The load that the further pods were meant for may bring the old ones down before any of them serves.
+    // The load that prompted the scale-up may crash the old pods before any new pod serves.
     const starting = new Set(signs.filter((sign) => sign.isYoung && sign.isPresent).map(({ pod }) => pod));
     if (starting.size >= health.desired - before.total && !harm.signs.some(({ isYoung }) => isYoung))
       return otherCauses.overload;
@@ -34,11 +34,11 @@ export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
     const troubles = new Set(harm.signs.map(({ trouble }) => trouble));
     const alike = new Set(signs.filter((sign) => sign.isOfChange && troubles.has(sign.trouble)).map(({ pod }) => pod));
     const [hit, spared] = [true, false].map((isHit) => all.changed.filter((pod) => alike.has(podName(pod)) === isHit));
-    const well = (spared ?? []).filter((pod) => isTrue(pod, "Ready"));
-    // A crash loop weighs more than other trouble. The successors of evicted pods are ready until it is their turn.
-    if (!troubles.has("evictions") && well.length >= (troubles.has("restarts") ? 3 : 1) * alike.size)
+    const healthy = (spared ?? []).filter((pod) => isTrue(pod, "Ready"));
+    // A crash loop counts more than other trouble. Replacements of evicted pods are ready until they are evicted too.
+    if (!troubles.has("evictions") && healthy.length >= (troubles.has("restarts") ? 3 : 1) * alike.size)
       return openDoubts.othersWell;
-    if (isOnOneNode(hit ?? [], well)) return openDoubts.oneNode;
+    if (isOnOneNode(hit ?? [], healthy)) return openDoubts.oneNode;
   }
   return isAtStart ? null : doubtByNeighbours(all);
 }
@@ -57,7 +57,7 @@ export function doubtAboutErrors(all: Signs): Doubt | null {
   return doubtByNeighbours(all);
 }
 
-/** None of its containers is to blame, as on a dead node. */
+/** The pod is not ready, but no single container is the cause, as on a dead node. */
 const isUnreadyAsWhole = ({ kind, container }: Sign): boolean => kind === "not-ready" && container === "";
 
 function doubtByNeighbours({ neighboursFail }: Signs): Doubt | null {
@@ -70,13 +70,13 @@ function hadItBefore({ before, health }: Signs, harm: Harm): boolean {
   if (before.total > 0 && before.ready === 0) return true;
   const had = troublesBefore(before);
   if (!harm.signs.every(({ trouble }) => had.includes(trouble))) return false;
-  const endsAtOnce = ({ trouble, status }: Sign): boolean =>
+  const exitsAtOnce = ({ trouble, status }: Sign): boolean =>
     trouble === "restarts" && status?.lastEnd != null && runLengthMs(status.lastEnd) < minuteMs / 2;
-  if (before.ready === before.total) return !harm.signs.every(endsAtOnce);
+  if (before.ready === before.total) return !harm.signs.every(exitsAtOnce);
   return health.ready >= before.ready || harm.signs.length <= before.total - before.ready;
 }
 
-/** One of several may fail under the load that the new ones don't take. */
+/** At least half of the old pods must fail, because one may fail under the load that the new pods don't take. */
 function oldPodsFail({ signs, unchanged }: Signs, troubles: readonly Sign["trouble"][]): boolean {
   const failing = signs.filter(
     ({ isOfChange, trouble, isPresent, level }) =>
@@ -86,8 +86,8 @@ function oldPodsFail({ signs, unchanged }: Signs, troubles: readonly Sign["troub
   return count > 0 && 2 * count >= unchanged.length;
 }
 
-function isOnOneNode(hit: readonly KubeObject[], well: readonly KubeObject[]): boolean {
+function isOnOneNode(hit: readonly KubeObject[], healthy: readonly KubeObject[]): boolean {
   const nodeOf = (pod: KubeObject): string => textAt(pod, "spec", "nodeName");
   const nodes = new Set(hit.map(nodeOf));
-  return hit.length > 1 && nodes.size === 1 && well.length > 0 && !well.some((pod) => nodes.has(nodeOf(pod)));
+  return hit.length > 1 && nodes.size === 1 && healthy.length > 0 && !healthy.some((pod) => nodes.has(nodeOf(pod)));
 }

@@ -1,4 +1,4 @@
-// Sums up how a workload's pods are before a change, and how they behaved at their own start. Pure.
+// Summarizes the state of a workload's pods before a change, and how they behaved when they started. Pure.
 
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodsBefore, PodTrouble } from "../../core/records/after-change.ts";
@@ -19,10 +19,10 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
   const containers = pods.flatMap(containersOf);
   const byName = new Map(pods.map((pod) => [podName(pod), containersOf(pod)]));
   const isOfStart = ({ isPresent, pod, container }: Symptom): boolean =>
-    !isPresent && (byName.get(pod) ?? []).some((one) => one.name === container && endedAtStart(one));
+    !isPresent && (byName.get(pod) ?? []).some((item) => item.name === container && endedAtStart(item));
   const troubled = health.symptoms.filter((symptom) => symptom.level !== "noted" && !isOfStart(symptom));
   const count = (trouble: PodTrouble): number =>
-    new Set(troubled.filter((one) => findTrouble(one) === trouble).map(({ pod }) => pod)).size;
+    new Set(troubled.filter((item) => findTrouble(item) === trouble).map(({ pod }) => pod)).size;
   const [revision = "", ...others] = new Set(pods.map(revisionOfPod));
   const most = (numbers: readonly number[]): number => Math.max(0, ...numbers);
   return {
@@ -38,7 +38,7 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
   };
 }
 
-/** It ended a few times soon after its pod began, each time at once, and runs now. */
+/** Whether the container exited quickly a few times soon after its pod started, and is running now. */
 const endedAtStart = ({ state, lastEnd, podStart, restarts }: Container): boolean =>
   state === "running" &&
   lastEnd !== null &&

@@ -45,8 +45,8 @@ export async function readPods(
   if (isRefusal(listed)) return listed;
   const pods = listed.filter((pod) => podWorkloadKey(pod) === `${kind.kind}/${name}`);
   // A person who may not read events still gets a verdict, from the pods' status and the watch.
-  const events = (isRefusal(warnings) ? [] : warnings).filter((one) =>
-    textAt(one, "involvedObject", "name").startsWith(name.slice(0, 50)),
+  const events = (isRefusal(warnings) ? [] : warnings).filter((event) =>
+    textAt(event, "involvedObject", "name").startsWith(name.slice(0, 50)),
   );
   const watched = cachedOverview(deps, object)?.pasts ?? [];
   const workload = { ...live, kind: kind.kind };

@@ -24,13 +24,13 @@ interface MetricsQuery {
   readonly wasDown: boolean;
 }
 
-export async function readMetrics(deps: Deps, workload: ObjectRef, how: MetricsQuery): Promise<Metrics> {
+export async function readMetrics(deps: Deps, workload: ObjectRef, query: MetricsQuery): Promise<Metrics> {
   const all = gaugeServers(deps, workload.cluster);
-  const servers = all.filter((server) => mayReadErrors(deps, server, how.person));
+  const servers = all.filter((server) => mayReadErrors(deps, server, query.person));
   if (all.length > 0 && servers.length === 0) return { kind: "none", why: "the requester may not read metrics" };
-  const found = await Promise.all(servers.map((server) => readFrom(server, workload, how)));
-  const ofKind = (kind: Metrics["kind"]): Metrics | undefined => found.find((one) => one.kind === kind);
-  const failing = found.find((one) => "manyFail" in one);
+  const found = await Promise.all(servers.map((server) => readFrom(server, workload, query)));
+  const ofKind = (kind: Metrics["kind"]): Metrics | undefined => found.find((result) => result.kind === kind);
+  const failing = found.find((result) => "manyFail" in result);
   return ofKind("read") ?? failing ?? ofKind("missing") ?? found[0] ?? { kind: "none", why: "there are no metrics" };
 }
 
@@ -46,7 +46,7 @@ async function readFrom(
   const traffic = await gauge.traffic(workload, { before, after, stepMs });
   if (isRefusal(traffic)) return { kind: "missing", why: `${title} gave no metrics` };
   if (traffic === null) {
-    // Pods that were down have left no metrics, and that they run again is not better if their requests fail.
+    // Pods that were down left no metrics. Running again is no improvement if their requests fail.
     const since = wasDown ? await gauge.traffic(workload, { before: after, after, stepMs }) : null;
     const points = since === null || isRefusal(since) ? [] : since.after;
     const { count, errors } = requestShare(lastPoints(points, scaled(holdMs, moment) / stepMs, minFewRequests), failed);
@@ -56,7 +56,7 @@ async function readFrom(
   const alone = { kind: "read", server: key, traffic, neighbours: [] } as const;
   const found = judgeTraffic(alone, moment);
   if (typeof found === "string" || found?.kind !== "worse") return alone;
-  // The whole namespace is asked only where that can spare the change.
+  // The whole namespace is queried only if the result could clear the change of blame.
   const lately = { fromMs: untilMs - scaled(holdMs, moment) - traffic.spanMs, untilMs };
   const neighbours = await gauge.neighbours(workload, { before, after: lately });
   return { ...alone, neighbours: isRefusal(neighbours) ? null : neighbours };

@@ -45,8 +45,8 @@ export async function readWorkload(
   if (cluster === null) return unread("its cluster is no longer configured");
   if (!mayRead(deps, person, { verb: "status", places: [{ kind: "object", object }] })) return unread(forbidden);
   const late = (): Metrics => ({ kind: "missing", why: "the metrics did not arrive in time" });
-  const how = { person, moment, wasDown: before?.ready === 0 };
-  const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, how), late);
+  const query = { person, moment, wasDown: before?.ready === 0 };
+  const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, query), late);
   const first = await cluster.read(object);
   if (isRefusal(first)) return unread(whyUnread(first));
   const isChanged = (live: KubeObject | null): Promise<boolean> =>
@@ -57,7 +57,7 @@ export async function readWorkload(
     const pods = isRefusal(read) ? whyUnread(read) : { ...read, isScale, neighboursFail };
     return { name: object.name, before, pods, metrics };
   };
-  // The whole namespace is listed only where that can spare the change.
+  // The whole namespace is listed only if the result could clear the change of blame.
   const alone = withPods(false);
   const isBlamed = judgeWorkload(alone, moment).kind === "worse" || hasFailedByItself(alone, moment);
   const reading = isBlamed ? withPods(await readNeighboursFail(cluster, object, moment)) : alone;

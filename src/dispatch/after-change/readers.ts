@@ -13,7 +13,7 @@ async function mayReadFigures(
   { afterChange }: Request,
   { servers, readers }: { readonly servers: readonly string[]; readonly readers: readonly Person[] },
 ): Promise<boolean> {
-  const gauges = servers.map((key) => deps.systems.gauges().find((one) => one.key === key));
+  const gauges = servers.map((key) => deps.systems.gauges().find((gauge) => gauge.key === key));
   if (!gauges.every((server) => server && readers.every((reader) => mayReadErrors(deps, server, reader)))) return false;
   const audience = createAudience(deps, readers);
   const answers = (afterChange?.workloads ?? []).map(({ object }) => audience(statusRights(object)).catch(() => false));

@@ -28,7 +28,7 @@ export async function recordFound(
     const before = request?.afterChange;
     if (request === null || before === undefined || before.closedAt !== undefined) return request;
     if (request.state !== read.state || before.verdict?.at !== read.afterChange?.verdict?.at) return request;
-    // Once its own undo has begun, that is the later change, and the card says so already.
+    // Once the automatic undo has begun, it is the later change, and the card already says so.
     const verdict = (await hasUndoBegun(tx, request)) ? undefined : judged;
     const found = { ...more, ...(verdict && { verdict }) };
     const next: Request = { ...request, revision: request.revision + 1, afterChange: { ...before, ...found } };
@@ -38,7 +38,7 @@ export async function recordFound(
     const card = buildCard(deps, next, { halted: null });
     const attachments = plot === undefined || request.moves !== read.moves ? [] : [plot];
     await tx.outbox.put({ ...card, message: { ...card.message, attachments } });
-    if (isNews(next, before.verdict)) await tx.outbox.put(troubleNotice(deps, next));
+    if (needsNotice(next, before.verdict)) await tx.outbox.put(troubleNotice(deps, next));
     return next;
   });
   deps.nudge();
@@ -52,7 +52,7 @@ async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
 }
 
 /** Each kind of notice has one key, so a problem that comes and goes is reported once. */
-function isNews(request: Request, shown: ChangeVerdict | undefined): boolean {
+function needsNotice(request: Request, shown: ChangeVerdict | undefined): boolean {
   const verdict = request.afterChange?.verdict;
   if (verdict?.kind === "worse") return shown?.kind !== "worse" && !isLeftToUndo(request);
   if (verdict?.kind !== "mixed" || verdict.isChangedSince) return false;

@@ -12,7 +12,7 @@ export const checkJob = (id: RequestId, dueAt: number): Job => ({
   dueAt,
 });
 
-/** Until the request ends, whoever verifies it also checks it, and recovery sees to that. */
+/** No job is needed before the request ends: the replica that verifies it also checks it, even after a recovery. */
 export async function scheduleCheck(tx: Tx, request: Request, now: number): Promise<void> {
   const { afterChange, execution, state } = request;
   const end = checkWindowEnd(request);

@@ -28,7 +28,7 @@ export function lastPoints(points: readonly TrafficPoint[], steps: number, reque
   return points.slice(from);
 }
 
-/** The mean of minutes would hide an outage that had just begun. So it goes back only as far as the requests agree. */
+/** Goes back only while the share stays the same, because a mean over minutes would hide an outage that had just begun. */
 export function levelBefore(points: readonly TrafficPoint[], measure: Measure): ServedRequests {
   let { length } = lastPoints(points, 1, minRequests);
   for (; length < points.length; length *= 2) {
@@ -52,7 +52,7 @@ export function currentPoints(
 export function lasts(points: readonly TrafficPoint[], measure: Measure, threshold: number): boolean {
   const parts = Math.min(3, points.length);
   const thirds = Map.groupBy(points, (_, index) => Math.floor((index * parts) / points.length));
-  // There are enough requests that some of them would have failed.
+  // Take enough requests that some of them would have failed.
   const latest = lastPoints(points, 1, 3 / threshold);
   return [...thirds.values(), latest].every((part) => requestShare(part, measure).errors >= threshold);
 }

@@ -11,7 +11,7 @@ import type { Moment } from "./finding.ts";
 
 export interface PodsNow {
   readonly health: Health;
-  /** The failed ones too. */
+  /** Includes failed pods. */
   readonly pods: readonly KubeObject[];
   readonly events: readonly KubeObject[];
   /** Only the number of pods was changed. */
@@ -23,11 +23,11 @@ export interface PodsNow {
 /** A symptom that is there, or has happened, since the change. */
 export interface Sign extends Symptom {
   readonly trouble: PodTrouble;
-  /** Its pod is the change's. After a scale, all are. */
+  /** The pod belongs to the change. After a scale, all pods do. */
   readonly isOfChange: boolean;
   /** Its pod was created since the change, or is gone. */
   readonly isYoung: boolean;
-  /** Since the change at the most. */
+  /** How long it has lasted, counted from the change at the earliest. */
   readonly lastedMs: number;
   /** Absent if the pod is gone, or the sign is the workload's. */
   readonly object: KubeObject | undefined;
@@ -40,7 +40,7 @@ export interface Signs extends PodsNow {
   readonly before: PodsBefore;
   readonly moment: Moment;
   readonly signs: readonly Sign[];
-  /** The pods that run or are meant to, by whether they are the change's. */
+  /** The pods that run or should run, split by whether they belong to the change. */
   readonly changed: readonly KubeObject[];
   readonly unchanged: readonly KubeObject[];
 }
@@ -73,9 +73,9 @@ export function findSigns(before: PodsBefore, now: PodsNow, moment: Moment): Sig
         usualRestarts: (isYoung(object) ? before.startRestarts : before.mostRestarts) ?? 0,
       };
     });
-  const wanted = now.pods.filter(isWanted);
-  const changed = wanted.filter((pod) => isOfChange(revisionOfPod(pod), pod));
-  return { ...now, before, moment, signs, changed, unchanged: wanted.filter((pod) => !changed.includes(pod)) };
+  const active = now.pods.filter(isWanted);
+  const changed = active.filter((pod) => isOfChange(revisionOfPod(pod), pod));
+  return { ...now, before, moment, signs, changed, unchanged: active.filter((pod) => !changed.includes(pod)) };
 }
 
 const troubles: Readonly<Record<Symptom["kind"], PodTrouble>> = {
@@ -91,13 +91,13 @@ const troubles: Readonly<Record<Symptom["kind"], PodTrouble>> = {
   stuck: "room",
 };
 
-/** A command that does not exist, or an end that the kubelet has not kept, backs off like any crash. */
+/** CrashLoopBackOff counts as restarts even if the command does not exist, or the kubelet kept no record of the exit. */
 export const findTrouble = ({ kind, reason }: Symptom): PodTrouble =>
   reason === "CrashLoopBackOff" ? "restarts" : troubles[kind];
 
 /** Returns the problems from before the change. Without `troubles`, they are derived from the figures. */
 export const troublesBefore = ({
-  troubles: known,
+  troubles: stored,
   restarting,
   stuck,
   ready,
@@ -106,7 +106,7 @@ export const troublesBefore = ({
   ...new Set<PodTrouble>([
     ...(restarting > 0 ? (["restarts"] as const) : []),
     ...(stuck > 0 ? (["start"] as const) : []),
-    ...(known ?? []),
+    ...(stored ?? []),
     ...(total > 0 && ready === 0 ? (["readiness"] as const) : []),
   ]),
 ];

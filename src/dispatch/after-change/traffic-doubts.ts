@@ -10,14 +10,14 @@ export interface Rise extends BeforeAndAfter<ServedRequests> {
   readonly measure: Measure;
   /** Halfway between the two levels. */
   readonly threshold: number;
-  /** The points that `after` is of. */
+  /** The points from which `after` is computed. */
   readonly present: readonly TrafficPoint[];
 }
 
 /** null where the other workloads' metrics could not be read. */
 export type Neighbours = readonly BeforeAndAfter<Requests>[] | null;
 
-/** null if nothing does. */
+/** Returns null if there is no evidence against the change as the cause. */
 export function doubtAboutRise(traffic: Traffic, rise: Rise, neighbours: Neighbours): Doubt | null {
   const { measure, threshold } = rise;
   const run = findRise(traffic.after, measure, { threshold, steps: rise.present.length });
@@ -39,11 +39,10 @@ function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, ris
   const steps = Math.ceil((minuteMs + spanMs) / stepMs);
   const earlier = requestShare(before.slice(0, -steps), measure);
   if (isHigher(earlier, requestShare(lastPoints(before, 1, minRequests), measure))) return true;
-  // With little traffic, the last two failures are all that an outage has shown yet.
+  // With little traffic, two failures at the end may be the only sign of an outage so far.
   const endings = before.slice(-steps).map((_, index) => requestShare(before.slice(-index - 1), measure));
   if (endings.some(({ count, errors }) => errors >= threshold && errors * count >= 1.5)) return true;
-  // Errors that the last scrape before the change missed show in the next. Old pods, if they can be identified, show
-  // them better.
+  // Errors just before the change show in the first scrape after it. Old pods, if identifiable, are better evidence.
   if (across === null || ofOldPods !== null) return false;
   return requestShare([across], measure).errors > threshold + (rise.after.errors - threshold) / 10;
 }
@@ -58,7 +57,7 @@ function failOnOldPods({ after, ofOldPods }: Traffic, { measure, threshold, befo
   return old.count >= minFewRequests && old.errors >= threshold;
 }
 
-/** Retries raise the requests too, but not the good answers. */
+/** Retries also increase the requests, but not the successful ones. */
 function isUnderMoreLoad({ before, stepMs }: Traffic, { present }: Rise): boolean {
   const [was, is] = [perStep(lastPoints(before, minuteMs / stepMs, minRequests)), perStep(present)];
   return is.all >= 1.5 * was.all && is.good >= 1.1 * was.good;

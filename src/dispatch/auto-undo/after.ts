@@ -33,7 +33,7 @@ export function clustersAfter(clusters: Clusters, change: PreviewedChange): Clus
   };
 }
 
-/** `live` and the change are each of the whole workload, or of its Scale. */
+/** `live` and the change can each be the whole workload or its Scale. */
 function specAfter(live: KubeObject, { before, after, call }: PreviewedChange): KubeObject {
   const spec = mapAt(after, "spec");
   if ((live.kind === "Scale") !== (after?.kind === "Scale"))
@@ -50,10 +50,10 @@ export async function stateAfter(
   const { object, before, after } = change;
   // The controller counts a new template as the next revision.
   const isNew = fieldDifferences(mapAt(before, "spec", "template"), mapAt(after, "spec", "template")).length > 0;
-  const counted = (state: WorkloadState): WorkloadState => ({ ...state, revision: state.revision + Number(isNew) });
-  if (by === "direct" && after !== null && after.kind !== "Scale") return counted(workloadStateOf(after));
+  const bumped = (state: WorkloadState): WorkloadState => ({ ...state, revision: state.revision + Number(isNew) });
+  if (by === "direct" && after !== null && after.kind !== "Scale") return bumped(workloadStateOf(after));
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return live;
   if (by === "direct") return workloadStateOf({ ...live.object, spec: specAfter(live.object, change) });
-  return { ...counted(workloadStateOf(mapAt(mergeValue(live.object, before, after)))), object: fullName(object) };
+  return { ...bumped(workloadStateOf(mapAt(mergeValue(live.object, before, after)))), object: fullName(object) };
 }

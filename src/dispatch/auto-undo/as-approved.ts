@@ -16,17 +16,17 @@ export async function checkAsApproved(ports: Ports, change: Request | null, undo
   const approved = change?.plan.undoIfWorse;
   if (change === null || approved === undefined) return notAsApproved;
   if (approved.byOwner === undefined) return undo.digest === approved.digest ? null : notAsApproved;
-  const [[made], [planned, more]] = [change.plan.changes, undo.changes];
-  if (made === undefined || planned === undefined || more !== undefined) return notAsApproved;
+  const [[applied], [planned, more]] = [change.plan.changes, undo.changes];
+  if (applied === undefined || planned === undefined || more !== undefined) return notAsApproved;
   if (ownedUndoDigest(approved, planned) !== approved.digest)
-    return { ...notAsApproved, message: differenceFromInverse(made, planned) ?? notAsApproved.message };
-  if (made.kind !== "commit") return null;
+    return { ...notAsApproved, message: differenceFromInverse(applied, planned) ?? notAsApproved.message };
+  if (applied.kind !== "commit") return null;
   const landed = change.execution?.commit?.landed?.id;
   if (landed === undefined || ports.commitUndos === undefined) return notAsApproved;
-  return ports.commitUndos.checkUntouched(ports.clusters, made, landed);
+  return ports.commitUndos.checkUntouched(ports.clusters, applied, landed);
 }
 
-/** For the request of an undo, each time that it is planned again: before its claim, its commit and its merge. */
+/** Runs each time that an undo's request is planned again: before its claim, its commit and its merge. */
 export async function checkUndoAgain(
   { store, ports, clusters }: { readonly store: Store; readonly ports: Ports; readonly clusters: Clusters },
   { plan: approved, undoes }: Request,
@@ -36,7 +36,7 @@ export async function checkUndoAgain(
   // The executor compares the digest of a direct undo itself.
   const isOwned = undoes.left.object !== undefined && !isRefusal(plan);
   const differs = isOwned ? await checkAsApproved(ports, await store.requests.get(undoes.request), plan) : null;
-  // After the plan, so that a change in between is either seen here or fails the plan's guard.
+  // This runs after planning, so that a change in between is either seen here or fails the plan's guard.
   const unfit = await checkUndoFits(clusters, approved, undoes.left);
   return unfit ?? differs ?? checkStillWorse(await store.requests.get(undoes.request)) ?? plan;
 }

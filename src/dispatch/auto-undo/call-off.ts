@@ -17,17 +17,17 @@ export async function callOffUndo(
   { by, reason }: { readonly by: Person; readonly reason: string | null },
 ): Promise<Request | Refusal | null> {
   const change = await deps.store.transact(async (tx) => {
-    const now = await tx.requests.get(id);
-    if (now?.autoUndo?.state !== "armed") return now;
-    if (!isHuman(by, now.requester.human) && (now.requirement === null || !mayStop(now.requirement, by.groups)))
+    const row = await tx.requests.get(id);
+    if (row?.autoUndo?.state !== "armed") return row;
+    if (!isHuman(by, row.requester.human) && (row.requirement === null || !mayStop(row.requirement, by.groups)))
       return refuse(
         "not-yours",
-        `You can't call off the undo of ${id}: only ${now.requester.name} (who requested it) or its approvers can.`,
-        `Ask ${now.requester.name} to type \`/ops cancel ${id}\``,
+        `You can't call off the undo of ${id}: only ${row.requester.name} (who requested it) or its approvers can.`,
+        `Ask ${row.requester.name} to type \`/ops cancel ${id}\``,
       );
     const message = `${by.name} called off the undo${reason === null ? "." : `: ${reason}`}`;
     const autoUndo = { state: "not-undone", says: message } as const;
-    return { calledOff: await recordAutoUndo(deps, tx, now, { autoUndo, notifies: false, by }) };
+    return { calledOff: await recordAutoUndo(deps, tx, row, { autoUndo, notifies: false, by }) };
   });
   if (change === null || isRefusal(change)) return change;
   deps.nudge();

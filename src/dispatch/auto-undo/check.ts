@@ -75,7 +75,7 @@ export function checkStillWorse(change: Request | null): Refusal | null {
   return refuse("no-exact-undo", "The harm is over, or is no longer sure to come from the change.", "");
 }
 
-/** A commit takes several calls after the claim, and its pull request may wait. What has landed is still synced. */
+/** A commit takes several calls after the claim, and its pull request may wait. A commit that has landed is still synced. */
 export function checkUndoInTime({ undoes, plan, execution }: Request, now: number): Refusal | null {
   if (undoes === undefined || findCommit(plan.changes) === undefined || execution?.commit?.landed !== undefined)
     return null;

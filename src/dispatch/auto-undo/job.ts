@@ -15,7 +15,7 @@ import { requestUndo } from "./request-undo.ts";
 const pollIntervalMs = 2_000;
 /** The last check of a window takes a moment, and so does the start of the undo that it asks for. */
 const graceMs = 10_000;
-/** The check runs in the memory of one replica. If that dies, another one takes it up within this time. */
+/** The check runs in the memory of one replica. If that dies, another one resumes it within this time. */
 const renewCheckMs = 30_000;
 
 export async function advanceAutoUndo(
@@ -46,15 +46,15 @@ export async function advanceAutoUndo(
       ? await requestUndo(commandDeps, change, { why: worse.why, until })
       : { message: "Its window has ended." };
   if (refusal === null) return undefined;
-  if ("code" in refusal && mayPass(refusal) && now + pollIntervalMs < until) {
+  if ("code" in refusal && isRetryable(refusal) && now + pollIntervalMs < until) {
     if (change.autoUndo.isDelayed !== true) await recordDelay(deps, change);
     return again;
   }
   return disarm(deps, change, { message: `${worse.why} NOT undone: ${refusal.message}`, notifies: true });
 }
 
-/** A Git host or a chart repository may be away for a moment, too. */
-const mayPass = (refusal: Refusal): boolean => isTransient(refusal) || refusal.code === "target-unreachable";
+/** A Git host or a chart repository may also be briefly unreachable. */
+const isRetryable = (refusal: Refusal): boolean => isTransient(refusal) || refusal.code === "target-unreachable";
 
 /** A rollout that outlasts its time, or a bot that was down, does not move the window. */
 function undoWindowEnd(change: Request, now: number): number {
@@ -71,7 +71,7 @@ function whyNeedless({ state, says, execution, afterChange, plan }: Request): st
   return `No undo any more: somebody has changed ${changedObjects(plan.changes)[0]?.name} since.`;
 }
 
-/** Neither missing data nor mixed evidence is a reason, nor a rollout that failed by something else than its own pods. */
+/** Missing data and mixed evidence don't count, nor does a rollout that failed for a reason other than its own pods. */
 export function findWorsening({ afterChange }: Request): { readonly why: string; readonly at: number } | null {
   const verdict = afterChange?.verdict;
   // The undo's card may have other readers than the change's, so it gets no figures.

@@ -1,4 +1,4 @@
-// Tells the requester and the approvers of a change how its undo stands, in the thread of its card.
+// Tells the requester and the approvers of a change the state of its undo, in the thread of its card.
 
 import { message, person } from "../../core/messages/message.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
@@ -11,10 +11,7 @@ export function autoUndoNotice(
   change: Request,
   { state, says, outcome }: Parameters<Messages["autoUndoNotice"]>[1],
 ): OutboxMessage {
-  const people = [...new Set([change.requester.userId, ...approvingUsers(change)])].flatMap((one) => [
-    person(one),
-    " ",
-  ]);
+  const people = [...new Set([change.requester.userId, ...approvingUsers(change)])].flatMap((id) => [person(id), " "]);
   const icon = outcome === "ok" ? "undo" : "stop";
   return {
     key: `auto-undo:${change.id}:${state}`,

@@ -10,7 +10,7 @@ import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { recordAudit } from "../record-audit.ts";
 
-type Later = Exclude<AutoUndo, { state: "armed" }>;
+type UnarmedUndo = Exclude<AutoUndo, { state: "armed" }>;
 
 const auditCodes = {
   requested: "undo.intended",
@@ -30,7 +30,7 @@ export async function recordAutoUndo(
   deps: Deps,
   tx: Tx,
   change: Request,
-  { autoUndo, notifies, by }: Notification & { readonly autoUndo: Later },
+  { autoUndo, notifies, by }: Notification & { readonly autoUndo: UnarmedUndo },
 ): Promise<Request> {
   const next = { ...change, autoUndo, revision: change.revision + 1 };
   if (!(await tx.requests.replace(next, change.revision)))
@@ -42,8 +42,8 @@ export async function recordAutoUndo(
   await recordAudit(deps, tx, event);
   await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
   if (change.autoUndo?.state === "armed" && state === "not-undone" && isKnownWorse(next)) {
-    const isTold = notifies ? next.askedIn.channelId === next.card.channelId : change.autoUndo.isDelayed === true;
-    if (!isTold) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
+    const isNotified = notifies ? next.askedIn.channelId === next.card.channelId : change.autoUndo.isDelayed === true;
+    if (!isNotified) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
   }
   if (notifies) await tx.outbox.put(deps.messages.autoUndoNotice(next, { state, says, outcome }));
   return next;
@@ -53,7 +53,7 @@ export async function recordAutoUndo(
 export const isKnownWorse = ({ afterChange, state }: Request): boolean =>
   afterChange?.verdict?.kind === "worse" && state !== "superseded";
 
-/** The undo is tried until its window ends. Its requester must not learn of the harm only then. */
+/** The undo is retried until its window ends, so the requester is told of the harm at the first delay. */
 export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
   await deps.store.transact(async (tx) => {
     const change = await tx.requests.get(id);
@@ -79,12 +79,12 @@ export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<v
   if (change === null || (state !== "requested" && (state !== "held" || isHeld))) return;
   const autoUndo = { by: undo.id, ...outcomeOf(undo, undo.undoes.why) };
   // The undo's card has already notified the requester, in the same channel.
-  const isTold =
+  const isNotified =
     undo.state === "done" && undo.card.channelId === change.card.channelId && approvingUsers(change).length === 0;
-  await recordAutoUndo(deps, tx, change, { autoUndo, notifies: !isTold });
+  await recordAutoUndo(deps, tx, change, { autoUndo, notifies: !isNotified });
 }
 
-function outcomeOf(undo: Request, why: string): Pick<Later, "state" | "says"> {
+function outcomeOf(undo: Request, why: string): Pick<UnarmedUndo, "state" | "says"> {
   const { id, state, says, execution } = undo;
   if (state === "approved") return { state: "held", says: `${why} The undo ${id} is on hold: ${says}` };
   if (state === "done") return { state: "undone", says: `${why} Undone and verified by ${id}.` };

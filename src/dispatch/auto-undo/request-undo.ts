@@ -47,8 +47,8 @@ export async function requestUndo(
   if (isRefusal(plan)) return plan;
   const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;
-  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, about, requestedIn(change));
+  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, base, requestedIn(change));
   if (isRefusal(question)) return question;
   const breakGlass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
   const undoes = { request: change.id, met: change.requirement, ...breakGlass, left, why, until };
@@ -56,7 +56,7 @@ export async function requestUndo(
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: action.name });
   const { authors, askedIn, incident } = change;
-  const made = await createRequest(deps, {
+  const created = await createRequest(deps, {
     invoked,
     plan,
     question,
@@ -82,7 +82,7 @@ export async function requestUndo(
       return null;
     },
   });
-  return isRefusal(made) ? made : null;
+  return isRefusal(created) ? created : null;
 }
 
 const awaitsSync = ({ state, execution }: Request): boolean =>

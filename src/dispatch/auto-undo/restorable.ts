@@ -22,7 +22,7 @@ export async function checkRestorable(
 
 /** The undo would bring back the temporary value, and nothing would end it. */
 async function checkNotHeld({ pastChanges }: Ports, object: ObjectRef): Promise<Refusal | null> {
-  const isHeld = (await pastChanges.held()).some((one) => fullName(one.object) === fullName(object));
+  const isHeld = (await pastChanges.held()).some((held) => fullName(held.object) === fullName(object));
   return isHeld ? noExactUndo(`A temporary change of ${object.name} is not over yet.`) : null;
 }
 

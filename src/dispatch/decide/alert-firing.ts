@@ -39,18 +39,18 @@ export async function firingDoubt(
 ): Promise<string | null> {
   if (severityBy.kind === "alert" && severityBy.exporterNamespace !== undefined)
     return `its label names only the namespace ${severityBy.exporterNamespace}, and ${id} covers the whole cluster`;
-  const known = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
+  const firing = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
   const sources = alertSources(deps);
   if (sources.length === 0) {
     if (truncatedGroups.length > 0) return "its end may be missing from a truncated delivery";
-    const isRecent = known.some((one) => one.name === name && deps.clock.now() - one.heardAt < trustedForMs);
+    const isRecent = firing.some((item) => item.name === name && deps.clock.now() - item.heardAt < trustedForMs);
     return isRecent ? null : "no delivery has confirmed it in the last hour";
   }
-  const fingerprints = new Set(known.map(fingerprintOf));
+  const fingerprints = new Set(firing.map(fingerprintOf));
   const lists = await Promise.all(sources.map((source) => source.firing(alertSenders(deps), name)));
   const listed = lists
     .flatMap((list) => (isRefusal(list) ? [] : list))
-    .filter((one) => fingerprints.has(fingerprintOf(one)));
+    .filter((item) => fingerprints.has(fingerprintOf(item)));
   // The sender chooses both the fingerprint and the labels, so only Alertmanager's own labels say what the alert is about.
   const isHere = ({ cluster, namespace, exporterNamespace }: FiredAlert): boolean =>
     cluster === service?.cluster && (exporterNamespace ?? namespace) === service.namespace;

@@ -15,14 +15,12 @@ import { asApprovedUndo, checkDemandedUndo } from "./demanded-undo.ts";
 import { lookUpRequester } from "./requester.ts";
 import { requestedIn, withIncidents } from "./with-incidents.ts";
 
-/**
- * Uses the requester's current identity: a person who has left, or lost the group that let them ask, starts nothing.
- */
+/** Uses the requester's current identity: a person who has left, or lost the group that let them ask, starts nothing. */
 export async function decideAgain(
   deps: Deps,
   request: Request,
   plan: Plan,
-  how: FreezeOptions = {},
+  options: FreezeOptions = {},
 ): Promise<Decision | Refusal> {
   const action = findVerb(deps, request.invocation.verb);
   const person = await lookUpRequester(deps, request);
@@ -36,16 +34,16 @@ export async function decideAgain(
   // The step changes nothing, and the runbook defines who approves it.
   if (action.name === approvalStepVerb) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
   const whole = withTypedAs(request.plan, plan);
-  const about = await buildQuestion(deps, { action, invocation: request.invocation }, whole, {
+  const base = await buildQuestion(deps, { action, invocation: request.invocation }, whole, {
     person,
     now: deps.clock.now(),
     dryRun: false,
     reason: request.reason,
     runbook: request.under?.runbook,
   });
-  const question = await withIncidents(deps, about, requestedIn(request));
+  const question = await withIncidents(deps, base, requestedIn(request));
   if (isRefusal(question)) return question;
-  const decision = await decideNow(deps, question, how);
+  const decision = await decideNow(deps, question, options);
   if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);
   if (isRefusal(decision) || decision.kind === "deny") return decision;
   const lacking = checkDemandedUndo(deps.policy(), question, whole);

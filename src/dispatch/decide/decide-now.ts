@@ -13,20 +13,20 @@ export interface FreezeOptions {
   readonly throughFreezes?: boolean;
 }
 
-/** Refuses with `freezes-unknown` if the freezes can't be read. They are not read for what no freeze can stop. */
-export async function decideNow(deps: Deps, question: Question, how: FreezeOptions = {}): Promise<Decision | Refusal> {
-  const asked = question.incidents === undefined ? await withIncidents(deps, question) : question;
-  if (isRefusal(asked)) return asked;
-  const policy = await policyWithFreezes(deps, question, how);
-  return isRefusal(policy) ? policy : decidePolicy(policy, asked);
+/** Refuses with `freezes-unknown` if the freezes can't be read. They are read only if a freeze could apply. */
+export async function decideNow(deps: Deps, question: Question, opts: FreezeOptions = {}): Promise<Decision | Refusal> {
+  const full = question.incidents === undefined ? await withIncidents(deps, question) : question;
+  if (isRefusal(full)) return full;
+  const policy = await policyWithFreezes(deps, question, opts);
+  return isRefusal(policy) ? policy : decidePolicy(policy, full);
 }
 
 export async function policyWithFreezes(
   deps: Pick<Deps, "policy" | "freezesNow" | "clock" | "log">,
   question: Pick<Question, "verbKind" | "places">,
-  how: FreezeOptions = {},
+  opts: FreezeOptions = {},
 ): Promise<Policy | Refusal> {
-  if (how.throughFreezes === true) return { ...deps.policy(), freezes: [] };
+  if (opts.throughFreezes === true) return { ...deps.policy(), freezes: [] };
   if (question.verbKind !== "change" || question.places.length === 0) return deps.policy();
   const set = await freezesOrRefusal(deps);
   return isRefusal(set) ? set : withFreezes(deps.policy(), set);

@@ -55,7 +55,7 @@ async function checkBreakGlassHolds(deps: Deps, id: RequestId): Promise<Refusal 
   const message = `Break-glass started ${id} without its approvals, and no longer covers its undo.`;
   if (change === null) return refuse("breakglass-forbidden", message, requestItHint);
   const refusal = await recheckBreakGlass(deps, change, change.plan);
-  // The undo waits for these to pass.
+  // These two refusals are temporary, so the undo waits.
   if (refusal === null || refusal.code === "identity-unknown" || refusal.code === "groups-too-old") return refusal;
   return refuse("breakglass-forbidden", message, requestItHint);
 }

@@ -22,8 +22,8 @@ export type Denial = Extract<Decision, { kind: "deny" }>;
 
 export function refuseDenied(decision: Denial, context: DenialContext): Refusal {
   const refusal = denialRefusal(decision, context);
-  const isSaid = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
-  return decision.needsFreshGroups === true && !isSaid
+  const hasHint = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
+  return decision.needsFreshGroups === true && !hasHint
     ? { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` }
     : refusal;
 }

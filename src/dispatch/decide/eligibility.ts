@@ -16,13 +16,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 /** Everybody in the groups that a requirement names. */
 export async function candidatesFor(people: People, requirement: Requirement): Promise<readonly Candidate[] | Refusal> {
   const names = [...new Set([...needGroups(requirement.need), ...requirement.vetoGroups])];
-  const found = new Map<HumanId, Found>();
+  const found = new Map<HumanId, GroupMember>();
   for (const name of names) {
     const members = await people.members(name);
     if (isRefusal(members)) return members;
     for (const { isLapsed = false, alsoKnownAs, ...member } of members) {
       const ids = alsoKnownAs === undefined ? {} : { alsoKnownAs };
-      const known: Found = found.get(member.human) ?? { person: member, groups: [], ...ids };
+      const known: GroupMember = found.get(member.human) ?? { person: member, groups: [], ...ids };
       if (isLapsed) known.lapsedGroups = [...(known.lapsedGroups ?? []), name];
       else known.groups.push(name);
       found.set(member.human, known);
@@ -30,18 +30,18 @@ export async function candidatesFor(people: People, requirement: Requirement): P
   }
   const { assurance = "none", stepUp } = requirement;
   if (assurance === "none" && stepUp === undefined)
-    return [...found.values()].map((one) => ({ ...one, ...unasked, active: true }));
-  return Promise.all([...found.values()].map((one) => withAssurance(people, one)));
+    return [...found.values()].map((item) => ({ ...item, ...noAssurance, active: true }));
+  return Promise.all([...found.values()].map((item) => withAssurance(people, item)));
 }
 
-interface Found extends Pick<Candidate, "alsoKnownAs"> {
+interface GroupMember extends Pick<Candidate, "alsoKnownAs"> {
   readonly person: PersonRef;
   readonly groups: GroupName[];
   lapsedGroups?: GroupName[];
 }
 
 /** Used if the requirement asks for no assurance, so that nobody is looked up for it. */
-const unasked = { weakGroups: [], assurance: "none", heardAt: null } as const;
+const noAssurance = { weakGroups: [], assurance: "none", heardAt: null } as const;
 
 /** A person who can't be looked up has no assurance, and so is not shown as a possible approver. */
 async function withAssurance(
@@ -49,7 +49,7 @@ async function withAssurance(
   member: Pick<Candidate, "person" | "groups" | "lapsedGroups" | "alsoKnownAs">,
 ): Promise<Candidate> {
   const person = await people.person(member.person.userId);
-  if (isRefusal(person)) return { ...member, ...unasked, weakGroups: member.groups, active: true };
+  if (isRefusal(person)) return { ...member, ...noAssurance, weakGroups: member.groups, active: true };
   return { person: member.person, ...eligibilityOf(person) };
 }
 
@@ -83,10 +83,10 @@ export async function withCandidates(
   userIds: readonly string[],
 ): Promise<readonly Candidate[]> {
   const known = new Set(candidates.map(({ person }) => person.userId));
-  const others = await Promise.all(userIds.filter((userId) => !known.has(userId)).map((one) => people.person(one)));
+  const others = await Promise.all(userIds.filter((userId) => !known.has(userId)).map((id) => people.person(id)));
   return [
     ...candidates,
-    ...others.flatMap((one) => (isRefusal(one) ? [] : { person: toPersonRef(one), ...eligibilityOf(one) })),
+    ...others.flatMap((user) => (isRefusal(user) ? [] : { person: toPersonRef(user), ...eligibilityOf(user) })),
   ];
 }
 
@@ -100,9 +100,7 @@ export async function votersFor(people: People, requirement: Requirement): Promi
   }));
 }
 
-/**
- * Returns the missing approvals and who could give them, including `also`. Names nobody while the directory is down.
- */
+/** Returns the missing approvals and who could give them, including `also`. Names nobody while the directory is down. */
 export async function findMissingApprovals(
   people: People,
   request: Request,
@@ -133,11 +131,11 @@ export async function possibleApprovers(
   if (isRefusal(grantee)) return [];
   const beneficiary = grantee === null ? {} : { beneficiary: toPersonRef(grantee) };
   const request = { requirement, requester: toPersonRef(asker), authors: [], ...beneficiary };
-  const able = candidates.filter(
+  const eligible = candidates.filter(
     (candidate) =>
       candidate.active &&
       !isOwn(request, candidate.person.human, candidate.alsoKnownAs) &&
       canHelp(open, [], bestSlotsOn(request, candidate.person.human, candidate)),
   );
-  return able.map(({ person: { userId, name } }) => ({ userId, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
+  return eligible.map(({ person: { userId, name } }) => ({ userId, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -23,7 +23,7 @@ export function checkEverAllowed(
   const { groups, unknownGroups = [] } = person;
   const atBest: Person = { ...person, assurance: "linked-step-up", groups: [...groups, ...unknownGroups] };
   if (mayEverUse(policy, verb, verbKind, atBest, system) || mayBeAskedFor(policy, verb, verbKind, atBest)) return null;
-  const about = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
-  const decision = decidePolicy(policy, { ...about, verb, verbKind, who: toPolicyRequester(person) });
+  const base = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
+  const decision = decidePolicy(policy, { ...base, verb, verbKind, who: toPolicyRequester(person) });
   return decision.kind === "deny" ? refuseDenied(decision, { verb, agent: person.agent?.client }) : null;
 }

@@ -23,16 +23,16 @@ export function withExpiredGroupsNote<A extends Message | Refusal>(
   answer: A,
   { person, action }: { readonly person: Person; readonly action: Pick<AnyAction, "name" | "needs"> },
 ): Message | Refusal {
-  const ofClusters = action.needs.includes("clusters") && lacksClusterGroups(deps, person);
-  if (isRefusal(answer)) return ofClusters ? withMayBeWhy(answer) : answer;
-  const isAffected = ofClusters || (action.name === "approvals" && lacksPolicyGroups(person));
+  const lacksGroups = action.needs.includes("clusters") && lacksClusterGroups(deps, person);
+  if (isRefusal(answer)) return lacksGroups ? withExpiryHint(answer) : answer;
+  const isAffected = lacksGroups || (action.name === "approvals" && lacksPolicyGroups(person));
   return isAffected ? { ...answer, parts: [...answer.parts, notePart] } : answer;
 }
 
 /** For App Home, which lists nothing that the person could approve only by an expired group. */
 export function expiredGroupsParts(person: Person): readonly Part[] {
-  const words = `Your groups have expired, so this page is without them. ${signInAgainHint}`;
-  return lacksPolicyGroups(person) ? [{ kind: "text", icon: "warn", text: sentence(words) }] : [];
+  const text = `Your groups have expired, so this page is without them. ${signInAgainHint}`;
+  return lacksPolicyGroups(person) ? [{ kind: "text", icon: "warn", text: sentence(text) }] : [];
 }
 
 /** Refusals that membership in a policy group could lift. The policy's own denials already mention that. */
@@ -52,14 +52,14 @@ export function askToSignInAgain(deps: Configured, person: Person, refusal: Refu
   const mayHelp =
     (byPolicyGroups.has(refusal.code) && lacksPolicyGroups(person)) ||
     (byClusterGroups.has(refusal.code) && lacksClusterGroups(deps, person));
-  return mayHelp ? withMayBeWhy(refusal) : refusal;
+  return mayHelp ? withExpiryHint(refusal) : refusal;
 }
 
 export function replyToSignInAgain(deps: Configured, person: Person, reply: Reply): Reply {
   return reply.kind === "refusal" ? { ...reply, refusal: askToSignInAgain(deps, person, reply.refusal) } : reply;
 }
 
-function withMayBeWhy(refusal: Refusal): Refusal {
+function withExpiryHint(refusal: Refusal): Refusal {
   if (refusal.byOthers === true || refusal.hint.includes(signInAgainHint)) return refusal;
   return { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` };
 }
@@ -97,7 +97,7 @@ function rewordClusters(deps: Configured, clusters: Clusters): Clusters {
     ...withExpiredGroupsHint(deps, clusters),
     get(name) {
       const cluster = clusters.get(name);
-      const isAffected = deps.config.clusters.some((one) => one.name === name && sendsGroups(one));
+      const isAffected = deps.config.clusters.some((item) => item.name === name && sendsGroups(item));
       if (cluster === null || !isAffected) return cluster;
       const helm: Cluster["helm"] = async (manifests) => rewordRefusals(name, await cluster.helm(manifests));
       return { ...rewordRefusals(name, cluster), shared: rewordRefusals(name, cluster.shared), helm };

@@ -13,38 +13,38 @@ type View = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;
 export async function freezesAtTarget(
   deps: View,
   now: number,
-  there: FreezeQuery,
+  query: FreezeQuery,
 ): Promise<readonly FreezeTimes[] | Refusal> {
-  const [known, set] = [await listFreezes(deps, now), await freezesOrRefusal(deps)];
-  if (isRefusal(known)) return known;
+  const [listed, set] = [await listFreezes(deps, now), await freezesOrRefusal(deps)];
+  if (isRefusal(listed)) return listed;
   if (isRefusal(set)) return set;
-  const asked = await changesThere(deps, there);
-  if (isRefusal(asked)) return asked;
+  const questions = await simulateAll(deps, query);
+  if (isRefusal(questions)) return questions;
   const policy = withFreezes(deps.policy(), set);
-  return known.flatMap((one) => {
-    const at = one.begins ?? now;
-    const freeze = policy.freezes.find(({ name }) => name === one.name);
+  return listed.flatMap((times) => {
+    const at = times.begins ?? now;
+    const freeze = policy.freezes.find(({ name }) => name === times.name);
     if (freeze === undefined) return [];
-    const stopped = asked.filter(
+    const stopped = questions.filter(
       ({ question }) => frozenBy({ ...policy, freezes: [freeze] }, { ...question, now: at }) !== null,
     );
-    return stopped.length === 0 ? [] : [{ ...one, stops: stopped.map(({ verb }) => verb) }];
+    return stopped.length === 0 ? [] : [{ ...times, stops: stopped.map(({ verb }) => verb) }];
   });
 }
 
-interface AskedAbout {
+interface VerbQuestion {
   readonly verb: string;
   readonly question: Question;
 }
 
-async function changesThere(deps: View, { target, person }: FreezeQuery): Promise<readonly AskedAbout[] | Refusal> {
+async function simulateAll(deps: View, { target, person }: FreezeQuery): Promise<readonly VerbQuestion[] | Refusal> {
   const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), target);
-  const asked: AskedAbout[] = [];
+  const questions: VerbQuestion[] = [];
   for (const { name: verb, kind } of deps.verbs.values()) {
     if (kind !== "change") continue;
     const question = await simulateAtPlaces(deps, { verb, target, args: {}, gains: null }, { person, places });
     if (isRefusal(question)) return question;
-    asked.push({ verb, question });
+    questions.push({ verb, question });
   }
-  return asked;
+  return questions;
 }

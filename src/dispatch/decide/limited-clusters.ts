@@ -20,12 +20,12 @@ export function limitedClusters(deps: LimitContext, clusters: Clusters, { runsAs
     ...clusters,
     get(name) {
       const cluster = clusters.get(name);
-      return cluster && limitCluster(cluster, (wanted) => checkAny(deps, userIds, { ...wanted, cluster: name }));
+      return cluster && limitCluster(cluster, (read) => checkAny(deps, userIds, { ...read, cluster: name }));
     },
   };
 }
 
-interface WantedRead extends Access {
+interface ReadAccess extends Access {
   /** For a namespaced kind, a read without a namespace covers all namespaces. */
   readonly isNamespaced: boolean;
 }
@@ -33,15 +33,15 @@ interface WantedRead extends Access {
 async function checkAny(
   deps: LimitContext,
   userIds: readonly string[],
-  wanted: WantedRead & { readonly cluster: string },
+  read: ReadAccess & { readonly cluster: string },
 ): Promise<Refusal | null> {
-  const { cluster, isNamespaced: _, ...access } = wanted;
+  const { cluster, isNamespaced: _, ...access } = read;
   let unanswered: Refusal | null = null;
   for (const userId of userIds) {
     const person = await deps.people.person(userId);
     const may = isRefusal(person)
       ? person.code === "identity-unknown" && person
-      : isWithinPolicy(deps, person, wanted) &&
+      : isWithinPolicy(deps, person, read) &&
         (await deps.clusters.as({ kind: "person", person, role: null }).get(cluster)?.mayRead(access));
     if (may === true) return null;
     if (isRefusal(may)) unanswered = may;
@@ -50,17 +50,13 @@ async function checkAny(
   if (unanswered !== null) return refuse("cluster-unreachable", unanswered.message, unanswered.hint);
   return refuse(
     "cluster-forbids",
-    `Whoever began this watch may not read ${wanted.resource} there.`,
+    `Whoever began this watch may not read ${read.resource} there.`,
     "See `/ops watches`",
   );
 }
 
-function isWithinPolicy(
-  deps: LimitContext,
-  person: Person,
-  wanted: WantedRead & { readonly cluster: string },
-): boolean {
-  const { cluster, namespace, group, resource, subresource, isNamespaced } = wanted;
+function isWithinPolicy(deps: LimitContext, person: Person, read: ReadAccess & { readonly cluster: string }): boolean {
+  const { cluster, namespace, group, resource, subresource, isNamespaced } = read;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const verb = subresource === "log" ? "logs" : "status";
   if (isNamespaced && !mayRead(deps, person, { verb, places: [target] })) return false;
@@ -71,16 +67,16 @@ function isWithinPolicy(
   return deniedRead(deps, person, reads) === null;
 }
 
-function limitCluster(cluster: Cluster, check: (wanted: WantedRead) => Promise<Refusal | null>): Cluster {
+function limitCluster(cluster: Cluster, check: (read: ReadAccess) => Promise<Refusal | null>): Cluster {
   const checkRead = (verb: string, { kind, namespace }: { readonly kind: Kind; readonly namespace: string | null }) =>
     check({ verb, group: kind.group, resource: kind.resource, namespace, isNamespaced: kind.namespaced });
-  const logsOf = (namespace: string) =>
+  const checkLogs = (namespace: string) =>
     check({ verb: "get", group: "", resource: "pods", subresource: "log", namespace, isNamespaced: true });
   const guarded = (reads: Cluster["shared"]): Cluster["shared"] => ({
     read: async (object) => (await checkRead("get", object)) ?? reads.read(object),
     list: async (query) => (await checkRead("list", query)) ?? reads.list(query),
     table: async (query) => (await checkRead("list", query)) ?? reads.table(query),
-    logs: async (query) => (await logsOf(query.namespace)) ?? reads.logs(query),
+    logs: async (query) => (await checkLogs(query.namespace)) ?? reads.logs(query),
   });
   return {
     ...cluster,
@@ -92,25 +88,25 @@ function limitCluster(cluster: Cluster, check: (wanted: WantedRead) => Promise<R
     watchedApps: async (kind, namespace) =>
       (await checkRead("list", { kind, namespace })) === null ? cluster.watchedApps(kind, namespace) : null,
     async usage(resource, namespace) {
-      const wanted = { verb: "list", group: "metrics.k8s.io", resource, namespace, isNamespaced: resource === "pods" };
-      return (await check(wanted)) ?? cluster.usage(resource, namespace);
+      const read = { verb: "list", group: "metrics.k8s.io", resource, namespace, isNamespaced: resource === "pods" };
+      return (await check(read)) ?? cluster.usage(resource, namespace);
     },
     async mayRead(access) {
       const refusal = await check({ ...access, isNamespaced: access.namespace !== null });
       return refusal === null ? cluster.mayRead(access) : refusal.code === "cluster-unreachable" && refusal;
     },
     async changes(query) {
-      const seen = await cluster.changes(query);
-      if (isRefusal(seen)) return seen;
+      const result = await cluster.changes(query);
+      if (isRefusal(result)) return result;
       const refusals = await Promise.all(
-        seen.changes.map(async ({ kind: word, namespace }) => {
+        result.changes.map(async ({ kind: word, namespace }) => {
           // Helm keeps its releases in Secrets.
           const kind = await cluster.kindOf(word === "HelmRelease" ? "secrets" : word);
           return isRefusal(kind) ? kind : checkRead("list", { kind, namespace: namespace || null });
         }),
       );
       const unanswered = refusals.find((refusal) => refusal?.code === "cluster-unreachable");
-      return unanswered ?? { ...seen, changes: seen.changes.filter((_, index) => refusals[index] === null) };
+      return unanswered ?? { ...result, changes: result.changes.filter((_, index) => refusals[index] === null) };
     },
   };
 }

@@ -20,15 +20,15 @@ interface Read {
   readonly args?: TypedArgs;
 }
 
-/** Decided as if the person had typed that read. */
+/** Decides as if the person had typed that read. */
 export function mayRead(deps: ReadContext, person: Person, { verb, places, args = {} }: Read): boolean {
   const action = deps.verbs.get(verb);
   if (action?.kind !== "read") return false;
   const [place] = places;
   const target = action.params.target && place && place.kind !== "system" ? exactTarget(place) : null;
   const invocation = { verb, args: target === null ? args : { ...args, target } };
-  const asked = { person, now: deps.clock.now(), dryRun: false };
-  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, asked, places);
+  const context = { person, now: deps.clock.now(), dryRun: false };
+  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, context, places);
   return decidePolicy(deps.policy(), question).kind !== "deny";
 }
 
@@ -48,7 +48,7 @@ export type ObjectKind = keyof typeof objectKinds;
 
 export function kindOfResource(resource: string): ObjectKind | undefined {
   const kinds = Object.keys(objectKinds) as readonly ObjectKind[];
-  return kinds.find((kind) => objectKinds[kind].resources.some((one) => one === resource));
+  return kinds.find((kind) => objectKinds[kind].resources.some((name) => name === resource));
 }
 
 /** Whether the name of an object or a namespace may appear in a menu or a suggestion. */

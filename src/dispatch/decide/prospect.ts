@@ -28,15 +28,15 @@ export async function assessPlan(
 ): Promise<Prospect | Refusal> {
   if (isRefusal(plan)) return plan;
   const { person, requestedAt: now, reason = null } = commandContext;
-  const about = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
+  const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, base, typedIn(commandContext, invoked.action.name));
   if (isRefusal(question)) return question;
   const whole = await decide(deps, plan, question);
   const { steps = [] } = question;
   const burden = steps.findLast(({ sideEffect }) => sideEffect !== undefined)?.sideEffect;
   if (isRefusal(whole) || burden === undefined) return whole;
-  const asked = await decide(deps, plan, { ...question, steps: steps.filter((step) => step.sideEffect === undefined) });
-  return !isRefusal(asked) && isHarder(whole, asked) ? { ...whole, burden } : whole;
+  const core = await decide(deps, plan, { ...question, steps: steps.filter((step) => step.sideEffect === undefined) });
+  return !isRefusal(core) && isHarder(whole, core) ? { ...whole, burden } : whole;
 }
 
 async function decide(deps: Deps, plan: Plan, question: Question): Promise<Prospect | Refusal> {
@@ -54,8 +54,8 @@ async function decide(deps: Deps, plan: Plan, question: Question): Promise<Prosp
   );
 }
 
-/** Whether the approvals or break-glass that would start `other` would not start `one`. */
-export function isHarder(one: Prospect, other: Prospect): boolean {
-  if (one.requirement === null) return false;
-  return !covers(other.requirement, one.requirement) || (other.allowsBreakGlass && !one.allowsBreakGlass);
+/** Whether the approvals or break-glass that would start `b` would not start `a`. */
+export function isHarder(a: Prospect, b: Prospect): boolean {
+  if (a.requirement === null) return false;
+  return !covers(b.requirement, a.requirement) || (b.allowsBreakGlass && !a.allowsBreakGlass);
 }

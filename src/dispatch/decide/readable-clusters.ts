@@ -21,8 +21,8 @@ export function deniedRead(
   reads: readonly ImpliedQuestion[],
 ): Refusal | null {
   for (const read of reads) {
-    const asked = { who: toPolicyRequester(person), risks: [], dryRun: false, now: clock.now() };
-    const decision = decidePolicy(policy(), { ...read, ...asked, verbKind: "read" });
+    const base = { who: toPolicyRequester(person), risks: [], dryRun: false, now: clock.now() };
+    const decision = decidePolicy(policy(), { ...read, ...base, verbKind: "read" });
     if (decision.kind === "deny" && decision.code === "denied-by-policy")
       return refuse(
         "cluster-forbids",
@@ -53,7 +53,7 @@ function mayDenyReads({ rules }: Policy): boolean {
   );
 }
 
-interface WantedRead {
+interface ReadScope {
   readonly kind: Kind;
   readonly namespace: string | null;
   /** If absent, the read covers all objects of the kind. */
@@ -62,7 +62,7 @@ interface WantedRead {
 
 function readableCluster(cluster: Cluster, denied: (reads: readonly ImpliedQuestion[]) => Refusal | null): Cluster {
   const { name: clusterName, environment } = cluster.info;
-  const check = ({ kind, namespace, name = "" }: WantedRead): Refusal | null => {
+  const check = ({ kind, namespace, name = "" }: ReadScope): Refusal | null => {
     const object = { cluster: clusterName, kind, namespace, name, uid: "" };
     const place: Place = { ...objectPlace(object), environment, labels: {}, labelsKnown: false };
     const asEvents = kind.kind === "Event" ? [{ verb: "events", args: {}, places: [place] }] : [];
@@ -75,20 +75,20 @@ function readableCluster(cluster: Cluster, denied: (reads: readonly ImpliedQuest
   });
   const isShown = async ({ kind, namespace, name }: RecentChange): Promise<boolean> => {
     // Helm keeps its releases in Secrets.
-    const known = await cluster.kindOf(kind === "HelmRelease" ? "secrets" : kind);
-    return !isRefusal(known) && check({ kind: known, namespace: namespace || null, name }) === null;
+    const found = await cluster.kindOf(kind === "HelmRelease" ? "secrets" : kind);
+    return !isRefusal(found) && check({ kind: found, namespace: namespace || null, name }) === null;
   };
   return {
     ...cluster,
     ...guarded(cluster),
     shared: { ...cluster.shared, ...guarded(cluster.shared) },
     async changes(query) {
-      const seen = await cluster.changes(query);
-      if (isRefusal(seen)) return seen;
-      const shown = await Promise.all(seen.changes.map(isShown));
-      const changes = seen.changes.filter((_, index) => shown[index]);
+      const result = await cluster.changes(query);
+      if (isRefusal(result)) return result;
+      const shown = await Promise.all(result.changes.map(isShown));
+      const changes = result.changes.filter((_, index) => shown[index]);
       const hidden = changes.length === shown.length ? [] : ["what the policy denies you"];
-      return { ...seen, changes, hidden: [...seen.hidden, ...hidden] };
+      return { ...result, changes, hidden: [...result.hidden, ...hidden] };
     },
   };
 }

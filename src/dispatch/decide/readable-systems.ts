@@ -16,9 +16,9 @@ export function readableSystems(
 ): Systems {
   const { systems, clusters } = deps;
   const mayRead = (server: SignalServer | PageServer): boolean => {
-    const about =
+    const infos =
       server.clusters.length === 0 ? clusters.all() : server.clusters.map((cluster) => clusters.get(cluster)?.info);
-    const places = about.map((info) =>
+    const places = infos.map((info) =>
       inSystem(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
     const question = toQuestion({

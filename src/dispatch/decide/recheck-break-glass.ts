@@ -12,8 +12,8 @@ import { buildQuestion } from "../plan/question.ts";
 export function breakGlassQuestion(deps: Deps, request: Request, person: Person): Promise<Question | Refusal> {
   const { verb } = request.invocation;
   const action = deps.verbs.get(verb) ?? { name: verb, kind: "change" as const, params: {} };
-  const asked = { person, now: deps.clock.now(), dryRun: false };
-  return buildQuestion(deps, { action, invocation: request.invocation }, request.plan, asked);
+  const context = { person, now: deps.clock.now(), dryRun: false };
+  return buildQuestion(deps, { action, invocation: request.invocation }, request.plan, context);
 }
 
 /** Checks at execution that the person who used break-glass still may, under the current policy. */

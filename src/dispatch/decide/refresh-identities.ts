@@ -11,11 +11,11 @@ export function refreshIdentities({ people, policy }: Pick<Deps, "people" | "pol
   const breakGlassUse = activeBreakGlassUse(request);
   const involved = [requester, beneficiary, breakGlassUse?.by].flatMap((person) => person?.userId ?? []);
   const needed = requirement === null ? [] : [...needGroups(requirement.need), ...requirement.vetoGroups];
-  const letting = all.flatMap(({ name, match }) => (rules.includes(name) ? match.groups : []));
-  const breaking = breakGlassUse === null ? [] : (breakGlass?.groups ?? []);
+  const ruleGroups = all.flatMap(({ name, match }) => (rules.includes(name) ? match.groups : []));
+  const breakGlassGroups = breakGlassUse === null ? [] : (breakGlass?.groups ?? []);
   const setter = request.powers?.setBy === undefined ? [] : [request.powers.setBy];
   people.forget?.(
     [...involved, ...setter, ...voterUserIds(request)],
-    [...new Set([...needed, ...letting, ...breaking])],
+    [...new Set([...needed, ...ruleGroups, ...breakGlassGroups])],
   );
 }

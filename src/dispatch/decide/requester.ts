@@ -24,8 +24,8 @@ export async function lookUpRequester(
 
 /** The person with the groups of their last sign-in, if that has expired. */
 export function withLastGroups(person: Person): Person {
-  const { isLapsed, lapsedGroups = [], unknownGroups: _, ...known } = person;
-  return isLapsed === true ? { ...known, groups: [...known.groups, ...lapsedGroups] } : person;
+  const { isLapsed, lapsedGroups = [], unknownGroups: _, ...rest } = person;
+  return isLapsed === true ? { ...rest, groups: [...rest.groups, ...lapsedGroups] } : person;
 }
 
 export function checkSamePerson(requester: PersonRef, now: Person): Refusal | null {
@@ -38,7 +38,7 @@ export function checkSamePerson(requester: PersonRef, now: Person): Refusal | nu
 }
 
 export function asAccount(deps: Pick<Deps, "inForce">, person: Person, name: string): Person | Refusal {
-  const account = deps.inForce().accounts.find((one) => one.name === name);
+  const account = deps.inForce().accounts.find((item) => item.name === name);
   if (account !== undefined) return { ...person, runsAs: { user: account.user, groups: account.groups, isStep: true } };
   return refuse(
     "not-a-member",

@@ -3,27 +3,24 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
-const saidAlready =
+const signInHintPattern =
   / ?(?:You are not signed in\.|Type `\/ops login`, then try again\.|To sign in(?::|, type) `\/ops login`)/g;
 
 /** The reply to a command of this account. */
 export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId: string, reply: Reply): Promise<Reply> {
-  if (reply.kind !== "refusal" || !mayBeWhy(deps, reply.refusal)) return reply;
+  if (reply.kind !== "refusal" || !mayNeedSignIn(deps, reply.refusal)) return reply;
   const person = await deps.people.person(userId);
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;
   const { code, message, hint, choices } = reply.refusal;
   const text = "You are not signed in. Type `/ops login`, then try again.";
   // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
-  const why = (code === "cluster-forbids" ? message : `${message} ${hint}`).replaceAll(saidAlready, "").trim();
+  const why = (code === "cluster-forbids" ? message : `${message} ${hint}`).replaceAll(signInHintPattern, "").trim();
   if (why === "") return reply;
   return { kind: "refusal", refusal: refuse("not-linked", text, why, choices) };
 }
 
-/**
- * A cluster that impersonates shows little to people who are not signed in. `byOthers` means that somebody else must
- * act.
- */
-function mayBeWhy({ config }: Pick<Deps, "config">, { code, byOthers }: Refusal): boolean {
+/** An impersonating cluster shows little to people who are not signed in. `byOthers` means that somebody else must act. */
+function mayNeedSignIn({ config }: Pick<Deps, "config">, { code, byOthers }: Refusal): boolean {
   if (config.identity === null || byOthers === true) return false;
   if (code === "not-linked") return true;
   return code === "cluster-forbids" && config.clusters.some(({ impersonation = null }) => impersonation !== null);

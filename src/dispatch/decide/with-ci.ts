@@ -8,10 +8,10 @@ export async function withCi(deps: Pick<Deps, "policy" | "systems">, question: Q
   const needed = question.ci === undefined ? ciNeeded(deps.policy(), question) : [];
   if (needed.length === 0) return question;
   const results = await Promise.all(
-    needed.map(async (wanted) => {
+    needed.map(async (condition) => {
       for (const { pipelines } of deps.systems.instances(pipelineSystem)) {
-        const result = await pipelines?.result(wanted, question.commit);
-        if (result) return [[ciKey(wanted), result] as const];
+        const result = await pipelines?.result(condition, question.commit);
+        if (result) return [[ciKey(condition), result] as const];
       }
       return [];
     }),

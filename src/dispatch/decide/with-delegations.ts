@@ -20,11 +20,11 @@ export interface DelegationDeps {
 export function withDelegations(people: People, { store, clock }: DelegationDeps): People {
   const inForce = async (): Promise<readonly Delegation[]> => {
     const now = clock.now();
-    return (await store.delegations.inForce(now)).filter((one) => isInForce(one, now));
+    return (await store.delegations.inForce(now)).filter((item) => isInForce(item, now));
   };
-  const withLoans = async (person: Person, delegations: readonly Delegation[]): Promise<Person | Refusal> => {
+  const withRights = async (person: Person, delegations: readonly Delegation[]): Promise<Person | Refusal> => {
     const lent: DelegatedRights[] = [];
-    for (const delegation of delegations.filter((one) => one.to.userId === person.account.userId)) {
+    for (const delegation of delegations.filter((item) => item.to.userId === person.account.userId)) {
       const delegated = await delegatedRights(people, delegation, person);
       if (isRefusal(delegated)) return delegated;
       if (delegated !== null) lent.push(delegated);
@@ -35,17 +35,17 @@ export function withDelegations(people: People, { store, clock }: DelegationDeps
     ...people,
     async person(userId) {
       const person = await people.person(userId);
-      return isRefusal(person) ? person : withLoans(person, await inForce());
+      return isRefusal(person) ? person : withRights(person, await inForce());
     },
     async findDelegates(groups) {
-      const delegations = (await inForce()).filter((one) => one.groups.some((group) => groups.includes(group)));
+      const delegations = (await inForce()).filter((item) => item.groups.some((group) => groups.includes(group)));
       const delegates = await Promise.all(
         [...new Set(delegations.map((delegation) => delegation.to.userId))].map(async (userId) => {
           const person = await people.person(userId);
-          return isRefusal(person) ? person : withLoans(person, delegations);
+          return isRefusal(person) ? person : withRights(person, delegations);
         }),
       );
-      return delegates.flatMap((one) => (isRefusal(one) || one.lent === undefined ? [] : [one]));
+      return delegates.flatMap((item) => (isRefusal(item) || item.lent === undefined ? [] : [item]));
     },
   };
 }

@@ -45,16 +45,18 @@ export function requestedIn({ incident, invocation, requester, authors }: Reques
 /** Without `origin` incidents only restrict. Every decision on a change comes through here, so CI results and gates are added too. */
 export async function withIncidents(
   deps: Deps,
-  asked: Question | Refusal,
+  base: Question | Refusal,
   origin?: RequestedIn,
 ): Promise<Question | Refusal> {
-  const question = isRefusal(asked) ? asked : await withFacts(deps, await withCi(deps, asked));
+  const question = isRefusal(base) ? base : await withFacts(deps, await withCi(deps, base));
   if (isRefusal(question) || question.verbKind !== "change" || !asksAboutIncidents(deps.policy())) return question;
   const parts = [question, ...(question.steps ?? [])];
   const open = (await ongoingIncidents(deps.store))
     .filter(({ isDrill }) => !isDrill)
     .map(incidentFacts)
-    .filter((one) => parts.some(({ places }) => places.length === 0 || places.some((place) => mayBeAbout(one, place))));
+    .filter((item) =>
+      parts.some(({ places }) => places.length === 0 || places.some((place) => mayBeAbout(item, place))),
+    );
   const incident = origin?.incident === undefined ? null : await deps.store.incidents.get(origin.incident);
   if (origin === undefined || incident === null) return { ...question, incidents: { open } };
   const setter = await findSeveritySetter(deps, incident, { origin, gains: question.beneficiary?.userId });
@@ -97,6 +99,6 @@ async function findSeveritySetter(
   const beneficiary = gains === undefined ? null : await deps.people.person(gains);
   if (isRefusal(beneficiary)) return beneficiary;
   const involved = [origin.requester, ...origin.authors, ...(beneficiary === null ? [] : [toPersonRef(beneficiary)])];
-  const isInvolved = involved.some((one) => one.userId === userId || one.human === human || isHuman(setter, one.human));
+  const isInvolved = involved.some((ref) => ref.userId === userId || ref.human === human || isHuman(setter, ref.human));
   return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: toPolicyRequester(setter) };
 }

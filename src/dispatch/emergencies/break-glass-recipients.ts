@@ -51,7 +51,7 @@ async function skippedApprovers(
 ): Promise<{ readonly userIds: readonly string[]; readonly unknown: readonly string[] }> {
   if (request.requirement === null) return { userIds: [], unknown: [] };
   const unknown = new Set<string>();
-  const known: People = {
+  const tolerant: People = {
     ...people,
     async members(group) {
       const members = await people.members(group);
@@ -60,9 +60,9 @@ async function skippedApprovers(
       return [];
     },
   };
-  const candidates = await listCandidates(known, request, request.requirement);
+  const candidates = await listCandidates(tolerant, request, request.requirement);
   if (isRefusal(candidates)) return { userIds: [], unknown: [...unknown] };
   const { eligible, lapsed } = waitingFor(request, candidates);
-  const skipped = [...eligible, ...lapsed].filter((one) => !isHuman(by, one.human));
+  const skipped = [...eligible, ...lapsed].filter((ref) => !isHuman(by, ref.human));
   return { userIds: skipped.map(({ userId }) => userId), unknown: [...unknown] };
 }

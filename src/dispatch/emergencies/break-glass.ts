@@ -1,6 +1,6 @@
 // Lets a waiting request run without its missing approvals (break-glass).
 // The use, its notifications and its review are stored together or not at all.
-// Break-glass is not stored as a vote, because the log would then name approvers who were asleep.
+// Break-glass is not stored as a vote, because the log would then name approvers who never approved.
 
 import { checkUnreviewedUses } from "../../approvals/lifecycle/break-glass-review.ts";
 import { formatRequestEnd, requestAgainHint } from "../../approvals/lifecycle/messages.ts";

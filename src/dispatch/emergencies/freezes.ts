@@ -36,10 +36,10 @@ export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock
 
 export function freezesPort(deps: Deps): Freezes {
   return {
-    set: () => snapshotOrRefusal(deps).then((seen) => (isRefusal(seen) ? seen : seen.freezes)),
+    set: () => snapshotOrRefusal(deps).then((view) => (isRefusal(view) ? view : view.freezes)),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
     overview: (now) => listFreezes(deps, now),
-    overviewFor: (now, there) => freezesAtTarget(deps, now, there),
+    overviewFor: (now, query) => freezesAtTarget(deps, now, query),
   };
 }
 

@@ -18,17 +18,17 @@ export async function listFreezes(
   deps: View & Pick<Deps, "policy">,
   now: number,
 ): Promise<readonly FreezeTimes[] | Refusal> {
-  const seen = await snapshotOrRefusal(deps);
-  if (isRefusal(seen)) return seen;
+  const snapshot = await snapshotOrRefusal(deps);
+  if (isRefusal(snapshot)) return snapshot;
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
-  const persons = asTheyHold(seen).map((freeze): FreezeTimes => {
+  const manual = asTheyHold(snapshot).map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
     const times = { name, reason, by, scope: formatFrozenScope(freeze), ...freezeTimes(asFreeze(freeze), now) };
-    const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, seen.clusters ?? []);
+    const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, snapshot.clusters ?? []);
     return hasNoCluster ? { ...times, inForce: false, begins: null, hasNoCluster } : times;
   });
-  return [...configured, ...persons]
-    .filter((one) => one.inForce || one.begins !== null || one.hasNoCluster)
+  return [...configured, ...manual]
+    .filter((times) => times.inForce || times.begins !== null || times.hasNoCluster)
     .sort(bySoonest);
 }
 
@@ -44,7 +44,7 @@ function freezeTimes(freeze: Freeze, now: number) {
 }
 
 function formatMatch(match: Match): string {
-  const words = formatFreezeScope(match);
+  const scope = formatFreezeScope(match);
   const more = [
     ...(match.groups.length === 0 ? [] : [`asked by ${match.groups.join(", ")}`]),
     ...(match.names.length === 0 ? [] : [`named ${match.names.join(", ")}`]),
@@ -52,7 +52,7 @@ function formatMatch(match: Match): string {
     ...(match.risks.length === 0 ? [] : [`with ${match.risks.join(" or ")}`]),
     ...(match.newRisks === undefined ? [] : [`with new ${match.newRisks.join(" or ")}`]),
   ];
-  return [words, ...more].join("; ");
+  return [scope, ...more].join("; ");
 }
 
 function bySoonest(a: FreezeTimes, b: FreezeTimes): number {

@@ -10,8 +10,8 @@ export type View = Pick<Deps, "freezesNow" | "clock" | "log">;
 
 /** Returns the effective freezes. While a renamed cluster has not answered, they cover more than the stored ones. */
 export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
-  const seen = await snapshotOrRefusal(deps);
-  return isRefusal(seen) ? seen : asTheyHold(seen);
+  const snapshot = await snapshotOrRefusal(deps);
+  return isRefusal(snapshot) ? snapshot : asTheyHold(snapshot);
 }
 
 export const asTheyHold = ({ freezes, clusters = [] }: FreezesSnapshot): readonly StoredFreeze[] =>
@@ -19,15 +19,15 @@ export const asTheyHold = ({ freezes, clusters = [] }: FreezesSnapshot): readonl
 
 /** Fail closed: without a fresh view nothing is changed, and the refusal says so. */
 export async function snapshotOrRefusal(deps: View): Promise<FreezesSnapshot | Refusal> {
-  let seen: FreezesSnapshot;
+  let snapshot: FreezesSnapshot;
   try {
-    seen = await deps.freezesNow();
+    snapshot = await deps.freezesNow();
   } catch (error) {
     deps.log.error("freezes cannot be read", { error: error instanceof Error ? error : undefined });
     return refuseUnknownFreezes("The bot can't read the list of freezes");
   }
-  const ageMs = deps.clock.now() - seen.asOf;
-  if (ageMs <= freezesMaxAgeMs) return seen;
+  const ageMs = deps.clock.now() - snapshot.asOf;
+  if (ageMs <= freezesMaxAgeMs) return snapshot;
   return refuseUnknownFreezes(`The bot last read the list of freezes ${Math.round(ageMs / 1_000)} s ago`);
 }
 

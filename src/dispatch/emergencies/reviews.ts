@@ -78,7 +78,7 @@ async function notifyEach(tx: Tx, review: Review, { to, about, message }: Review
   }
 }
 
-export async function giveReview(deps: Deps, id: RequestId, given: GivenVerdict): Promise<Review | Refusal> {
+export async function giveReview(deps: Deps, id: RequestId, input: GivenVerdict): Promise<Review | Refusal> {
   const done = await deps.store.transact(async (tx) => {
     const [open] = await tx.reviews.list({ request: id, state: "open", limit: 1 });
     if (open === undefined)
@@ -87,21 +87,21 @@ export async function giveReview(deps: Deps, id: RequestId, given: GivenVerdict)
         `There is no break-glass on ${id} that needs a review.`,
         "See those that do: `/ops reviews`",
       );
-    const next = addVerdict(open, given, deps.clock.now());
+    const next = addVerdict(open, input, deps.clock.now());
     if (isRefusal(next)) return next;
     if (!(await tx.reviews.replace(next, open.revision)))
       throw new Error(`review ${open.id} changed within its transaction`);
-    await recordVerdict(deps, tx, next, given);
+    await recordVerdict(deps, tx, next, input);
     return next;
   });
   deps.nudge();
   return done;
 }
 
-async function recordVerdict(deps: Deps, tx: Tx, review: Review, given: GivenVerdict): Promise<void> {
-  const choice = given.ok ? "ok" : "not-ok";
-  const details = { review: review.id, choice, reason: given.reason };
-  const event = { ...plainEvent("review.given", { actor: given.by, details }), request: review.request };
+async function recordVerdict(deps: Deps, tx: Tx, review: Review, input: GivenVerdict): Promise<void> {
+  const choice = input.ok ? "ok" : "not-ok";
+  const details = { review: review.id, choice, reason: input.reason };
+  const event = { ...plainEvent("review.given", { actor: input.by, details }), request: review.request };
   await appendAudit(tx, event, deps.channels.audit);
   if (review.state === "open") return;
   const reviewers = review.verdicts.map((verdict) => verdict.by.userId);

@@ -24,16 +24,16 @@ const canBeDoneByAnother = (request: Request): boolean =>
   request.plan.access?.kind !== "grant" && request.plan.followUp === null && !isRepeatable(request);
 
 /**
- * `again` is the fresh plan. Returns the ended request, or null if the goal is not known to be reached. Refuses with
- * `busy` while the other request's result is still being checked.
+ * Returns the ended request, or null if the goal is not known to be reached. Refuses with `busy` while the other
+ * request's result is still being checked.
  */
 export async function endIfAlreadyDone(
   execution: ExecutionContext,
   request: Request,
-  again: Plan | Refusal,
+  replan: Plan | Refusal,
 ): Promise<Request | Refusal | null> {
   const { deps } = execution;
-  const isUnchanged = !isRefusal(again) && again.digest === request.plan.digest;
+  const isUnchanged = !isRefusal(replan) && replan.digest === request.plan.digest;
   if (isUnchanged || !canBeDoneByAnother(request)) return null;
   const other = await lastToReach(deps, request);
   if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
@@ -41,8 +41,8 @@ export async function endIfAlreadyDone(
   if (!hasSameTerms && (await isTemporary(deps, request))) return null;
   const isReached =
     other === undefined
-      ? await isReachedOutside(execution, request, again)
-      : leavesNothingToDo(request, again) || (await areObjectsAsPlanned(execution, request));
+      ? await isReachedOutside(execution, request, replan)
+      : leavesNothingToDo(request, replan) || (await areObjectsAsPlanned(execution, request));
   if (!isReached) return null;
   const by = other === undefined ? null : await idToShow(deps, other, request);
   if (other?.state === "verifying")
@@ -53,12 +53,12 @@ export async function endIfAlreadyDone(
 async function lastToReach({ store }: Deps, request: Request): Promise<Request | undefined> {
   const states = ["verifying", "done", "failed", "unconfirmed", "unknown", "superseded"] as const;
   return (await requestsLike(store.requests, request, states))
-    .filter((one) => one.execution !== null && (one.endedAt ?? Infinity) >= request.createdAt)
+    .filter((item) => item.execution !== null && (item.endedAt ?? Infinity) >= request.createdAt)
     .toSorted((a, b) => (b.execution?.startedAt ?? 0) - (a.execution?.startedAt ?? 0))
-    .find((one) => reachesSameGoal(one, request));
+    .find((item) => reachesSameGoal(item, request));
 }
 
-/** Whether the request has an end, or writes a field that the bot will put back. An equal value then lasts for another time. */
+/** Whether the request is temporary, or writes a field that the bot will restore. An equal value would not last as long. */
 async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean> {
   if (plan.end !== undefined) return true;
   const running = (await store.temporaryChanges.all()).filter(({ outcome }) => outcome === null);
@@ -76,22 +76,22 @@ async function idToShow({ store }: Deps, other: Request, to: Request): Promise<R
   return hiding === null || hiding.id === to.incident ? other.id : null;
 }
 
-/** Only with another request as evidence: by themselves these refusals can also mean "not now". */
-function leavesNothingToDo({ plan }: Request, again: Plan | Refusal): boolean {
-  if (!isRefusal(again)) return false;
+/** Use this only with another request as evidence, because these refusals alone can also mean "not now". */
+function leavesNothingToDo({ plan }: Request, replan: Plan | Refusal): boolean {
+  if (!isRefusal(replan)) return false;
   const objects = objectChanges(plan.changes);
   // A step of a Rollout leaves no field to read once it has passed.
-  if (again.code === "plan-drifted") return objects.some(({ statusFields }) => statusFields !== undefined);
-  return again.code.startsWith("already-") || (objects.length === 0 && /^no-such-(target|freeze)$/.test(again.code));
+  if (replan.code === "plan-drifted") return objects.some(({ statusFields }) => statusFields !== undefined);
+  return replan.code.startsWith("already-") || (objects.length === 0 && /^no-such-(target|freeze)$/.test(replan.code));
 }
 
 /** `already-so` alone is not enough, except from Helm's verbs, which say it only of equal manifests and values. */
 async function isReachedOutside(
   execution: ExecutionContext,
   request: Request,
-  again: Plan | Refusal,
+  replan: Plan | Refusal,
 ): Promise<boolean> {
-  if (!isRefusal(again) || again.code !== "already-so") return isRefusal(again) && again.code === "already-done";
+  if (!isRefusal(replan) || replan.code !== "already-so") return isRefusal(replan) && replan.code === "already-done";
   return releaseIn(request.plan.changes) !== undefined || areObjectsAsPlanned(execution, request);
 }
 
@@ -112,7 +112,7 @@ async function isObjectAsPlanned({ clusters }: ExecutionContext, change: Preview
 
 async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
   const open = await requestsLike(from.requests, done, [...waitingStates, "approved"]);
-  return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesSameGoal(done, one));
+  return open.filter((item) => item.isUnreadable !== true && canBeDoneByAnother(item) && reachesSameGoal(done, item));
 }
 
 /** Runs in the transaction that ends a request as done, so that a crash leaves no duplicate waiting. */

@@ -1,6 +1,5 @@
 // Applies the changes of a claimed request in order. It can resume, and skips what is already done.
-// The intent is not stored with the claim, since a crash before any call would then leave a write that must be looked
-// up.
+// The intent is not stored with the claim, because a crash before any call would then leave a write to look up.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
@@ -72,9 +71,9 @@ export async function applyChanges(
 function applyChange(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PlannedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
+  task: ChangeStep<PlannedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
 ): Promise<StepDone> {
-  const { change, ...rest } = one;
+  const { change, ...rest } = task;
   switch (change.kind) {
     case "object":
       return applyObjectChange(withChangeRole(execution, change), request, { ...rest, change });
@@ -114,69 +113,69 @@ type StepDone = { readonly kind: "stepped"; readonly request: Request } | { read
 async function applyObjectChange(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
+  task: ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
 ): Promise<StepDone> {
-  let { change } = one;
-  let known = one.known;
+  let { change } = task;
+  let known = task.known;
   let reached = request;
   const retries = throttleRetriesFor(change);
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-    if (attempt > 1 && one.mustLeave()) return { kind: "left" };
+    if (attempt > 1 && task.mustLeave()) return { kind: "left" };
     if (known !== undefined) {
-      const looked = await resolveUnknownOutcome(execution, reached, { ...one, change });
-      if (looked.kind !== "not-done") return looked;
-      const refusal = await one.maySend(reached);
-      if (refusal !== null) return handleRefusal(execution, reached, one, `Not sent again: ${refusal.message}`);
+      const resolved = await resolveUnknownOutcome(execution, reached, { ...task, change });
+      if (resolved.kind !== "not-done") return resolved;
+      const refusal = await task.maySend(reached);
+      if (refusal !== null) return handleRefusal(execution, reached, task, `Not sent again: ${refusal.message}`);
     }
-    const sent = await send(execution, reached, { ...one, change });
+    const sent = await send(execution, reached, { ...task, change });
     if (sent.kind === "stopped" || sent.kind === "lost") return sent;
     reached = sent.request;
     const { result } = sent;
     if (result.kind === "turned-away") {
-      const waited = await retries.wait(execution, reached, one, result);
+      const waited = await retries.wait(execution, reached, task, result);
       if (waited.kind === "left" || waited.kind === "lost") return waited;
-      if (waited.kind === "none") return handleRefusal(execution, reached, one, waited.message);
+      if (waited.kind === "none") return handleRefusal(execution, reached, task, waited.message);
       attempt -= 1;
       continue;
     }
     if (result.kind !== "stale" && result.kind !== "unknown")
-      return settle(execution, reached, { ...one, change }, result);
+      return settle(execution, reached, { ...task, change }, result);
     if (result.kind === "unknown") {
-      const marked = await recordChangeStep(execution, reached, one, { state: "unknown", says: result.says });
+      const marked = await recordChangeStep(execution, reached, task, { state: "unknown", says: result.says });
       if (isRefusal(marked)) return lostOrHalted(marked);
-      known = marked.execution?.steps.find((step) => step.index === one.index);
+      known = marked.execution?.steps.find((step) => step.index === task.index);
       continue;
     }
     // The name may be taken by the first call, which arrived late after all.
     if (known !== undefined && change.operation === "create") continue;
-    const again = isEviction(change.call) ? change : await changeAgain(execution, reached, change);
-    if (isRefusal(again)) return handleRefusal(execution, reached, one, again.message);
+    const again = isEviction(change.call) ? change : await replanChange(execution, reached, change);
+    if (isRefusal(again)) return handleRefusal(execution, reached, task, again.message);
     change = again;
     known = undefined;
   }
   return handleRefusal(
     execution,
     reached,
-    one,
+    task,
     `${fullName(change.object)} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`,
   );
 }
 
-type Answered = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
+type SendResult = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
 
-type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: Answered } | CutShort;
+type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: SendResult } | CutShort;
 
 /** The intent is durable before the call; a lease that is over by then sends nothing. */
-async function send(execution: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<Sent> {
+async function send(execution: ExecutionContext, request: Request, task: ChangeStep<PreviewedChange>): Promise<Sent> {
   const { deps } = execution;
-  const { holder, change } = one;
+  const { holder, change } = task;
   const heartbeat = { kind: "heartbeat", ...holder, leaseMs } as const;
-  const renewing = { ...one, followedBy: [heartbeat] };
+  const renewing = { ...task, followedBy: [heartbeat] };
   const intended = await recordChangeStep(execution, request, renewing, {
     state: "intended",
     says: `${change.call.method} ${change.call.path}`,
   });
-  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(execution, request, one, intended);
+  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(execution, request, task, intended);
   const isRepeated = isRefusal(intended) && intended.code === "already-so";
   const held = isRepeated ? await transition(deps, request.id, heartbeat) : intended;
   if (isRefusal(held)) return lostOrHalted(held);
@@ -197,7 +196,7 @@ async function send(execution: ExecutionContext, request: Request, one: ChangeSt
     },
   });
   if (result.kind === "late") return { kind: "lost", message: "the lease ran out before the call was sent" };
-  if (result.kind === "forbidden") return stoppedBefore(execution, held, one, result.refusal);
+  if (result.kind === "forbidden") return stoppedBefore(execution, held, task, result.refusal);
   return { kind: "sent", request: held, result };
 }
 
@@ -205,12 +204,12 @@ async function send(execution: ExecutionContext, request: Request, one: ChangeSt
 async function stoppedBefore(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange>,
+  task: ChangeStep<PreviewedChange>,
   refusal: Refusal,
 ): Promise<CutShort> {
-  const isKnown = request.execution?.steps.some(({ index }) => index === one.index) === true;
+  const isKnown = request.execution?.steps.some(({ index }) => index === task.index) === true;
   const unsent = isKnown
-    ? await recordChangeStep(execution, request, one, { state: "refused", says: `Not sent: ${refusal.message}` })
+    ? await recordChangeStep(execution, request, task, { state: "refused", says: `Not sent: ${refusal.message}` })
     : request;
   if (isRefusal(unsent)) return lostOrHalted(unsent);
   return { kind: "stopped", outcome: "failed", message: formatStopped(unsent, refusal) };
@@ -219,13 +218,13 @@ async function stoppedBefore(
 async function settle(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange>,
-  result: Exclude<Answered, { kind: "stale" | "unknown" | "turned-away" }>,
+  task: ChangeStep<PreviewedChange>,
+  result: Exclude<SendResult, { kind: "stale" | "unknown" | "turned-away" }>,
 ): Promise<StepDone> {
   if (result.kind === "refused")
-    return handleRefusal(execution, request, one, `${result.refusal.message} ${result.refusal.hint}`);
+    return handleRefusal(execution, request, task, `${result.refusal.message} ${result.refusal.hint}`);
   if (result.kind === "gone") {
-    const step = await recordChangeStep(execution, request, one, {
+    const step = await recordChangeStep(execution, request, task, {
       state: "found-done",
       says: "The pod has gone by itself.",
     });
@@ -233,9 +232,9 @@ async function settle(
   }
   const { resourceVersion, auditId } = result;
   if (result.kind === "written") {
-    const text = isEviction(one.change.call) ? "Evicted." : writtenAsApproved;
-    const isLast = one.index === request.plan.changes.length - 1 && !needsFinishing(one.change);
-    const ending = { ...one, followedBy: isLast ? untilVerifying(one.holder) : [] };
+    const text = isEviction(task.change.call) ? "Evicted." : writtenAsApproved;
+    const isLast = task.index === request.plan.changes.length - 1 && !needsFinishing(task.change);
+    const ending = { ...task, followedBy: isLast ? untilVerifying(task.holder) : [] };
     const step = await recordChangeStep(execution, request, ending, {
       state: "written",
       says: text,
@@ -243,11 +242,11 @@ async function settle(
       auditId,
     });
     if (isRefusal(step)) return lostOrHalted(step);
-    await finishChange(execution, request, one);
+    await finishChange(execution, request, task);
     return { kind: "stepped", request: step };
   }
-  const message = formatChangedPaths(one.change, result.paths);
-  const step = await recordChangeStep(execution, request, one, {
+  const message = formatChangedPaths(task.change, result.paths);
+  const step = await recordChangeStep(execution, request, task, {
     state: "changed",
     says: message,
     resourceVersion,
@@ -259,21 +258,21 @@ async function settle(
 async function handleRefusal(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange>,
+  task: ChangeStep<PreviewedChange>,
   message: string,
 ): Promise<StepDone> {
-  const step = await recordChangeStep(execution, request, one, { state: "refused", says: message });
+  const step = await recordChangeStep(execution, request, task, { state: "refused", says: message });
   if (isRefusal(step)) return lostOrHalted(step);
   const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";
   return {
     kind: "stopped",
     outcome: "failed",
-    message: `Stopped at ${fullName(one.change.object)}: ${message}${others}`,
+    message: `Stopped at ${fullName(task.change.object)}: ${message}${others}`,
   };
 }
 
 /** Replans after a conflict, and goes on only if the change means exactly what was approved. */
-async function changeAgain(
+async function replanChange(
   execution: ExecutionContext,
   request: Request,
   approved: PreviewedChange,

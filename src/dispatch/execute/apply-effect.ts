@@ -36,9 +36,9 @@ export async function applyEffectChange(
   let reached = request;
   let isUnknown = step.known !== undefined;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-    const looked = await inspectBeforeSend(executing, reached, { ...step, effect, isUnknown });
-    if (looked.kind !== "to-send") return looked;
-    reached = looked.request;
+    const checked = await inspectBeforeSend(executing, reached, { ...step, effect, isUnknown });
+    if (checked.kind !== "to-send") return checked;
+    reached = checked.request;
     const sent = await send(executing, reached, { ...step, effect });
     if (sent.kind !== "sent") return sent;
     reached = sent.request;
@@ -53,15 +53,15 @@ export async function applyEffectChange(
   return unknownOutcome(step.change, `${maxAttempts} attempts had no clear outcome`);
 }
 
-type Looked = { readonly kind: "to-send"; readonly request: Request } | StepDone;
+type Inspection = { readonly kind: "to-send"; readonly request: Request } | StepDone;
 
 /** Reads the current state: done, as approved and so ready to send, or changed in a way that nobody approved. */
 async function inspectBeforeSend(
   executing: ExecutionDeps,
   request: Request,
-  one: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
-): Promise<Looked> {
-  const { change, effect, isUnknown, holder } = one;
+  task: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
+): Promise<Inspection> {
+  const { change, effect, isUnknown, holder } = task;
   if (isUnknown || (await effect.isMoving?.()) === true) {
     const alive = await transition(executing.deps, request.id, {
       kind: "heartbeat",
@@ -73,41 +73,41 @@ async function inspectBeforeSend(
   }
   const now = await effect.readState();
   if (isRefusal(now))
-    return isUnknown ? unknownOutcome(change, now.message) : handleRefusal(executing, request, one, now.message);
-  const isSo = now === "done" || now === "stays" || typeof now === "object";
-  if (isUnknown && isSo) return foundDone(executing, request, one);
-  if (typeof now === "object") return recordWritten(executing, request, one, `It stays as it is: ${now.stays}.`);
-  if (now === "stays") return recordWritten(executing, request, one, "It stays as it is.");
+    return isUnknown ? unknownOutcome(change, now.message) : handleRefusal(executing, request, task, now.message);
+  const isDone = now === "done" || now === "stays" || typeof now === "object";
+  if (isUnknown && isDone) return foundDone(executing, request, task);
+  if (typeof now === "object") return recordWritten(executing, request, task, `It stays as it is: ${now.stays}.`);
+  if (now === "stays") return recordWritten(executing, request, task, "It stays as it is.");
   if (now !== "undone")
-    return handleRefusal(executing, request, one, `${changeName(change)} changed since it was looked at.`);
+    return handleRefusal(executing, request, task, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
-  const step = findStep(request, one.index);
+  const step = findStep(request, task.index);
   if (isOnlyAnswered(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
-  const refusal = await one.maySend(request);
-  if (refusal !== null) return handleRefusal(executing, request, one, `Not sent again: ${refusal.message}`);
+  const refusal = await task.maySend(request);
+  if (refusal !== null) return handleRefusal(executing, request, task, `Not sent again: ${refusal.message}`);
   return { kind: "to-send", request };
 }
 
-type Answered = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | StepDone;
+type SendResult = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | StepDone;
 
 async function send(
   executing: ExecutionDeps,
   request: Request,
-  one: EffectStep & { readonly effect: Effect },
-): Promise<Answered> {
-  const { change, effect, holder } = one;
+  task: EffectStep & { readonly effect: Effect },
+): Promise<SendResult> {
+  const { change, effect, holder } = task;
   const { deps } = executing;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
   if (isRefusal(alive)) return { kind: "lost", message: alive.message };
-  const intended = await recordChangeStep(executing, request, one, {
+  const intended = await recordChangeStep(executing, request, task, {
     state: "intended",
     says: effectView(change).sends,
   });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   const held = isRefusal(intended) ? alive : intended;
-  const forbids = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
-  if (forbids !== null) return handleRefusal(executing, held, one, `Not sent: ${forbids.message}`);
+  const blocker = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
+  if (blocker !== null) return handleRefusal(executing, held, task, `Not sent: ${blocker.message}`);
   if (deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0))
     return { kind: "lost", message: "the lease ran out before the call was sent" };
   return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now()) };
@@ -116,15 +116,15 @@ async function send(
 async function recordWritten(
   executing: ExecutionDeps,
   request: Request,
-  one: EffectStep,
+  task: EffectStep,
   text: string,
 ): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, one, { state: "written", says: text });
+  const step = await recordChangeStep(executing, request, task, { state: "written", says: text });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
 
-async function foundDone(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, one, {
+async function foundDone(executing: ExecutionDeps, request: Request, task: EffectStep): Promise<StepDone> {
+  const step = await recordChangeStep(executing, request, task, {
     state: "found-done",
     says: "Already done when checked.",
   });
@@ -134,12 +134,12 @@ async function foundDone(executing: ExecutionDeps, request: Request, one: Effect
 async function handleRefusal(
   executing: ExecutionDeps,
   request: Request,
-  one: EffectStep,
+  task: EffectStep,
   text: string,
 ): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, one, { state: "refused", says: text });
+  const step = await recordChangeStep(executing, request, task, { state: "refused", says: text });
   if (isRefusal(step)) return lostOrHalted(step);
-  return { kind: "stopped", outcome: "failed", message: `Stopped at ${changeName(one.change)}: ${text}` };
+  return { kind: "stopped", outcome: "failed", message: `Stopped at ${changeName(task.change)}: ${text}` };
 }
 
 function unknownOutcome(change: EffectChange, why: string): CutShort {
@@ -157,7 +157,7 @@ function answeredOutcome(step: StepRecord | undefined): GoalOutcome {
   return { kind: "reached", message: `${step.says} ${notReadBack}` };
 }
 
-/** A system may be slow to show what it has taken. */
+/** A system may be slow to show a change that it has accepted. */
 const intervalMs = 1_000;
 
 export async function watchEffect(

@@ -34,7 +34,7 @@ export async function applyReleaseChange(
   if (known !== undefined) {
     const found = await inspectRelease(helm, change, request.id);
     if (found.kind !== "absent") return end(found);
-    // Only a new revision's name makes a second run harmless.
+    // A second run is harmless only if it creates a revision, whose name is unique. A test creates none.
     if (change.action === "test") return end({ kind: "unknown", message: "The tests were interrupted." });
     const refusal = await step.maySend(request);
     if (refusal !== null) return end({ kind: "absent", message: `Not run again: ${refusal.message}` });
@@ -57,7 +57,7 @@ async function runUnderLease(
     return (await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) }))?.message ?? null;
   };
   const over = new AbortController();
-  const beating = (async () => {
+  const heartbeat = (async () => {
     while (!over.signal.aborted) {
       await renew().catch(() => deps.log.warn("the lease of a Helm run was not renewed", { request: request.id }));
       await deps.clock.wait(leaseMs, over.signal);
@@ -70,7 +70,7 @@ async function runUnderLease(
     return error === null ? found : { ...found, message: `${found.message} Helm says: ${error}.` };
   } finally {
     over.abort();
-    await beating;
+    await heartbeat;
   }
 }
 
@@ -78,7 +78,7 @@ export async function inspectRelease(helm: Helm, change: ReleaseChange, requestI
   const history = await helm.history(change);
   if (isRefusal(history)) return { kind: "unknown", message: history.message };
   const revision = revisionAfter(change);
-  const head = history.find((one) => one.revision === revision);
+  const head = history.find((item) => item.revision === revision);
   // Helm drops the request's annotation when it supersedes a revision.
   if ((history[0]?.revision ?? 0) > revision) return { kind: "unknown", message: "Somebody stored a later revision." };
   if (head === undefined || head.request !== requestId)
@@ -94,7 +94,7 @@ export async function inspectRelease(helm: Helm, change: ReleaseChange, requestI
   if (isRefusal(content)) return { kind: "unknown", message: content.message };
   const phases = content.hooks.filter(({ events }) => events.includes("test")).map(({ phase }) => phase);
   if (phases.every((phase) => phase === "Succeeded")) return { kind: "done", message: "All tests passed." };
-  // Beside a test that still runs, a failure may be that of an earlier run.
+  // While a test still runs, a failure may come from an earlier run.
   const hasFailed = phases.includes("Failed") && !phases.includes("Running");
   return hasFailed
     ? { kind: "failed", message: "A test failed." }
@@ -104,15 +104,15 @@ export async function inspectRelease(helm: Helm, change: ReleaseChange, requestI
 async function recordEnd(
   execution: ExecutionContext,
   request: Request,
-  one: ReleaseStep & { readonly found: ReleaseOutcome },
+  task: ReleaseStep & { readonly found: ReleaseOutcome },
 ): Promise<StepDone> {
-  const { kind, message } = one.found;
-  const done = one.known === undefined ? "written" : "found-done";
+  const { kind, message } = task.found;
+  const done = task.known === undefined ? "written" : "found-done";
   const state = ({ done, absent: "refused", failed: "changed", unknown: "unknown" } as const)[kind];
-  const step = await recordChangeStep(execution, request, one, { state, says: message });
+  const step = await recordChangeStep(execution, request, task, { state, says: message });
   if (isRefusal(step) && step.code !== "already-so") return lostOrHalted(step);
   if (kind === "done") return { kind: "stepped", request: isRefusal(step) ? request : step };
-  const whole = `${message} Check it: \`/ops helm status ${formatReleaseArgs(one.change)}\``;
+  const whole = `${message} Check it: \`/ops helm status ${formatReleaseArgs(task.change)}\``;
   return kind === "unknown"
     ? { kind: "stopped", outcome: "unknown", message: `Not confirmed. ${whole}` }
     : { kind: "stopped", outcome: "failed", message: whole };

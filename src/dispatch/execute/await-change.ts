@@ -27,7 +27,7 @@ export async function awaitChangeBefore(
   const change = request.plan.changes[index - 1];
   if (change?.kind !== "object" || change.awaits === undefined) return null;
   const { deps } = execution;
-  // From the start, so that a restart does not begin the wait again.
+  // The deadline counts from the execution's start, so that a restart does not reset it.
   const until = (request.execution?.startedAt ?? 0) + index * withinMs;
   for (let renewAt = 0; !mustLeave(); await deps.clock.wait(everyMs)) {
     if (deps.clock.now() >= renewAt) {

@@ -44,14 +44,14 @@ async function brokenPod(cluster: Cluster, set: ObjectRef): Promise<ObjectRef | 
   const list = await cluster.list({ kind, namespace: set.namespace, labelSelector, limit: 500 });
   if (isRefusal(list)) return null;
   const [first] = list.items
-    .filter((pod) => isInTheWay(pod, object))
+    .filter((pod) => blocksRollout(pod, object))
     .map((pod) => ({ name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") }))
-    .sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+    .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   return first === undefined ? null : { cluster: set.cluster, kind, namespace: set.namespace, ...first };
 }
 
 /** A pod of the newest revision may still become ready, and a pod that is being deleted is replaced. */
-function isInTheWay(pod: KubeObject, set: KubeObject): boolean {
+function blocksRollout(pod: KubeObject, set: KubeObject): boolean {
   return (
     isControlledBy(pod, set) &&
     textAt(pod, "metadata", "labels", "controller-revision-hash") !== textAt(set, "status", "updateRevision") &&

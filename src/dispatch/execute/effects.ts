@@ -14,8 +14,8 @@ export function openEffect(
   { id }: Pick<Request, "id">,
   { change, index }: { readonly change: EffectChange; readonly index: number },
 ): Effect | Refusal {
-  const ofFeature = firstResult(deps, (feature) => feature.effect?.(deps, id, change));
-  if (ofFeature !== undefined) return ofFeature;
+  const featureEffect = firstResult(deps, (feature) => feature.effect?.(deps, id, change));
+  if (featureEffect !== undefined) return featureEffect;
   const system = deps.effects.get(change.system);
   if (system !== null && system.identity !== change.identity)
     return refuse(

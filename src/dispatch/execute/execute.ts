@@ -72,10 +72,7 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
   return { kind: "done" };
 }
 
-/**
- * Only while it is approved: a lock of a request that has ended would never be freed. It holds its locks if it `waits`
- * for nothing.
- */
+/** Locks only an approved request, because an ended one would never free its locks. It holds them if `waits` is null. */
 async function lockTargets(
   deps: Deps,
   tx: Tx,
@@ -100,7 +97,7 @@ async function reasonToWait(deps: Deps, tx: Tx, request: Request): Promise<strin
   return changesOnlySettings(request.plan) ? null : haltNow({ store: tx }, request.requester);
 }
 
-/** The card says what it waits for: the holder's name, the halt, the freeze. */
+/** Shows on the card what the request waits for, such as a lock's holder, a halt or a freeze. */
 async function retryLater(deps: Deps, request: Request, message: string): Promise<JobOutcome> {
   const now = deps.clock.now();
   if (request.startBy !== null && now >= request.startBy) {
@@ -123,7 +120,7 @@ export async function interrupt(executing: ExecutionDeps, request: Request): Pro
     await supersedeWatchers(
       executing,
       request,
-      watched.map((one) => one.id),
+      watched.map((item) => item.id),
     );
   }
 }

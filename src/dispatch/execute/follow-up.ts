@@ -23,9 +23,7 @@ import { createRequest } from "../request/create.ts";
 const servedWithinMs = 60_000;
 const retryDelayMs = 2_000;
 
-/**
- * Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready.
- */
+/** Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready. */
 export async function requestFollowUp(
   commandDeps: CommandDeps,
   id: RequestId,
@@ -33,17 +31,17 @@ export async function requestFollowUp(
   const { deps } = commandDeps;
   const first = await deps.store.requests.get(id);
   if (first === null || !awaitsFollowUp(first)) return undefined;
-  const asked = await requestNextStage(commandDeps, first);
+  const result = await requestNextStage(commandDeps, first);
   const now = deps.clock.now();
-  const isEarly = isRefusal(asked) && asked.code === "no-such-kind" && now - (first.endedAt ?? now) < servedWithinMs;
+  const isEarly = isRefusal(result) && result.code === "no-such-kind" && now - (first.endedAt ?? now) < servedWithinMs;
   if (isEarly) return { againAt: now + retryDelayMs };
   await deps.store.transact(async (tx) => {
-    if (isRefusal(asked)) await notifyRefused(tx, first, asked);
+    if (isRefusal(result)) await notifyRefused(tx, first, result);
     const current = await tx.requests.get(id);
     if (current === null) return;
     // From here on the store keeps nothing of the manifest.
-    const known = typeof asked === "string" ? { followUpId: asked } : {};
-    const next = { ...current, ...known, revision: current.revision + 1, followUpAskedAt: deps.clock.now() };
+    const link = typeof result === "string" ? { followUpId: result } : {};
+    const next = { ...current, ...link, revision: current.revision + 1, followUpAskedAt: deps.clock.now() };
     if (!(await tx.requests.replace(next, current.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
   });
@@ -84,13 +82,13 @@ async function requestNextStage(commandDeps: CommandDeps, first: Request): Promi
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
-  const about = await buildQuestion(deps, invoked, plan, {
+  const base = await buildQuestion(deps, invoked, plan, {
     person,
     now: commandContext.requestedAt,
     dryRun: false,
     reason: first.reason,
   });
-  const question = await withIncidents(deps, about, requestedIn(first));
+  const question = await withIncidents(deps, base, requestedIn(first));
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;

@@ -1,4 +1,4 @@
-// Lets the plan that a runbook step got at its turn count as the one right before it runs, if its objects are unchanged.
+// Reuses the plan that was just made for a runbook step, instead of replanning before it runs, if its objects are unchanged.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { memoizeWeak } from "../../core/async/memoize.ts";
@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 import type { ExecutionContext } from "../handling.ts";
 import type { ReadsOnce } from "../plan/reads-once.ts";
 
-/** From the start of the planning. As much time may pass between any plan and its write. */
+/** Counted from the start of planning. The same time may pass between any plan and its write. */
 const maxAgeMs = 5_000;
 
 export interface JustPlanned {
@@ -48,7 +48,7 @@ export function takeJustPlanned({ store }: Pick<Deps, "store">, id: RequestId): 
   return note;
 }
 
-/** Ask it under the request's locks: the plan was made without them. */
+/** Call this while holding the request's locks, because the plan was made without them. */
 export async function isStillPlanned(
   { deps, clusters }: Pick<ExecutionContext, "clusters"> & { readonly deps: Pick<Deps, "clock"> },
   { plan }: Pick<Request, "plan">,

@@ -21,7 +21,7 @@ const withinMs = 5_000;
 
 type MarkContext = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
 
-/** Doing it twice marks it once. */
+/** Idempotent. */
 export async function markChange(
   deps: MarkContext,
   job: Job,
@@ -33,16 +33,16 @@ export async function markChange(
   const { clusters, change: whole } = changedScope(deps, request, request.endedAt);
   const isPrivate = (await findPrivateIncident(store, request)) !== null;
   const change = isPrivate ? { ...whole, verb: "private", title: "A private change", by: "", places: [] } : whole;
-  const isAbout = (server: MarkServer): boolean =>
+  const isRelevant = (server: MarkServer): boolean =>
     server.clusters.length === 0 || clusters.size === 0 || server.clusters.some((cluster) => clusters.has(cluster));
   const within = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
   const marked = await Promise.all(
     systems
       .marks()
-      .filter(isAbout)
+      .filter(isRelevant)
       .map(({ marks, clusterScope }) => marks.mark(withAliases(change, clusterScope, clusters), within)),
   );
-  const refused = marked.find((one) => isRefusal(one));
+  const refused = marked.find((result) => isRefusal(result));
   const now = clock.now();
   if (refused === undefined) return undefined;
   if (signal.aborted) return { againAt: now };
@@ -66,7 +66,7 @@ function changedScope(
   const places = plan.changes.flatMap((change) => changeView(change).places(where));
   const named = places.flatMap(({ cluster, namespace, name }) => [cluster, namespace ?? "", name]);
   return {
-    clusters: new Set(places.map(({ cluster }) => cluster).filter((one) => one !== "")),
+    clusters: new Set(places.map(({ cluster }) => cluster).filter((name) => name !== "")),
     change: {
       request: id,
       verb: plan.verb,
@@ -74,7 +74,7 @@ function changedScope(
       startedAt: execution?.startedAt ?? endedAt,
       endedAt,
       by: formatActors(request),
-      places: named.filter((one) => one !== ""),
+      places: named.filter((name) => name !== ""),
     },
   };
 }

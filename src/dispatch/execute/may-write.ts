@@ -16,7 +16,7 @@ import { haltFor, haltSetting } from "../request/on-hold.ts";
 import { checkTimeNotOver } from "../temporary/record.ts";
 
 /** Returns the refusal if changes are locked, halted or frozen, or the request's time is over. Otherwise null. */
-export async function checkMayWrite(deps: Deps, request: Request, how: FreezeOptions = {}): Promise<Refusal | null> {
+export async function checkMayWrite(deps: Deps, request: Request, opts: FreezeOptions = {}): Promise<Refusal | null> {
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked;
   // Changes to the bot's own settings go on, or nobody could lift a halt or a freeze.
@@ -28,7 +28,7 @@ export async function checkMayWrite(deps: Deps, request: Request, how: FreezeOpt
     (await checkTimeNotOver(deps, request)) ??
     checkUndoInTime(request, deps.clock.now());
   if (over !== null) return over;
-  return how.throughFreezes === true ? null : frozenNow(deps, request);
+  return opts.throughFreezes === true ? null : frozenNow(deps, request);
 }
 
 async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
@@ -49,8 +49,8 @@ async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> 
   // A freeze may apply to groups, so a requester who can't be looked up is not let through.
   const person = await lookUpRequester(deps, request);
   if (isRefusal(person)) return person;
-  const asked = { person, now, dryRun: false, runbook: request.under?.runbook };
-  const question = await buildQuestion(deps, { action, invocation: request.invocation }, request.plan, asked);
+  const context = { person, now, dryRun: false, runbook: request.under?.runbook };
+  const question = await buildQuestion(deps, { action, invocation: request.invocation }, request.plan, context);
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
   const own = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };

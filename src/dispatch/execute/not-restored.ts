@@ -1,4 +1,4 @@
-// Adds to the result of a rollback what has not gone back, so that "done" promises no more than is true.
+// Adds the fields that a rollback did not restore to its result, so that "done" does not overstate it.
 
 import { mapAt } from "../../core/json/json.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -38,6 +38,6 @@ async function differencesNow(clusters: Clusters, { object, name }: RestoredRevi
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return null;
   const revisions = await listRevisions(clusters, live);
-  const wanted = isRefusal(revisions) ? undefined : revisions.find((revision) => revision.name === name);
-  return wanted === undefined ? null : templateDifferences(mapAt(live.object, "spec", "template"), wanted.template);
+  const target = isRefusal(revisions) ? undefined : revisions.find((revision) => revision.name === name);
+  return target === undefined ? null : templateDifferences(mapAt(live.object, "spec", "template"), target.template);
 }

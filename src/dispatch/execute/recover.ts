@@ -33,7 +33,7 @@ import type { MustLeave } from "./shutdown.ts";
 import { startVerification } from "./verify.ts";
 
 const haltedAgainMs = 3_000;
-/** A replica of the version that planned it takes it meanwhile. */
+/** Meanwhile a replica of the version that planned the request can take it. */
 const newerAgainMs = 3_000;
 
 /** Takes over a request whose lease has expired, under the next fence. A request that is still held continues by itself. */
@@ -54,12 +54,12 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
   const acting = await recoveryContext(executing, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") return { kind: "later", at: deps.clock.now() + leaseMs };
   const taken = await transition(deps, id, { kind: "recovered", runner: deps.runner, leaseMs });
-  // Held again since it was read: its job is this one, which must not be lost.
+  // Somebody claimed the request again after it was read. This job is its recovery job, so it must stay.
   if (isRefusal(taken) || taken.execution === null) return { kind: "later", at: deps.clock.now() + leaseMs };
   const holder: Holder = { runner: deps.runner, fence: taken.execution.fence };
   deps.log.info("interrupted execution is looked up", { request: id, state: taken.state });
   if (isRefusal(acting)) {
-    await transition(deps, id, { kind: "ended", ...holder, ...endUnseen(taken, acting) });
+    await transition(deps, id, { kind: "ended", ...holder, ...uncheckedEnd(taken, acting) });
     return { kind: "done" };
   }
   if (taken.state === "verifying") {
@@ -86,14 +86,14 @@ async function recoveryContext(executing: ExecutionDeps, request: Request): Prom
   const execution = await actAs(executing, request);
   if (!isRefusal(execution) || execution.code === "identity-unknown") return execution;
   const objects = objectChanges(request.plan.changes);
-  const knowsPeople = objects.some(({ object }) => clusterConfig(deps, object.cluster)?.impersonation !== undefined);
-  return knowsPeople || releaseIn(request.plan.changes) !== undefined || request.under !== undefined
+  const impersonates = objects.some(({ object }) => clusterConfig(deps, object.cluster)?.impersonation !== undefined);
+  return impersonates || releaseIn(request.plan.changes) !== undefined || request.under !== undefined
     ? execution
     : { ...executing, requester: execution, clusters: deps.clusters };
 }
 
 /** Nobody may check in place of a requester who is gone. The outcome stays unknown, and a person must look. */
-function endUnseen(
+function uncheckedEnd(
   request: Request,
   refusal: Refusal,
 ): { outcome: "failed" | "unknown" | "unconfirmed"; message: string } {
@@ -113,8 +113,8 @@ function endUnseen(
  */
 export async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
   const through = { throughFreezes: goesThroughFreezes(deps, request) };
-  const forbids = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
-  if (forbids !== null) return forbids;
+  const blocker = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
+  if (blocker !== null) return blocker;
   if (request.state === "executing" && request.startBy !== null && deps.clock.now() >= request.startBy) {
     return refuse(
       "expired",
@@ -125,9 +125,9 @@ export async function checkStillAllowed(deps: Deps, request: Request): Promise<R
   const decision = await decideAgain(deps, request, request.plan, through);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: request.invocation.verb });
-  const asked = decision.kind === "approvals" ? decision.requirement : null;
+  const fresh = decision.kind === "approvals" ? decision.requirement : null;
   const { requirement } = request;
-  const needed = requirement === null || asked === null ? (requirement ?? asked) : requireEach(requirement, asked);
+  const needed = requirement === null || fresh === null ? (requirement ?? fresh) : requireEach(requirement, fresh);
   const { eligibilities, unknown } = await lookUpVoters(deps.people, request);
   if (unknown !== null) return unknown;
   if (solveQuorum({ ...request, requirement: needed }, eligibilities).met) return null;

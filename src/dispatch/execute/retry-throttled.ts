@@ -1,6 +1,5 @@
 // Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
-// After a 401 the executor repeats the call too, and not the adapter, because a halt or a freeze may begin during the
-// renewal.
+// After a 401 the executor, not the adapter, repeats the call, because a halt or a freeze may begin during the renewal.
 import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -38,21 +37,21 @@ export function throttleRetriesFor(change: PreviewedChange): {
     execution: ExecutionContext,
     request: Request,
     context: WaitContext,
-    away: ThrottledResponse,
+    response: ThrottledResponse,
   ) => Promise<WaitResult>;
 } {
-  let turns = 0;
+  let retries = 0;
   let since: number | null = null;
   const isOver = (now: number, { afterMs, says }: ThrottledResponse): boolean => {
     since ??= now;
     if (isEviction(change.call) && says !== undefined) return now + afterMs - since > evictionWithinMs;
-    turns += 1;
-    return afterMs > maxRetryAfterMs || turns > maxRetries;
+    retries += 1;
+    return afterMs > maxRetryAfterMs || retries > maxRetries;
   };
   return {
-    wait: async ({ deps }, request, one, away) => {
-      const { afterMs, says } = away;
-      if (isOver(deps.clock.now(), away))
+    wait: async ({ deps }, request, context, response) => {
+      const { afterMs, says } = response;
+      if (isOver(deps.clock.now(), response))
         return {
           kind: "none",
           message:
@@ -62,14 +61,14 @@ export function throttleRetriesFor(change: PreviewedChange): {
         };
       const alive = await transition(deps, request.id, {
         kind: "heartbeat",
-        ...one.holder,
+        ...context.holder,
         leaseMs: leaseMs + afterMs,
         ...(says === undefined ? {} : { message: `waiting to evict ${change.object.name}: ${says}` }),
       });
       if (isRefusal(alive)) return { kind: "lost", message: alive.message };
       await deps.clock.wait(afterMs);
-      if (one.mustLeave()) return { kind: "left" };
-      const refusal = await one.maySend(request);
+      if (context.mustLeave()) return { kind: "left" };
+      const refusal = await context.maySend(request);
       return refusal === null ? { kind: "again" } : { kind: "none", message: `Not sent: ${refusal.message}` };
     },
   };

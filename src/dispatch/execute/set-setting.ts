@@ -20,14 +20,14 @@ import { lostOrHalted } from "./step.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
-/** The setting and its record are one transaction: there is nothing in between. */
+/** Writes the setting and its audit record in one transaction. */
 export async function setSetting(
   executing: ExecutionDeps,
   request: Request,
-  one: ChangeStep<SettingChange>,
+  task: ChangeStep<SettingChange>,
 ): Promise<StepDone> {
   const { deps } = executing;
-  const { index, change, holder } = one;
+  const { index, change, holder } = task;
   const step: StepRecord = {
     index,
     object: settingName(change),
@@ -40,7 +40,7 @@ export async function setSetting(
     deps,
     request.id,
     { kind: "step-recorded", ...holder, step },
-    { also: (tx) => changeIt(deps, tx, request, change) },
+    { also: (tx) => writeSetting(deps, tx, request, change) },
   );
   if (isRefusal(set) && set.code === "plan-drifted")
     return { kind: "stopped", outcome: "failed", message: `${set.message} Nothing was changed.` };
@@ -53,7 +53,7 @@ function settingName({ setting, item }: Pick<SettingChange, "setting" | "item">)
   return item === undefined ? `setting ${setting}` : `setting ${setting}/${item}`;
 }
 
-async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingChange): Promise<Refusal | null> {
+async function writeSetting(deps: Deps, tx: Tx, request: Request, change: SettingChange): Promise<Refusal | null> {
   const { setting, item } = change;
   const whole = await tx.settings.get(setting);
   const before = item === undefined ? whole : findEntry(whole, item);
@@ -85,7 +85,7 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
   return null;
 }
 
-/** A halt is on or off, whoever made it; anything else must be exactly what the plan was made from. */
+/** A halt only has to be on or off as planned, whoever set it. Any other setting must be exactly as the plan saw it. */
 function isAsPlanned(change: SettingChange, before: Json | null): boolean {
   if (isHalt(change.setting)) return (before === null) === (change.before === null);
   // Compares the source. The stored digest comes from the bot version that accepted it, and this version may compute

@@ -10,19 +10,19 @@ import { transition } from "../request/transition.ts";
 export async function recordChangeStep(
   executing: ExecutionDeps,
   request: Request,
-  one: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
+  task: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
     readonly followedBy?: readonly LifecycleEvent[];
   },
   step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
 ): Promise<Request | Refusal> {
   const whole: StepRecord = {
-    index: one.index,
-    object: changeView(one.change).name,
+    index: task.index,
+    object: changeView(task.change).name,
     resourceVersion: null,
     auditId: null,
     ...step,
   };
-  const { holder, followedBy = [] } = one;
+  const { holder, followedBy = [] } = task;
   return transition(executing.deps, request.id, { kind: "step-recorded", ...holder, step: whole }, { followedBy });
 }
 

@@ -38,21 +38,21 @@ const readAgainMs = 2_000;
 export async function resolveUnknownOutcome(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange>,
+  task: ChangeStep<PreviewedChange>,
 ): Promise<ResolvedOutcome> {
-  const { change } = one;
+  const { change } = task;
   const cluster = execution.clusters.get(change.object.cluster);
   if (cluster === null) return unknownOutcome(change, request, "its cluster is no longer configured");
-  const marked = await recordChangeStep(execution, request, one, {
+  const marked = await recordChangeStep(execution, request, task, {
     state: "unknown",
     says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
   });
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
   for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
-    const found = await readWithRetries(execution, request, { ...one, cluster });
+    const found = await readWithRetries(execution, request, { ...task, cluster });
     if (found.kind === "stopped" || found.kind === "lost") return found;
     const { fresh } = found;
-    if (showsDone(change, fresh, request.id)) return foundDone(execution, request, { ...one, live: fresh });
+    if (showsDone(change, fresh, request.id)) return foundDone(execution, request, { ...task, live: fresh });
     if (mayBeOverwritten(change, fresh))
       return unknownOutcome(change, request, "its status has changed since, so the call was not sent again");
     // A later version of the pod would not stop a late eviction: it names the uid alone.
@@ -62,7 +62,7 @@ export async function resolveUnknownOutcome(
     if (fenced.kind === "written") return { kind: "not-done" };
     if (fenced.kind !== "stale") break;
   }
-  return waitOut(execution, request, { ...one, cluster });
+  return waitOut(execution, request, { ...task, cluster });
 }
 
 type Found = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
@@ -76,38 +76,38 @@ async function readWithRetries(
   for (let attempt = 1; ; attempt += 1) {
     const fresh = await readFresh(cluster, change);
     if (!isRefusal(fresh)) return { kind: "found", fresh };
-    const mayPass = fresh.code === "cluster-unreachable" && attempt < readAttempts;
-    if (!mayPass) return unknownOutcome(change, request, fresh.message);
+    const canRetry = fresh.code === "cluster-unreachable" && attempt < readAttempts;
+    if (!canRetry) return unknownOutcome(change, request, fresh.message);
     const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: readAgainMs + leaseMs });
     if (isRefusal(alive)) return lostOrHalted(alive);
     await deps.clock.wait(readAgainMs);
   }
 }
 
-/** A write that can't be fenced is waited for until it must have ended, under a lease that lasts as long. */
+/** Waits until a write that can't be fenced must have ended, under a lease that lasts as long. */
 async function waitOut(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
+  task: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
 ): Promise<ResolvedOutcome> {
   const { deps } = execution;
-  const { change, cluster, holder } = one;
+  const { change, cluster, holder } = task;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
   if (isRefusal(alive)) return lostOrHalted(alive);
   await deps.clock.wait(settleMs);
   const after = await readFresh(cluster, change);
   if (isRefusal(after)) return unknownOutcome(change, request, after.message);
-  if (showsDone(change, after, request.id)) return foundDone(execution, request, { ...one, live: after });
+  if (showsDone(change, after, request.id)) return foundDone(execution, request, { ...task, live: after });
   if (after === null && mayCreateAgain(change, request, deps.clock.now())) return { kind: "not-done" };
-  // The same pod evicted twice is evicted once.
+  // Evicting the same pod twice is harmless.
   return isEviction(change.call)
     ? { kind: "not-done" }
     : unknownOutcome(change, request, "the call may still arrive late");
 }
 
 /**
- * A run has nobody at hand who could check, and of two POSTs of one name the server takes one. But an object that its owner
- * or its TTL may have removed since could have done its work already.
+ * A run has no person to check the outcome, and the server accepts only one of two POSTs with the same name. The exception
+ * is an object that its owner or its TTL may have removed since, because it could have done its work already.
  */
 function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Request, now: number): boolean {
   if (request.under === undefined || operation !== "create" || call.method !== "POST") return false;
@@ -119,22 +119,22 @@ function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Re
 async function foundDone(
   execution: ExecutionContext,
   request: Request,
-  one: ChangeStep<PreviewedChange> & { readonly live: KubeObject | null },
+  task: ChangeStep<PreviewedChange> & { readonly live: KubeObject | null },
 ): Promise<ResolvedOutcome> {
-  const { change, live } = one;
+  const { change, live } = task;
   const allowed = clusterConfig(execution.deps, change.object.cluster)?.unstablePaths ?? [];
   const paths = pathsChangedSince(change, live, allowed);
   if (paths.length > 0) {
     const message = formatChangedPaths(change, paths);
-    const changed = await recordChangeStep(execution, request, one, { state: "changed", says: message });
+    const changed = await recordChangeStep(execution, request, task, { state: "changed", says: message });
     return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", message };
   }
-  const step = await recordChangeStep(execution, request, one, {
+  const step = await recordChangeStep(execution, request, task, {
     state: "found-done",
     says: "Already done when checked.",
   });
   if (isRefusal(step)) return lostOrHalted(step);
-  await finishChange(execution, request, one);
+  await finishChange(execution, request, task);
   return { kind: "stepped", request: step };
 }
 

@@ -20,15 +20,15 @@ export async function verifyFields(
   goal: Present,
   { unstablePaths, signal, progress }: VerifyContext,
 ): Promise<GoalOutcome> {
-  let seen: KubeObject | undefined;
+  let last: KubeObject | undefined;
   const found = await cluster.follow(goal, signal, progress, (object) => {
-    seen = object;
+    last = object;
   });
   if (found.kind !== "reached") return found;
   const name = fullName(goal.object);
-  const change = objectChanges(plan.changes).find((one) => fullName(one.object) === name);
+  const change = objectChanges(plan.changes).find((item) => fullName(item.object) === name);
   if (change === undefined) return { kind: "reached", message: `${name} is there.` };
-  const live = seen !== undefined && changeSubresource(change) === undefined ? seen : await readFresh(cluster, change);
+  const live = last !== undefined && changeSubresource(change) === undefined ? last : await readFresh(cluster, change);
   if (isRefusal(live)) return { kind: "aborted", message: live.message };
   if (live === null) return { kind: "failed", message: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);

@@ -75,12 +75,12 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
     timer ??= deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => late.abort());
   };
   if (!awaitsMerge(request)) startTimer();
-  let isAnothers = false;
+  let isLost = false;
   const lost = (): void => {
-    isAnothers = true;
+    isLost = true;
     late.abort();
   };
-  const beating = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
+  const heartbeat = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
   if (request.afterChange !== undefined) execution.checks.start(request, stop);
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
@@ -89,15 +89,15 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
     tookTooLong = late.signal.aborted && !signal.aborted;
   } finally {
     late.abort();
-    await Promise.all([timer, beating]);
+    await Promise.all([timer, heartbeat]);
   }
   if (signal.reason === leaving) return handOver(deps, request, holder);
-  if (signal.aborted || isAnothers) return;
+  if (signal.aborted || isLost) return;
   const followed = finalOutcome(outcomes, tookTooLong, request.plan.verifyWithinMs);
-  const made = followed.outcome === "done" ? await confirmResult(deps, request) : null;
+  const confirm = followed.outcome === "done" ? await confirmResult(deps, request) : null;
   const end =
-    made !== null && typeof made !== "function"
-      ? ({ outcome: "unconfirmed", message: `Not confirmed: ${made.message}` } as const)
+    confirm !== null && typeof confirm !== "function"
+      ? ({ outcome: "unconfirmed", message: `Not confirmed: ${confirm.message}` } as const)
       : await withNotRestored(execution, request, followed);
   const ended = await transition(
     deps,
@@ -114,7 +114,7 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
           });
         if (next.state === "done") await scheduleMark(deps, tx, next);
         if (next.state === "done") await endDuplicatesLater(deps, tx, next);
-        return next.state === "done" && typeof made === "function" ? made(tx, next) : null;
+        return next.state === "done" && typeof confirm === "function" ? confirm(tx, next) : null;
       },
     },
   );
@@ -195,8 +195,8 @@ interface GoalWatch {
   readonly startTimer: () => void;
 }
 
-async function watchGoal(execution: ExecutionContext, goal: Goal, how: GoalWatch): Promise<GoalOutcome> {
-  const { request, signal, progress, startTimer } = how;
+async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalWatch): Promise<GoalOutcome> {
+  const { request, signal, progress, startTimer } = options;
   const { deps, clusters } = execution;
   if (goal.kind === "setting") {
     const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
@@ -206,8 +206,8 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, how: GoalWatch
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   if (goal.kind === "commit") {
-    const watch = (one: Goal) => watchGoal(execution, one, how);
-    return goalWatcher(deps, goal.kind)(execution, { ...goal, watch, startTimer }, how).finally(startTimer);
+    const watch = (inner: Goal) => watchGoal(execution, inner, options);
+    return goalWatcher(deps, goal.kind)(execution, { ...goal, watch, startTimer }, options).finally(startTimer);
   }
   if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
@@ -226,7 +226,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, how: GoalWatch
     const unstablePaths = clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? [];
     return verifyFields(cluster, request.plan, goal, { unstablePaths, signal, progress });
   }
-  const outcome = await (isSet(goal)
+  const outcome = await (isStatefulSet(goal)
     ? watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));
   if (goal.kind === "complete" && goal.validates !== undefined)
@@ -240,7 +240,8 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, how: GoalWatch
 
 type Rollout = Extract<Goal, { kind: "rollout" }>;
 
-const isSet = (goal: Goal): goal is Rollout => goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
+const isStatefulSet = (goal: Goal): goal is Rollout =>
+  goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
 
 /** Also reports a pod that blocks the rollout permanently. */
 async function watchStatefulSet(
@@ -252,7 +253,7 @@ async function watchStatefulSet(
   let broken: ObjectRef | null = null;
   let last: Progress = { done: 0, total: 1, message: "" };
   const report = (): void => progress(broken === null ? last : { ...last, broken });
-  const looking = watchForBrokenPod(cluster, goal.object, {
+  const podWatch = watchForBrokenPod(cluster, goal.object, {
     clock,
     signal: AbortSignal.any([signal, ended.signal]),
     found: (pod) => {
@@ -267,11 +268,11 @@ async function watchStatefulSet(
     });
   } finally {
     ended.abort();
-    await looking;
+    await podWatch;
   }
 }
 
-/** A halt is on or off, as is an entry of a list; of what else is set, its digest is compared. */
+/** For a halt or a list entry, checks whether it is on or off. For any other setting, compares the digest. */
 function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
   if (isHalt(setting) || item !== undefined) {
     const on = (item === undefined ? now : findEntry(now, item)) !== null;
@@ -285,15 +286,15 @@ function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }
 }
 
 function sum(all: readonly (Progress | null)[]): Progress {
-  const known = all.filter((one) => one !== null);
-  const message = known.find((one) => one.done < one.total)?.message ?? known.at(-1)?.message ?? "";
-  const broken = known.find((one) => one.broken !== undefined)?.broken;
+  const steps = all.filter((step) => step !== null);
+  const message = steps.find((step) => step.done < step.total)?.message ?? steps.at(-1)?.message ?? "";
+  const broken = steps.find((step) => step.broken !== undefined)?.broken;
   return {
     ...(broken === undefined ? {} : { broken }),
-    done: known.reduce((total, one) => total + one.done, 0),
+    done: steps.reduce((total, step) => total + step.done, 0),
     total: Math.max(
       1,
-      known.reduce((total, one) => total + one.total, 0),
+      steps.reduce((total, step) => total + step.total, 0),
     ),
     message,
   };
@@ -333,7 +334,7 @@ export function progressReporter(deps: Deps, request: Pick<Request, "id">): (pro
   };
 }
 
-/** Ends the watching of these requests for a later one. */
+/** Stops watching these requests, because a later request supersedes them. */
 export async function supersedeWatchers(
   executing: ExecutionDeps,
   by: Request,
@@ -346,7 +347,7 @@ export async function supersedeWatchers(
   }
 }
 
-/** Resolves when all that is watched here is handed over. */
+/** Resolves when all requests that this process watches are handed over. */
 export async function handOverWatchers(watchers: Watchers): Promise<void> {
   const watched = [...watchers.values()];
   for (const { abort } of watched) abort.abort(leaving);

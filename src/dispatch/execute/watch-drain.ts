@@ -33,20 +33,20 @@ export async function watchDrain(
     const listed = await cluster.list({ kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: 2_000 });
     if (isRefusal(listed) && listed.code !== "cluster-unreachable") return { kind: "aborted", message: listed.message };
     if (!isRefusal(listed)) {
-      const fates = listed.items.map((pod) => ({
+      const pods = listed.items.map((pod) => ({
         pod,
         uid: textAt(pod, "metadata", "uid"),
         fate: classifyForDrain(pod, () => true),
       }));
-      const left = fates.filter(({ uid, fate }) => evicted.has(uid) || fate.kind === "leaving");
-      const came = fates.filter(({ uid, fate }) => !evicted.has(uid) && fate.kind === "evicted");
+      const left = pods.filter(({ uid, fate }) => evicted.has(uid) || fate.kind === "leaving");
+      const arrived = pods.filter(({ uid, fate }) => !evicted.has(uid) && fate.kind === "evicted");
       if (left.length === 0)
         return {
           kind: "reached",
           message: emptiedText(
             node,
             evicted.size,
-            came.map(({ pod }) => pod),
+            arrived.map(({ pod }) => pod),
           ),
         };
       const total = Math.max(evicted.size, left.length);
@@ -60,11 +60,11 @@ export async function watchDrain(
 
 type Pods = Parameters<typeof textAt>[0][];
 
-function emptiedText(node: string, count: number, came: Pods): string {
+function emptiedText(node: string, count: number, arrived: Pods): string {
   const gone = `${node} is drained: ${counted(count, "pod is", "pods are")} gone.`;
-  return came.length === 0
+  return arrived.length === 0
     ? gone
-    : `${gone} Pods that came since the approval were not evicted: ${formatPodNames(came)}.`;
+    : `${gone} Pods that came since the approval were not evicted: ${formatPodNames(arrived)}.`;
 }
 
 const namesShown = 5;

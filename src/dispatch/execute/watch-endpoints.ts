@@ -10,13 +10,13 @@ import { counted } from "../../core/text/plural.ts";
 import { listEndpoints } from "../../kubernetes/endpoints.ts";
 import { listSlices, podsWith } from "../../kubernetes/live/backends.ts";
 
-type Switched = Extract<Goal, { kind: "endpoints" }>;
+type EndpointsGoal = Extract<Goal, { kind: "endpoints" }>;
 
 const pollIntervalMs = 1_000;
 
 export async function watchEndpoints(
   cluster: Cluster,
-  goal: Switched,
+  goal: EndpointsGoal,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<GoalOutcome> {
   for (;;) {
@@ -27,8 +27,8 @@ export async function watchEndpoints(
   }
 }
 
-/** The outcome if the waiting ended now. */
-async function inspectEndpoints(cluster: Cluster, { object, selector }: Switched): Promise<GoalOutcome> {
+/** Returns the outcome that would apply if the wait ended now. */
+async function inspectEndpoints(cluster: Cluster, { object, selector }: EndpointsGoal): Promise<GoalOutcome> {
   const [service, slices, pods] = await Promise.all([
     cluster.read(object),
     listSlices(cluster, object),

@@ -10,13 +10,13 @@ type StatusGoal = Extract<Goal, { kind: "status" }>;
 
 export const isTemplateGoal = (goal: StatusGoal): boolean => goal.expected.after === "template";
 
-export async function watchTemplate(cluster: Cluster, goal: StatusGoal, following: StatusWatch): Promise<GoalOutcome> {
+export async function watchTemplate(cluster: Cluster, goal: StatusGoal, watch: StatusWatch): Promise<GoalOutcome> {
   const name = textAt(goal.expected, "deployment");
   const written = await readDeployment(cluster, goal);
   if ("outcome" in written) return written.outcome;
   // This is not part of the plan, because scaling the Deployment raises it, and that must not void approvals.
   const generation = numberAt(written.object, 0, "metadata", "generation");
-  const outcome = await watchStatus(cluster, { ...goal, expected: { ...goal.expected, generation } }, following);
+  const outcome = await watchStatus(cluster, { ...goal, expected: { ...goal.expected, generation } }, watch);
   if (outcome.kind !== "reached") return outcome;
   const now = await readDeployment(cluster, goal);
   if ("outcome" in now) return now.outcome;

@@ -24,7 +24,7 @@ export type WriteResult =
     }
   /** The guard failed; nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
-  /** The pod that would be evicted has gone, or goes, by itself; nothing was sent. */
+  /** The pod to evict is already gone or terminating; nothing was sent. */
   | { readonly kind: "gone" }
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** The server throttled the call and did nothing. `says` names the disruption budget, if one blocked it. */
@@ -50,27 +50,27 @@ export interface WriteInput {
  * Reads the object, writes once and compares. It never retries. A process that stalled before the read finds here that
  * its lease is over. One that stalled after it is stopped by the versions that guard the call.
  */
-export async function writeChange(writing: WriteInput): Promise<WriteResult> {
-  const { cluster, change } = writing;
+export async function writeChange(input: WriteInput): Promise<WriteResult> {
+  const { cluster, change } = input;
   const fresh = await readFresh(cluster, change);
   if (isRefusal(fresh)) return { kind: "refused", refusal: fresh };
   const isEvicted = isEviction(change.call);
-  if (isEvicted && showsDone(change, fresh, writing.requestId)) return { kind: "gone" };
+  if (isEvicted && showsDone(change, fresh, input.requestId)) return { kind: "gone" };
   // Whatever else changed in the pod, its uid shows that it is the approved one.
-  const moved = isEvicted ? null : movedFrom(change, fresh);
+  const moved = isEvicted ? null : staleReason(change, fresh);
   if (moved !== null) return { kind: "stale", says: moved };
-  const forbids = await writing.checkBeforeSend();
-  if (forbids !== null) return notSent(forbids);
+  const blocker = await input.checkBeforeSend();
+  if (blocker !== null) return notSent(blocker);
   const outcome = await cluster.write(withoutLastOperation(change), {
     fresh,
-    requestId: writing.requestId,
-    deadlineMs: writing.deadlineMs,
-    checkBeforeSend: writing.checkBeforeSend,
+    requestId: input.requestId,
+    deadlineMs: input.deadlineMs,
+    checkBeforeSend: input.checkBeforeSend,
   });
   if (outcome.kind === "not-sent") return notSent(outcome.why);
   if (outcome.kind !== "written") return outcome;
   const resourceVersion = textAt(outcome.stored ?? undefined, "metadata", "resourceVersion");
-  const paths = unapprovedPaths(change, outcome.stored, writing.unstablePaths);
+  const paths = unapprovedPaths(change, outcome.stored, input.unstablePaths);
   const stored = { resourceVersion, auditId: outcome.auditId };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
 }
@@ -93,7 +93,7 @@ export function changeSubresource({ object, call }: PreviewedChange): string | u
 }
 
 /** Says why the approved call no longer fits: the object is replaced, missing, already there or changed. */
-function movedFrom(change: PreviewedChange, fresh: KubeObject | null): string | null {
+function staleReason(change: PreviewedChange, fresh: KubeObject | null): string | null {
   const name = fullName(change.object);
   if (change.operation === "create") return fresh === null ? null : `${name} already exists.`;
   if (fresh === null) return `${name} no longer exists.`;
@@ -117,8 +117,8 @@ export function pathsChangedSince(
   const own = new Set(fieldDifferences(change.before, change.after).map((field) => field.path));
   const isOwn = change.operation === "create" ? () => true : (path: string) => own.has(path);
   return fromApproved(change, live)
-    .filter((one) => isOwn(one.path) && (change.operation === "update" || one.before !== undefined))
-    .map((one) => one.path)
+    .filter((field) => isOwn(field.path) && (change.operation === "update" || field.before !== undefined))
+    .map((field) => field.path)
     .filter((path) => !unstable.includes(path));
 }
 
@@ -130,7 +130,7 @@ function fromApproved(change: PreviewedChange, object: KubeObject) {
   );
 }
 
-/** Where the answer to the call differs from what was approved. */
+/** Lists the paths at which the stored object differs from the approved one. */
 function unapprovedPaths(
   change: PreviewedChange,
   stored: KubeObject | null,
@@ -138,7 +138,7 @@ function unapprovedPaths(
 ): readonly string[] {
   if (change.operation === "delete" || stored === null || change.after === null) return [];
   return fromApproved(change, stored)
-    .map((one) => one.path)
+    .map((field) => field.path)
     .filter((path) => !unstable.includes(path));
 }
 
@@ -147,8 +147,8 @@ export function formatChangedPaths(change: PreviewedChange, paths: readonly stri
 }
 
 /**
- * Whether an object shows that this request's call has landed: it carries the request's annotation, or it already is in every
- * changed field what was approved. The evidence by which recovery recognises its own work.
+ * Whether an object shows that this request's call has landed: it carries the request's annotation, or every changed field
+ * already has the approved value. Recovery recognises its own work by this.
  */
 export function showsDone(change: PreviewedChange, live: KubeObject | null, requestId: string): boolean {
   if (change.operation === "delete")
@@ -162,9 +162,9 @@ export function showsDone(change: PreviewedChange, live: KubeObject | null, requ
   if (textAt(mapAt(live, "metadata", "annotations"), requestAnnotation) === requestId) return true;
   // A creation has no fields before it, so all that it sets are compared.
   if (change.operation === "create") return pathsChangedSince(change, live, []).length === 0;
-  const wanted = fieldDifferences(change.before, change.after);
-  const still = new Set(fromApproved(change, live).map((one) => one.path));
-  return wanted.length > 0 && wanted.every((field) => !still.has(field.path));
+  const planned = fieldDifferences(change.before, change.after);
+  const differing = new Set(fromApproved(change, live).map((field) => field.path));
+  return planned.length > 0 && planned.every((field) => !differing.has(field.path));
 }
 
 /** A patch of the status leaves no annotation, and its controller may have acted on it and overwritten it already. */

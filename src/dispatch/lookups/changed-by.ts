@@ -24,12 +24,12 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
   const now = deps.clock.now();
   const since = now - hourMs;
   const about = [{ kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name }];
-  const seen = await deps.clusters.get(object.cluster)?.changes({ since, namespace: object.namespace, about });
-  if (seen === undefined || isRefusal(seen)) throw new Error(`the changes of ${object.cluster} are not known`);
-  const { gaplessSince, asOf, droppedUntil, unwatched } = seen;
+  const result = await deps.clusters.get(object.cluster)?.changes({ since, namespace: object.namespace, about });
+  if (result === undefined || isRefusal(result)) throw new Error(`the changes of ${object.cluster} are not known`);
+  const { gaplessSince, asOf, droppedUntil, unwatched } = result;
   if (gaplessSince === null || now - (asOf ?? 0) > minuteMs || unwatched.includes(object.kind.resource))
     throw new Error(`the watches of ${object.cluster} are not current`);
-  const changes = seen.changes.filter(({ what }) => what !== "ready" && what !== "not-ready");
+  const changes = result.changes.filter(({ what }) => what !== "ready" && what !== "not-ready");
   const seenSince = Math.max(gaplessSince, droppedUntil ?? 0);
   // In small print, Slack separates a time from the words around it, so a phone would break the line twice.
   const minutesSince = (at: number): string => `${Math.max(1, Math.round((now - at) / minuteMs))} min`;
@@ -62,10 +62,10 @@ async function writerLookup(
   const hidden = inIncidents.length === 0 ? null : await store.incidents.privateIncidentsFor(inIncidents);
   return (change) => {
     if (!isOurs(change)) return change.by === null ? "an unknown writer" : visible(change.by);
-    const request = requests.find((one) =>
+    const request = requests.find((row) =>
       change.request === null
-        ? change.at > (changeStartedAt(one) ?? Infinity) - aroundMs && change.at < (one.endedAt ?? change.at) + aroundMs
-        : change.request === one.id,
+        ? change.at > (changeStartedAt(row) ?? Infinity) - aroundMs && change.at < (row.endedAt ?? change.at) + aroundMs
+        : change.request === row.id,
     );
     if (request === undefined || hidden?.has(request.id) === true) return "the bot";
     return `${visible(formatRequester(request.requester))} with ${request.id}`;

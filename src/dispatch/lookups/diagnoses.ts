@@ -23,7 +23,7 @@ export interface DiagnosedFinding {
 const maxAgeMs = 10 * minuteMs;
 const maxEntries = 500;
 
-/** By command, and by the object that the command changes. Another replica, or the next start, diagnoses again. */
+/** Keyed by command, and by the object that it changes. Another replica, or the next start, diagnoses again. */
 const remembered = new WeakMap<Store, BoundedMap<string, DiagnosedFinding>>();
 
 type RememberContext = Pick<Deps, "store" | "clock" | "verbs">;
@@ -33,13 +33,13 @@ export const keyOfObject = ({ cluster, kind, namespace, name }: NamedObject): st
 
 export function rememberDiagnosis({ store, clock, verbs }: RememberContext, by: Person, { gist }: Message): void {
   if (gist?.causes === undefined) return;
-  const known = remembered.get(store) ?? new BoundedMap<string, DiagnosedFinding>(maxEntries);
-  remembered.set(store, known);
+  const cache = remembered.get(store) ?? new BoundedMap<string, DiagnosedFinding>(maxEntries);
+  remembered.set(store, cache);
   // The likeliest cause comes last, so that it wins where two offer the same.
   for (const cause of gist.causes.toReversed()) {
     const changes = cause.offers.filter(({ verb }) => verbs.get(verb)?.kind === "change");
     for (const key of changes.flatMap(({ command, on }) => [command, keyOfObject(on)]))
-      known.setNewest(key, { cause, symptoms: gist.symptoms, at: clock.now(), by });
+      cache.setNewest(key, { cause, symptoms: gist.symptoms, at: clock.now(), by });
   }
 }
 

@@ -19,27 +19,24 @@ import type { DiagnoseAs } from "./finding-for-voter.ts";
  * Outside an incident, it finds only a cause for which this exact command was offered. A typed command has no finding
  * there, and costs nothing.
  */
-export async function findCause(
-  commandDeps: CommandDeps,
-  understood: ResolvedCommand,
-): Promise<DiagnosedFinding | null> {
-  const { input, invoked, commandContext } = understood;
+export async function findCause(commandDeps: CommandDeps, command: ResolvedCommand): Promise<DiagnosedFinding | null> {
+  const { input, invoked, commandContext } = command;
   const { incident, isPressed = false } = commandContext;
   // A button may have opened a form for what its command lacked.
   if (!isPressed && incident === undefined && input.origin.surface !== "form") return null;
-  const [object] = Object.values(invoked.targets).flatMap((one) => (one.kind === "object" ? [one.object] : []));
+  const [object] = Object.values(invoked.targets).flatMap((item) => (item.kind === "object" ? [item.object] : []));
   const key = object === undefined ? "" : objectKey(object);
   const offersIt = ({ cause }: DiagnosedFinding): boolean =>
-    cause.offers.some((offer) => isOffered(commandDeps, understood, { offer, key }));
+    cause.offers.some((offer) => isOffered(commandDeps, command, { offer, key }));
   const recalled = recallDiagnoses(commandDeps.deps, [input.text, key]);
   const service = incident?.service ?? null;
   const named = service?.name == null ? null : serviceText(service);
   const isOfService = named === null || (service?.name === object?.name && service?.namespace === object?.namespace);
   let found = recalled;
   if (!recalled.some(offersIt) && !(incident !== undefined && isOfService && recalled.length > 0)) {
-    const isWorthIt = object !== undefined && (isPressed || incident !== undefined) && !isWell(commandDeps, object);
-    const target = named ?? (isWorthIt ? exactName(object) : null);
-    found = target === null ? [] : await diagnose(commandDeps, understood, target);
+    const shouldRun = object !== undefined && (isPressed || incident !== undefined) && !isHealthy(commandDeps, object);
+    const target = named ?? (shouldRun ? exactName(object) : null);
+    found = target === null ? [] : await diagnose(commandDeps, command, target);
   }
   const own = found.find(offersIt);
   if (own !== undefined || incident === undefined) return own ?? null;
@@ -67,7 +64,7 @@ const objectKey = ({ cluster, kind, namespace, name }: ObjectRef): string =>
   keyOfObject({ cluster, kind: kind.kind, namespace: namespace ?? "", name });
 
 /** Most buttons don't come from a diagnosis, and a new one takes some twenty calls. */
-function isWell({ deps }: CommandDeps, object: ObjectRef): boolean {
+function isHealthy({ deps }: CommandDeps, object: ObjectRef): boolean {
   const overview = deps.clusters.get(object.cluster)?.overview({ kind: "workload", object });
   return overview?.workloads[0]?.health === "healthy" && overview.troubled.length === 0;
 }
@@ -80,7 +77,7 @@ export const diagnoseFor =
     return diagnose(commandDeps, { person: commandContext.person, commandContext, context }, target);
   };
 
-/** As if the person had typed `diagnose`. The likeliest cause comes first. */
+/** Runs as if the person had typed `diagnose`. The likeliest cause comes first. */
 async function diagnose(
   commandDeps: CommandDeps,
   { person, commandContext, context }: Pick<ResolvedCommand, "person" | "commandContext" | "context">,

@@ -24,7 +24,7 @@ export type DiagnoseAs = (commandContext: CommandContext, target: string) => Pro
 export interface OpenedForm {
   readonly request: Request;
   readonly voter: Person;
-  /** Without it, the voter gets only the stored finding. */
+  /** If undefined, the voter gets only the stored finding. */
   readonly diagnoseAs: DiagnoseAs | undefined;
 }
 
@@ -36,15 +36,15 @@ interface FindingQuery extends OpenedForm {
 export async function findingForVoter(deps: Deps, findingQuery: FindingQuery): Promise<ShownFinding> {
   const { stored, voter } = findingQuery;
   const { at, isBackground, wordings } = stored;
-  let known: ShownFinding = { at, isBackground, message: null, isUnknown: true };
+  let best: ShownFinding = { at, isBackground, message: null, isUnknown: true };
   const lookUp = async (): Promise<ShownFinding> => {
     const message = await findingFor(stored, createAudience(deps, [voter]));
-    if (message !== null) known = { at, isBackground, message };
+    if (message !== null) best = { at, isBackground, message };
     // The stored finding requires every right of the person who found it, and lacks what they could not read.
     const isWhole = message?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);
     return (isWhole ? null : await ownFinding(deps, findingQuery, message)) ?? { at, isBackground, message };
   };
-  return withTimeout(deps.clock, waitMs, lookUp(), () => known).catch(() => known);
+  return withTimeout(deps.clock, waitMs, lookUp(), () => best).catch(() => best);
 }
 
 const hadLogs = ({ wordings }: StoredFinding): boolean =>
@@ -74,9 +74,9 @@ async function ownFinding(
 
 /** What the finding is about and what the request changes. A kind that `diagnose` does not take gives no cause. */
 function diagnosisTargets({ request: { plan }, stored }: FindingQuery): readonly string[] {
-  const about = (stored.wordings[0]?.needs ?? []).flatMap(({ target }) => exactTarget(target) ?? []);
-  const asked: ObjectRef | undefined = plan.typedObjects?.[0]?.object ?? changedObjects(plan.changes)[0];
-  return [...new Set([...about.toReversed(), ...(asked === undefined ? [] : [exactName(asked)])])];
+  const targets = (stored.wordings[0]?.needs ?? []).flatMap(({ target }) => exactTarget(target) ?? []);
+  const changed: ObjectRef | undefined = plan.typedObjects?.[0]?.object ?? changedObjects(plan.changes)[0];
+  return [...new Set([...targets.toReversed(), ...(changed === undefined ? [] : [exactName(changed)])])];
 }
 
 function toShownFinding(

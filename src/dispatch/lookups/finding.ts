@@ -20,13 +20,13 @@ export async function toFinding(
 ): Promise<Finding> {
   const signalServers = readableSignalServers(deps, by);
   const rights = await Promise.all(cause.about.map((named) => rightsFor(deps, { by, cause }, named)));
-  const needs = cause.usesSignals ? rights.map((one) => ({ ...one, signalServers })) : rights;
+  const needs = cause.usesSignals ? rights.map((need) => ({ ...need, signalServers })) : rights;
   const withoutLogs = needs.map((need) => ({ ...need, access: need.access.filter((it) => it.subresource !== "log") }));
   const guarded = (message: string, needs: readonly ReadRights[]): GuardedFact => ({
     says: oneLine(message, maxFindingLength),
     needs,
   });
-  const ofSignals = rights.map((one) => ({ ...one, access: [], signalServers }));
+  const signalNeeds = rights.map((need) => ({ ...need, access: [], signalServers }));
   return {
     at,
     ...(isBackground && { isBackground }),
@@ -34,7 +34,7 @@ export async function toFinding(
       guarded(cause.says, needs),
       ...(cause.withoutLog === null ? [] : [guarded(cause.withoutLog, withoutLogs)]),
     ],
-    impact: symptoms[0] === undefined || symptoms[0] === cause.says ? null : guarded(symptoms[0], ofSignals),
+    impact: symptoms[0] === undefined || symptoms[0] === cause.says ? null : guarded(symptoms[0], signalNeeds),
   };
 }
 
@@ -60,17 +60,19 @@ async function rightsFor(
   ];
   // Their right to read a log may have ended since.
   const isQuoted = ({ subresource }: Access): boolean => subresource === "log" && cause.withoutLog !== null;
-  const held = await Promise.all(quoted.map(async (one) => isQuoted(one) || mayAccess(deps, by, cluster, one)));
+  const held = await Promise.all(
+    quoted.map(async (access) => isQuoted(access) || mayAccess(deps, by, cluster, access)),
+  );
   return { verb: "diagnose", target, access: quoted.filter((_, index) => held[index]) };
 }
 
 /** The fullest wording that the audience may read, with the impact if they may read that. Null if there is none. */
 export async function findingFor({ wordings, impact }: Finding, audience: Audience): Promise<string | null> {
-  const readable = async (one: GuardedFact | null): Promise<string | null> =>
-    one !== null && (await Promise.all(one.needs.map(audience))).every(Boolean) ? one.says : null;
-  const [ofImpact = null, ...said] = await Promise.all([impact, ...wordings].map(readable));
-  const message = said.find((one) => one !== null) ?? null;
-  return message === null ? null : withImpact(message, ofImpact);
+  const readable = async (fact: GuardedFact | null): Promise<string | null> =>
+    fact !== null && (await Promise.all(fact.needs.map(audience))).every(Boolean) ? fact.says : null;
+  const [impactText = null, ...texts] = await Promise.all([impact, ...wordings].map(readable));
+  const message = texts.find((text) => text !== null) ?? null;
+  return message === null ? null : withImpact(message, impactText);
 }
 
 export const withImpact = (message: string, impact: string | null): string =>

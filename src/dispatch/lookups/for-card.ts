@@ -36,14 +36,14 @@ export function incidentBrief(incident: Incident | null | undefined): IncidentBr
 export async function cardContext(
   deps: Deps,
   request: Request,
-  asked: { readonly commandContext: CommandContext; readonly findCause?: FindCause },
+  input: { readonly commandContext: CommandContext; readonly findCause?: FindCause },
 ): Promise<CardContext> {
-  const { incident } = asked.commandContext;
+  const { incident } = input.commandContext;
   const brief = incidentBrief(incident);
   const base: RequestContext = brief ? { incident: brief } : {};
   // Approvers outside a private incident get copies of its cards.
   const isLookedUp = request.requirement !== null && incident?.isPrivate !== true;
-  const gathered = isLookedUp ? gather(deps, request, asked.findCause) : null;
+  const gathered = isLookedUp ? gather(deps, request, input.findCause) : null;
   const early = gathered === null ? {} : await withTimeout(deps.clock, waitMs, gathered, () => null);
   const context = { ...base, ...early };
   return {

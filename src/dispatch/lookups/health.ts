@@ -24,7 +24,7 @@ const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
   "scaled-to-zero": "scaled to 0",
 };
 
-/** Throws where the cache is cold or its watch is broken: old rows must not pass for the present. */
+/** Throws if the cache is cold or its watch is broken, so that old rows are not shown as current. */
 function readOverview({ clusters }: Deps, object: ObjectRef): Overview {
   const overview = clusters.get(object.cluster)?.overview({ kind: "workload", object });
   if (overview?.live !== true) throw new Error(`the cache of ${object.cluster} is not current`);
@@ -35,19 +35,19 @@ function readOverview({ clusters }: Deps, object: ObjectRef): Overview {
 export function healthLine(deps: Deps, object: ObjectRef): LookupLine {
   const { workloads, pods: counts, troubled } = readOverview(deps, object);
   const [row] = workloads;
-  const [ready, wanted] = row === undefined ? [counts.ready, counts.total] : [row.ready, row.desired];
+  const [ready, desired] = row === undefined ? [counts.ready, counts.total] : [row.ready, row.desired];
   const reasons = [...Map.groupBy(troubled, ({ reason }) => reason)].slice(0, 2);
   const troubles = reasons.map(([reason, all]) => `${all.length} in ${visible(reason)}`);
   const state = row === undefined || (troubles.length > 0 && row.health !== "stuck") ? [] : [healthLabels[row.health]];
   // A rollout runs more pods than are wanted, and "3 of 4" would not add up with them.
-  const hasExtra = troubles.length > 0 && ready + troubled.length > wanted;
-  const readyPods = hasExtra ? `${counted(ready, "pod")} ready` : `${ready} of ${counted(wanted, "pod")} ready`;
+  const hasExtra = troubles.length > 0 && ready + troubled.length > desired;
+  const readyPods = hasExtra ? `${counted(ready, "pod")} ready` : `${ready} of ${counted(desired, "pod")} ready`;
   const pods = row?.health === "scaled-to-zero" && !hasExtra ? [] : [readyPods];
-  const isWell =
-    troubles.length === 0 && (row === undefined ? wanted > 0 && ready === wanted : row.health === "healthy");
+  const isOk =
+    troubles.length === 0 && (row === undefined ? desired > 0 && ready === desired : row.health === "healthy");
   return {
-    text: [`${[...state, ...pods, ...troubles].join(", ")}${hasExtra ? ` (${wanted} wanted)` : ""}.`],
-    isWarning: !isWell,
+    text: [`${[...state, ...pods, ...troubles].join(", ")}${hasExtra ? ` (${desired} wanted)` : ""}.`],
+    isWarning: !isOk,
   };
 }
 
@@ -67,7 +67,7 @@ interface ImageQuestion extends NewImage {
   readonly isOneOfMany: boolean;
 }
 
-/** Each one costs access reviews. */
+/** Each candidate costs access reviews. */
 const maxCandidates = 4;
 
 /**
@@ -88,17 +88,17 @@ export async function imageLine(
   const candidates = [...others, ...running.filter(isHealthy)].slice(0, maxCandidates);
   const allowed = await Promise.all(candidates.map((row) => audience(statusRights(row.object))));
   const shown = candidates.filter((_, index) => allowed[index]);
-  const [well, unwell] = [shown.find(isHealthy), shown.find((row) => !isHealthy(row))];
+  const [healthy, failing] = [shown.find(isHealthy), shown.find((row) => !isHealthy(row))];
   const name = visible(shortImage(image));
   const here = isOneOfMany ? `in ${object.name}` : "here";
   const past = readyPods > 0 ? `already runs ${here} in ${counted(readyPods, "ready pod")}` : `ran ${here} before`;
   const isKnownHere = (readyPods > 0 || ranBefore) && (await audience(statusRights(object)));
   const places = [
-    ...(unwell === undefined ? [] : [`is ${healthLabels[unwell.health]} in ${formatPlace(unwell)}`]),
-    ...(well === undefined ? [] : [`runs healthily in ${formatPlace(well)}`]),
-    ...(isKnownHere && well === undefined ? [past] : []),
+    ...(failing === undefined ? [] : [`is ${healthLabels[failing.health]} in ${formatPlace(failing)}`]),
+    ...(healthy === undefined ? [] : [`runs healthily in ${formatPlace(healthy)}`]),
+    ...(isKnownHere && healthy === undefined ? [past] : []),
   ];
-  if (places.length > 0) return { text: [`${name} ${places.join(", and ")}.`], isWarning: unwell !== undefined };
+  if (places.length > 0) return { text: [`${name} ${places.join(", and ")}.`], isWarning: failing !== undefined };
   const isWhole = overviews.every((overview) => overview?.live === true);
   const gap = isWhole ? "" : ", but not every cluster answers";
   return { text: [`${name} is not seen running elsewhere${gap}.`], isWarning: !isWhole };

@@ -18,7 +18,7 @@ const watchedKinds = ["/ConfigMap", "/Node"];
 const isAmong = (kinds: readonly string[], { kind }: ObjectRef): boolean =>
   kinds.includes(`${kind.group}/${kind.kind}`);
 
-/** More don't fit a phone. */
+/** More would not fit on a phone's screen. */
 const maxTargets = 2;
 const maxImages = 2;
 
@@ -38,7 +38,7 @@ export function lookupSubjects(plan: Plan): Subjects | null {
   const objects = [...new Map(existing.map(({ object }) => [fullName(object), object])).values()];
   const workloads = objects.filter((object) => isAmong(workloadKinds, object));
   const targets = workloads.length > 0 ? workloads : objects.filter((object) => isAmong(watchedKinds, object));
-  const brought = changes
+  const added = changes
     .filter(({ object }) => isAmong(workloadKinds, object))
     .flatMap((change) =>
       newImages(change).map((image) => ({
@@ -49,7 +49,7 @@ export function lookupSubjects(plan: Plan): Subjects | null {
       })),
     );
   // Of the workloads that get an image, the first is the one that was asked for.
-  const images = brought.filter((one) => one === brought.find(({ image }) => image === one.image));
+  const images = added.filter((item) => item === added.find(({ image }) => image === item.image));
   const own = (plan.typedObjects ?? []).map(({ object }) => object);
   if (targets.length + images.length === 0) return null;
   return { targets, images, own, isOneOfMany: changes.length > 1 || objects.length > 1 };
@@ -57,7 +57,7 @@ export function lookupSubjects(plan: Plan): Subjects | null {
 
 function newImages({ before, after }: PreviewedChange): readonly string[] {
   const imagesFor = (object: typeof before): readonly string[] =>
-    object === null ? [] : findImages(object).map((one) => one.slice(one.indexOf("=") + 1));
+    object === null ? [] : findImages(object).map((item) => item.slice(item.indexOf("=") + 1));
   const had = imagesFor(before);
   return imagesFor(after).filter((image) => !had.includes(image));
 }
@@ -66,18 +66,18 @@ function newImages({ before, after }: PreviewedChange): readonly string[] {
 export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience): Promise<Lookups> {
   const { targets, images, own, isOneOfMany } = subjects;
   const at = deps.clock.now();
-  const tried = (what: string, line: Promise<LookupLine | null>): Promise<LookupLine | null> =>
+  const orWarning = (what: string, line: Promise<LookupLine | null>): Promise<LookupLine | null> =>
     line.catch((error: unknown) => {
       deps.log.debug("a lookup for approvers failed", { what, why: errorMessage(error) });
       return { text: [`${what} could not be looked up.`], isWarning: true };
     });
   const ifAllowed = async (rights: ReadRights, lookUpLine: () => LookupLine | Promise<LookupLine>) =>
     (await audience(rights)) ? lookUpLine() : null;
-  const ofTargets = targets.slice(0, maxTargets).flatMap((object) => {
+  const targetLines = targets.slice(0, maxTargets).flatMap((object) => {
     const health = async (): Promise<LookupLine> => withPrefix("Health: ", healthLine(deps, object));
     const lines = [
-      ...(isAmong(workloadKinds, object) ? [tried("Health", ifAllowed(statusRights(object), health))] : []),
-      tried(
+      ...(isAmong(workloadKinds, object) ? [orWarning("Health", ifAllowed(statusRights(object), health))] : []),
+      orWarning(
         "Recent changes",
         ifAllowed(changesRights(object), () => changedByLine(deps, object)),
       ),
@@ -87,15 +87,15 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
       return line !== null && isOneOfMany ? withPrefix(`${object.name} · `, line) : line;
     });
   });
-  const ofImages = images
+  const imageLines = images
     .slice(0, maxImages)
     .map((image) =>
-      tried(
+      orWarning(
         "Where the image runs",
         imageLine(deps, audience, { ...image, except: [image.object, ...own], isOneOfMany }),
       ),
     );
-  const found = await Promise.all([...ofTargets, ...ofImages]);
+  const found = await Promise.all([...targetLines, ...imageLines]);
   const lines = found.filter((line) => line !== null);
   return { at, lines: [...lines, ...leftOut(subjects)], isPartial: lines.length < found.length };
 }

@@ -47,7 +47,7 @@ export function createAudience(deps: Deps, readers: readonly Person[]): Audience
   return async (rights) => {
     if (!readers.every((reader) => policyAllows(deps, reader, rights))) return false;
     const cluster = targetCluster(rights.target) ?? "";
-    const answers = readers.flatMap((reader) => rights.access.map((one) => mayAccess(deps, reader, cluster, one)));
+    const answers = readers.flatMap((reader) => rights.access.map((item) => mayAccess(deps, reader, cluster, item)));
     return (await Promise.all(answers)).every(Boolean);
   };
 }
@@ -80,7 +80,7 @@ function policyAllows(deps: Deps, person: Person, { verb, target, access, signal
   return deniedRead(deps, person, [...gets, ...logs]) === null;
 }
 
-/** null where they are too many or not known, or where a guest is among them, who may read nothing. */
+/** Returns null if the readers are too many or unknown, or include a guest, who may read nothing. */
 export async function cardReaders(deps: Deps, request: Request): Promise<readonly Person[] | null> {
   const [members, voters] = await Promise.all([
     channelMembers(deps, request.card.channelId),
@@ -90,8 +90,8 @@ export async function cardReaders(deps: Deps, request: Request): Promise<readonl
   const userIds = new Set([...members, ...voters.map(({ person }) => person.userId)]);
   if (userIds.size > maxReaders) return null;
   const found = await Promise.all([...userIds].map((userId) => deps.people.person(userId)));
-  if (found.some((one) => isRefusal(one) && one.isDeactivated !== true && one.isBot !== true)) return null;
-  return found.flatMap((one) => (isRefusal(one) ? [] : [one]));
+  if (found.some((item) => isRefusal(item) && item.isDeactivated !== true && item.isBot !== true)) return null;
+  return found.flatMap((item) => (isRefusal(item) ? [] : [item]));
 }
 
 const membersMaxAgeMs = minuteMs;
@@ -109,8 +109,8 @@ function channelMembers(
   { store, clock, incidentChannels }: Deps,
   channelId: string,
 ): Promise<readonly string[] | null> {
-  const known = knownMembers.get(store);
-  if (known?.channelId === channelId && Math.abs(clock.now() - known.at) < membersMaxAgeMs) return known.members;
+  const cached = knownMembers.get(store);
+  if (cached?.channelId === channelId && Math.abs(clock.now() - cached.at) < membersMaxAgeMs) return cached.members;
   const members = incidentChannels.members(channelId).then(
     (found) => (isRefusal(found) ? null : found),
     () => null,

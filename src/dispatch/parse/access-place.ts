@@ -21,16 +21,16 @@ interface TypedScope {
  * learns that it exists, or nobody could request access. For a typo, only names that the requester may get are
  * suggested.
  */
-export async function findAccessScope(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
-  if (wanted.text === undefined && wanted.namespace === null) return fromContext(clusters, wanted);
-  const said = wanted.text === undefined ? wanted : parseScope(clusters, wanted, wanted.text);
-  if (isRefusal(said)) return said;
-  const { namespace } = said;
-  const cluster = said.cluster ?? wanted.context.cluster;
+export async function findAccessScope(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
+  if (query.text === undefined && query.namespace === null) return fromContext(clusters, query);
+  const scope = query.text === undefined ? query : parseScope(clusters, query, query.text);
+  if (isRefusal(scope)) return scope;
+  const { namespace } = scope;
+  const cluster = scope.cluster ?? query.context.cluster;
   if (cluster !== null && clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
   if (namespace === null) return cluster === null ? { kind: "everything" } : { kind: "cluster", cluster };
   const among = cluster === null ? clusters.all().map(({ name }) => name) : [cluster];
-  return findInClusters(clusters, wanted, { namespace, among });
+  return findInClusters(clusters, query, { namespace, among });
 }
 
 /** Uses the namespace of the thread's objects if they share one, else the channel's. A whole cluster must be named. */
@@ -45,72 +45,72 @@ function fromContext(clusters: Clusters, { cluster: named, context }: TargetQuer
 }
 
 /** `shop`, `shop/`, `ns/shop`, `production`, `production:`, `production:shop`, `production/shop`, and the cluster with -n. */
-function parseScope(clusters: Clusters, wanted: TargetQuery, text: string): TypedScope | Refusal {
+function parseScope(clusters: Clusters, query: TargetQuery, text: string): TypedScope | Refusal {
   const read = readTarget(text, isBuiltInKind);
   if (isRefusal(read)) return read;
   const { kind, name } = read;
-  const cluster = read.cluster ?? wanted.cluster;
+  const cluster = read.cluster ?? query.cluster;
   const isCluster = (word: string | null): word is string =>
     cluster === null && word !== null && clusters.get(word) !== null;
   if (kind !== null)
     return meansNamespace(kind) && read.namespace === null
       ? { cluster, namespace: name }
-      : noPlace(wanted, read.namespace);
-  if (name === null) return { cluster, namespace: read.namespace ?? wanted.namespace };
+      : noPlace(query, read.namespace);
+  if (name === null) return { cluster, namespace: read.namespace ?? query.namespace };
   if (isCluster(read.namespace)) return { cluster: read.namespace, namespace: name };
-  if (read.namespace !== null) return noPlace(wanted, read.namespace);
-  return isCluster(name) ? { cluster: name, namespace: wanted.namespace } : { cluster, namespace: name };
+  if (read.namespace !== null) return noPlace(query, read.namespace);
+  return isCluster(name) ? { cluster: name, namespace: query.namespace } : { cluster, namespace: name };
 }
 
-function noPlace(wanted: TargetQuery, namespace: string | null): Refusal {
+function noPlace(query: TargetQuery, namespace: string | null): Refusal {
   return refuse(
     "wrong-kind",
-    `“${wanted.text}” is one object, and ${wanted.verb} works on a whole namespace or cluster.`,
+    `“${query.text}” is one object, and ${query.verb} works on a whole namespace or cluster.`,
     namespace === null
-      ? `Name a namespace or cluster. Examples: \`/ops help ${wanted.verb}\``
-      : `For its namespace: \`/ops ${wanted.commandWith(`${namespace}/`)}\``,
+      ? `Name a namespace or cluster. Examples: \`/ops help ${query.verb}\``
+      : `For its namespace: \`/ops ${query.commandWith(`${namespace}/`)}\``,
   );
 }
 
 async function findInClusters(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
 ): Promise<Target | Refusal> {
   const asBot = clusters.as({ kind: "bot" });
-  const having: string[] = [];
+  const matches: string[] = [];
   let unavailable: Refusal | null = null;
   // Namespace names are lower case, so typed capitals are ignored.
   const name = namespace.toLowerCase();
   for (const cluster of among) {
     const names = await asBot.get(cluster)?.namespaces();
     if (isRefusal(names)) unavailable = names;
-    else if (names?.includes(name) === true) having.push(cluster);
+    else if (names?.includes(name) === true) matches.push(cluster);
   }
-  const [only, ...others] = having;
-  if (only === undefined) return unavailable ?? noSuchNamespace(clusters, wanted, { namespace, among });
+  const [only, ...others] = matches;
+  if (only === undefined) return unavailable ?? noSuchNamespace(clusters, query, { namespace, among });
   if (others.length === 0) return { kind: "namespace", cluster: only, namespace: name };
   return refuse(
     "ambiguous-target",
-    `${having.length} clusters have a namespace “${name}”.`,
+    `${matches.length} clusters have a namespace “${name}”.`,
     "Pick one.",
     choices(
-      wanted,
-      having.map((cluster) => `${cluster}:${name}/`),
+      query,
+      matches.map((cluster) => `${cluster}:${name}/`),
     ),
   );
 }
 
 async function noSuchNamespace(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
 ): Promise<Refusal> {
   const near = clusters.get(namespace) === null ? [] : [`${namespace}:`];
   for (const cluster of among) {
-    const seen = await clusters.get(cluster)?.namespaces();
-    if (seen === undefined || isRefusal(seen)) continue;
-    near.push(...nearest(namespace, shownNamespaces(wanted, cluster, seen)).map((one) => `${cluster}:${one}/`));
+    const names = await clusters.get(cluster)?.namespaces();
+    if (names === undefined || isRefusal(names)) continue;
+    near.push(...nearest(namespace, shownNamespaces(query, cluster, names)).map((name) => `${cluster}:${name}/`));
   }
   return refuse(
     "no-such-namespace",
@@ -118,10 +118,10 @@ async function noSuchNamespace(
     near.length > 0
       ? `Did you mean ${near.join(" or ")}?`
       : "Check the spelling with its owner. Only names that you may see are suggested.",
-    choices(wanted, near),
+    choices(query, near),
   );
 }
 
-function choices(wanted: TargetQuery, places: readonly string[]): Refusal["choices"] {
-  return places.map((place) => ({ label: place, command: wanted.commandWith(place) }));
+function choices(query: TargetQuery, places: readonly string[]): Refusal["choices"] {
+  return places.map((place) => ({ label: place, command: query.commandWith(place) }));
 }

@@ -6,7 +6,7 @@ import { readFlags } from "./read-flags.ts";
 export interface FlagsAndText {
   /** The flags with their values, and for a change its reason, as words. */
   readonly flags: readonly string[];
-  /** Quotes around it included. */
+  /** Includes any quotes around it. */
   readonly text: string;
 }
 
@@ -32,10 +32,10 @@ export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndTe
       flags.push(...left.split(" "));
       break;
     }
-    const said = saidIn(action, left);
-    if (said !== null) {
-      flags.push(...said.split(/ +/));
-      at += said.length;
+    const phrase = matchKeyword(action, left);
+    if (phrase !== null) {
+      flags.push(...phrase.split(/ +/));
+      at += phrase.length;
       continue;
     }
     const flag = /^(--[A-Za-z][^ ]*|-n(?=[ =]))/.exec(left)?.[0];
@@ -55,13 +55,13 @@ export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndTe
   return { flags, text: text.trim() };
 }
 
-/** As in “can't”. */
+/** Matches the quote in “can't”. */
 const isApostrophe = (typed: string, at: number): boolean => /^[A-Za-z]'[A-Za-z]$/.test(typed.slice(at - 1, at + 2));
 
 /** Matches `for 2h`, where a parameter is introduced by a keyword. */
-function saidIn({ params }: AnyAction, left: string): string | null {
-  const [said = null, word = ""] = /^([A-Za-z]+) +[^ ]+/.exec(left) ?? [];
-  return Object.values(params).some(({ after }) => after === word.toLowerCase()) ? said : null;
+function matchKeyword({ params }: AnyAction, left: string): string | null {
+  const [phrase = null, word = ""] = /^([A-Za-z]+) +[^ ]+/.exec(left) ?? [];
+  return Object.values(params).some(({ after }) => after === word.toLowerCase()) ? phrase : null;
 }
 
 /** Whether the flag's value is the next word: without one it is refused. */

@@ -45,15 +45,15 @@ function unformatted(piece: string, { key = "", quote, code, mark = "" }: Groups
   const trimmed = code.trim();
   if (role === "words" && key === "") return `${trimmed}${mark}`;
   if (!/ |^["']/.test(trimmed)) return `${key}${trimmed}`;
-  const free = ['"', "'"].find((one) => !trimmed.includes(one));
+  const free = ['"', "'"].find((char) => !trimmed.includes(char));
   return free === undefined ? piece : `${key}${free}${trimmed}${free}`;
 }
 
 function pieceRole(piece: string, before: readonly string[], verb: FoundVerb | null): Role {
   if (verb === null || before.length < verb.words) return "words";
   const { action } = verb;
-  const said = before.slice(verb.words);
-  const flag = /^--[^=]+(?==)/.exec(piece)?.[0] ?? said.at(-1) ?? "";
+  const args = before.slice(verb.words);
+  const flag = /^--[^=]+(?==)/.exec(piece)?.[0] ?? args.at(-1) ?? "";
   if (flag === "--reason" && !/^(?:--reason=)?`[^`]* [^`]*`$/.test(piece)) return "text";
   if (isValueFlag(action, flag)) return "value";
   const params = Object.entries(action.params);
@@ -62,11 +62,11 @@ function pieceRole(piece: string, before: readonly string[], verb: FoundVerb | n
   if (proseParam(action) !== null) {
     const isOwn = params.some(
       ([key, param]) =>
-        (param.place === "switch" && bare === `--${flagName(key)}`) || (said.length === 0 && param.bare?.test(bare)),
+        (param.place === "switch" && bare === `--${flagName(key)}`) || (args.length === 0 && param.bare?.test(bare)),
     );
     return isOwn ? "words" : "text";
   }
-  return hasReasonBegun(action, said) ? "text" : "words";
+  return hasReasonBegun(action, args) ? "text" : "words";
 }
 
 /** In free text, and in PromQL, a single dash begins no flag. */
@@ -77,9 +77,9 @@ function isValueFlag(action: AnyAction, word: string): boolean {
 }
 
 /** `cancel ID REASON` needs no `because`. */
-function hasReasonBegun(action: AnyAction, said: readonly string[]): boolean {
+function hasReasonBegun(action: AnyAction, args: readonly string[]): boolean {
   const inOrder = Object.values(action.params).filter(({ place }) => ["word", "target", "rest"].includes(place));
   const reasonAt = inOrder.findIndex(({ place, usage }) => place === "rest" && usage === "REASON");
-  const given = said.filter((word, at) => !word.startsWith("-") && !isValueFlag(action, said[at - 1] ?? ""));
+  const given = args.filter((word, at) => !word.startsWith("-") && !isValueFlag(action, args[at - 1] ?? ""));
   return reasonAt !== -1 && given.length >= reasonAt;
 }

@@ -4,7 +4,7 @@ import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 
-interface More {
+interface Extras {
   readonly reason?: string | null;
   readonly dryRun?: boolean;
   readonly share?: boolean;
@@ -13,7 +13,7 @@ interface More {
 }
 
 /** Formats the command as a person would type it, for a choice or a button. */
-export function commandText(action: AnyAction, typed: Readonly<Record<string, string>>, more: More = {}): string {
+export function commandText(action: AnyAction, typed: Readonly<Record<string, string>>, more: Extras = {}): string {
   const words = [verbWord(action.name)];
   for (const [key, param] of Object.entries(action.params)) {
     const value = typed[key];
@@ -42,8 +42,8 @@ export function formatRequestAgainHint(
   const action = verbs.get(invocation.verb);
   if (action === undefined) return "List of commands: `/ops help`";
   // An agent's reason would become the person's own.
-  const said = reason === null || requester.agent !== undefined || /[`\n]/.test(reason) ? "REASON" : reason;
-  return `To request it again: \`/ops ${commandText(action, invocation.args, { reason: said })}\``;
+  const why = reason === null || requester.agent !== undefined || /[`\n]/.test(reason) ? "REASON" : reason;
+  return `To request it again: \`/ops ${commandText(action, invocation.args, { reason: why })}\``;
 }
 
 function quoted(value: string): string {
@@ -57,7 +57,7 @@ export function trailingParam({ params }: AnyAction, text: string): string | nul
 
 /** Quotes the text, so that it is parsed as the same text again. */
 export function inQuotes(text: string): string {
-  const quote = ['"', "'", "`"].find((one) => !text.includes(one)) ?? "";
+  const quote = ['"', "'", "`"].find((mark) => !text.includes(mark)) ?? "";
   return `${quote}${text}${quote}`;
 }
 

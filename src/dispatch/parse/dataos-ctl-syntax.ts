@@ -36,7 +36,7 @@ export function splitVerb(
   const words = ["resource", "rs"].includes(typed[0]?.toLowerCase() ?? "") ? typed.slice(1) : typed;
   for (const length of [2, 1]) {
     const text = words.slice(0, length).join(" ").toLowerCase();
-    const verb = sameAs.get(text) ?? verbs.find((one) => one === text);
+    const verb = sameAs.get(text) ?? verbs.find((name) => name === text);
     if (verb !== undefined) return { verb, rest: words.slice(length) };
   }
   const [first = ""] = words;
@@ -67,7 +67,7 @@ const letters: Readonly<Record<string, string>> = {
   h: "help",
 };
 
-const lettersOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const verbLetters: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   log: { f: "follow", l: "tail-lines", r: "includerunnable" },
   apply: { d: "de-ref", l: "dry-run", r: "re-run" },
 };
@@ -77,10 +77,10 @@ const otherNames: ReadonlyMap<string, string> = new Map([
   ["lint", "dry-run"],
 ]);
 
-/** The name of a flag here, in lower case. */
+/** Returns the bot's name for a flag, in lower case. */
 export function translateFlag(flag: string, verb: string): string {
   const name = flag.replace(/^--?/, "");
-  if (!flag.startsWith("--")) return lettersOf[verb]?.[name] ?? letters[name] ?? name;
+  if (!flag.startsWith("--")) return verbLetters[verb]?.[name] ?? letters[name] ?? name;
   return otherNames.get(name.toLowerCase()) ?? name.toLowerCase();
 }
 

@@ -13,30 +13,30 @@ interface Line {
 export function fromDataosCtl(all: readonly string[]): readonly string[] | Refusal {
   if (!/^(\.\/)?dataos(-ctl)?$/i.test(all[0] ?? "")) return all;
   const because = all.findIndex((word) => word.toLowerCase() === "because");
-  const [said, reason] = because === -1 ? [all.slice(1), []] : [all.slice(1, because), all.slice(because)];
+  const [args, reason] = because === -1 ? [all.slice(1), []] : [all.slice(1, because), all.slice(because)];
   // These verbs give some short flags another meaning, which changes how the line is split.
-  const own = said.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
-  const meant = splitVerb(split(said, own.replace("logs", "log")).words);
-  if (isRefusal(meant)) return meant;
-  const { flags } = split(said, meant.verb);
-  const isDetailed = meant.verb === "get" && flags.some(([flag]) => translateFlag(flag, "get") === "details");
-  const verb = isDetailed ? "details" : meant.verb;
+  const own = args.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
+  const parsed = splitVerb(split(args, own.replace("logs", "log")).words);
+  if (isRefusal(parsed)) return parsed;
+  const { flags } = split(args, parsed.verb);
+  const isDetailed = parsed.verb === "get" && flags.some(([flag]) => translateFlag(flag, "get") === "details");
+  const verb = isDetailed ? "details" : parsed.verb;
   const named = new Map<string, string | null>();
   for (const [flag, value] of flags) {
-    const name = translateFlag(flag, meant.verb);
+    const name = translateFlag(flag, parsed.verb);
     if (name === "help") return ["help", "dataos", verb];
     if (named.has(name)) return refuseRepeatedFlag(name, verb);
     named.set(name, value);
   }
-  if (isDetailed) for (const ofLists of ["details", "all"]) named.delete(ofLists);
-  const rest = placed(meant.rest, verb, named);
+  if (isDetailed) for (const listFlag of ["details", "all"]) named.delete(listFlag);
+  const rest = assignWords(parsed.rest, verb, named);
   const words = [...named].flatMap(([name, value]) => (unsupportedFlags.has(name) ? [] : [flagText(name, value)]));
   const lacking = [...named.keys()].find((name) => unsupportedFlags.has(name));
   if (lacking === undefined) return ["dataos", verb, ...rest, ...words, ...reason];
   const isRunOfFile = lacking === "manifestfile" && verb === "run";
   const command = ["dataos", isRunOfFile ? "apply" : verb, ...rest, ...words.map(quoted)].join(" ");
   const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? byForm : unsupportedFlags.get(lacking);
-  const typed = flags.find(([flag]) => translateFlag(flag, meant.verb) === lacking)?.[0];
+  const typed = flags.find(([flag]) => translateFlag(flag, parsed.verb) === lacking)?.[0];
   return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, `Type \`/ops ${command}\``);
 }
 
@@ -48,8 +48,8 @@ const flagText = (name: string, value: string | null): string =>
 const quoted = (flag: string): string =>
   flag.replace(/=(.*)/s, (_, value) => (/\s/.test(value) ? ` "${value}"` : ` ${value}`));
 
-function split(said: readonly string[], verb: string): Line {
-  const left = [...said];
+function split(args: readonly string[], verb: string): Line {
+  const left = [...args];
   const words: string[] = [];
   const flags: Line["flags"][number][] = [];
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
@@ -65,8 +65,8 @@ function split(said: readonly string[], verb: string): Line {
   return { words, flags };
 }
 
-/** On a phone `dataos log workflow nightly` is quicker than its flags. Words that find no place are given back. */
-function placed(rest: readonly string[], verb: string, named: Map<string, string | null>): readonly string[] {
+/** On a phone, `dataos log workflow nightly` is quicker to type than flags. Returns the words that are left over. */
+function assignWords(rest: readonly string[], verb: string, named: Map<string, string | null>): readonly string[] {
   const left = [...rest];
   const order = inOrder.get(verb) ?? ["type", "name"];
   // The name alone is enough where the verb knows the type.

@@ -68,12 +68,12 @@ async function requestOfThread(
   if (origin.threadTs === null) return null;
   const [byCard] = await deps.store.requests.list({ cardChannel: origin.channelId, cardTs: origin.threadTs, limit: 1 });
   if (byCard !== undefined) return byCard;
-  const [byAsking] = await deps.store.requests.list({
+  const [byCommand] = await deps.store.requests.list({
     askedChannel: origin.channelId,
     askedTs: origin.threadTs,
     limit: 1,
   });
-  return byAsking ?? null;
+  return byCommand ?? null;
 }
 
 function requestObjects(request: Request): readonly ObjectRef[] {

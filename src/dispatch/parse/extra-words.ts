@@ -10,7 +10,7 @@ const exception =
 export const findException = (text: string): string | undefined =>
   exception.exec(text.slice(0, 400))?.[0].replace(/[.!?]+$/, "");
 
-/** The parser proposes a change's extra words as its reason. This takes that back where they are none. */
+/** The parser suggests a change's extra words as its reason. This removes the suggestion if they are not a reason. */
 export function withoutFalseReason(refusal: Refusal): Refusal {
   const [, words] = refusal.code === "too-many-words" ? (/“(.*)” there\.$/s.exec(refusal.message) ?? []) : [];
   const why = words === undefined ? null : whyNoReason(words);

@@ -30,7 +30,7 @@ export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs:
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
   const harmless = without
     .filter(({ action }) => action.kind !== "own")
-    .map((one) => ({ ...one, dryRun: one.action.kind === "change" }));
+    .map((fix) => ({ ...fix, dryRun: fix.action.kind === "change" }));
   return { fixed: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
 }
 

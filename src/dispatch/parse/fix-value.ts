@@ -21,36 +21,36 @@ export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
   return { ...parsed, typed: Object.fromEntries(named) };
 }
 
-/** null leaves a parameter out. Nothing where the verb has no such parameter, as when it is a schedule's. */
+/** A null value removes a parameter. Returns an empty list if the verb has no such parameter, such as a schedule's. */
 export function withValues(parsed: Parsed, values: Values): readonly Parsed[] {
-  let said = parsed;
+  let result = parsed;
   for (const [key, value] of Object.entries(values)) {
-    const { [key]: _, ...others } = said.typed;
-    if (Object.hasOwn(said.action.params, key))
-      said = { ...said, typed: value === null ? others : { ...others, [key]: value } };
-    else if (key === "cluster" || key === "namespace") said = { ...said, [key]: value };
+    const { [key]: _, ...others } = result.typed;
+    if (Object.hasOwn(result.action.params, key))
+      result = { ...result, typed: value === null ? others : { ...others, [key]: value } };
+    else if (key === "cluster" || key === "namespace") result = { ...result, [key]: value };
     else return [];
   }
-  return [said];
+  return [result];
 }
 
 /** Each refusal names its value in quotes. That value is replaced by each guess of the hint, or else by a word in capitals. */
 export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): readonly Parsed[] {
   const value = /“([^”]+)”/u.exec(message)?.[1];
-  // A step's words are the runbook's.
+  // A step's text comes from the runbook, so the person can't retype it.
   if (value === undefined || message.startsWith("Step “")) return [];
   const { action, typed, cluster, namespace } = parsed;
   const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
-    splitAround(text ?? "", value).map((one) => ({ key, ...one })),
+    splitAround(text ?? "", value).map((part) => ({ key, ...part })),
   );
   const whole = places.filter(({ before, after }) => before === "" && after === "");
-  const [one, ...others] = whole.length > 0 ? whole : places;
-  if (one === undefined || others.length > 0) return [];
+  const [part, ...others] = whole.length > 0 ? whole : places;
+  if (part === undefined || others.length > 0) return [];
   const noun = /\bno (\w+) “|” is not an? (?:valid )?(\w+)/u.exec(message);
   const name =
-    whole.length > 0 ? formatPlaceholder(one.key, action.params[one.key]) : (noun?.[1] ?? noun?.[2] ?? "name");
+    whole.length > 0 ? formatPlaceholder(part.key, action.params[part.key]) : (noun?.[1] ?? noun?.[2] ?? "name");
   const guesses = /Did you mean (?:-n )?([^?]+)\?/u.exec(hint)?.[1]?.split(/, | or /) ?? [name.toUpperCase()];
-  return guesses.flatMap((guess) => withValues(parsed, { [one.key]: `${one.before}${guess}${one.after}` }));
+  return guesses.flatMap((guess) => withValues(parsed, { [part.key]: `${part.before}${guess}${part.after}` }));
 }
 
 /** Matches only a whole part: in `web=acme/web:2` only the first `web` counts, because the second is part of an image. */

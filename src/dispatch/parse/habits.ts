@@ -12,7 +12,7 @@ export function withHabit(refusal: Refusal, verb: string, typed: string): Refusa
   return refuse(refusal.code, refusal.message, `For ${what}, type \`/ops ${command}\``, [{ label: command, command }]);
 }
 
-/** Flags that kubectl has and no verb here, and what to do in their place. */
+/** The kubectl flags that no verb here has, and what to do instead. */
 export const flagHabits: ReadonlyMap<string, string> = new Map([
   ["output", "For YAML: `/ops describe TARGET --yaml`. For all columns, add --wide."],
   ["follow", "Logs can't be followed. For new lines, repeat the command with --since 1m."],

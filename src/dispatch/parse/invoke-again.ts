@@ -61,7 +61,7 @@ function valueFor(param: Param<unknown> | undefined, target: Target): unknown {
     : refuse("missing-argument", "This needs a single object.", "Write it as CLUSTER:NAMESPACE/KIND/NAME.");
 }
 
-/** null for what names an object, or a cluster that is not configured any more. */
+/** Returns null if the text names an object, or a cluster that is no longer configured. */
 function exactScope(clusters: Clusters, text: string): Target | null {
   const parts = readTarget(text, () => true);
   if (isRefusal(parts) || parts.name !== null || parts.cluster === null || clusters.get(parts.cluster) === null)

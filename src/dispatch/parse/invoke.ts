@@ -17,7 +17,7 @@ import { exampleText, formatMissingArgument, type Incomplete, needsTarget, withW
 
 export type { Invoked };
 
-/** Typed words, with targets found by the grammar's rules: given, from the place, or by being unique. */
+/** Resolves each target from its typed name, the thread or channel, or a unique match, then reads the arguments. */
 export async function invoke(clusters: Clusters, parsed: Parsed, context: DefaultScope): Promise<Invoked | Refusal> {
   const targets: Record<string, Target> = {};
   const typed: Record<string, string> = { ...parsed.typed };
@@ -33,7 +33,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
     const find = param.target.scope === "place" ? findAccessScope : resolve;
     const search = inEnvironment({ clusters, context }, parsed, key);
     if (isRefusal(search)) return search;
-    const wanted = {
+    const query = {
       verb: parsed.action.name,
       text: typed[key],
       // For a verb that has the flag itself, keep it as typed.
@@ -43,10 +43,10 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
       context: search.context,
       commandWith: (text: string) => commandText(parsed.action, { ...parsed.typed, [key]: text }, parsed),
     };
-    let target = await find(search.clusters, wanted);
+    let target = await find(search.clusters, query);
     if (isRefusal(target) && isText(param.target, target) && typed[key] !== undefined) {
       backToText(param.target, typed, key);
-      target = await find(clusters, { ...wanted, text: undefined });
+      target = await find(clusters, { ...query, text: undefined });
     }
     if (isRefusal(target)) return needsTarget(incomplete(), key, target);
     targets[key] = target;
@@ -62,20 +62,20 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleText(whole));
 }
 
-/** The channel's cluster, else the only or default one: filled in before the policy is asked, so that it is asked about it. */
+/** Returns the channel's cluster, or else the only or default one. It is filled in early, so that the policy sees it. */
 function clusterHere(clusters: Clusters, context: DefaultScope): string | null {
   const all = clusters.all();
   const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
   return context.cluster ?? chosen?.name ?? null;
 }
 
-/** The channel's namespace is one of the channel's cluster, and of no other. */
+/** The channel's namespace applies only in the channel's cluster. */
 function namespaceHere(typed: Readonly<Record<string, string>>, context: DefaultScope): string | null {
   const isHere = context.cluster === null || typed.cluster === context.cluster;
   return isHere && typed.allNamespaces === undefined ? context.namespace : null;
 }
 
-/** `cluster:namespace/` and `cluster:`: a stored scope is never looked for a second time. */
+/** Formats scopes as `cluster:namespace/` and `cluster:`, so that a stored scope is never searched for again. */
 export function exactTarget(target: Target): string | null {
   switch (target.kind) {
     case "object":

@@ -22,14 +22,14 @@ export function splitLastWord(action: AnyAction, key: string, message: string): 
   return before === "" ? { [end]: last } : { [key]: before, [end]: last };
 }
 
-const namesNone: readonly RefusalCode[] = [
+const notTargetCodes: readonly RefusalCode[] = [
   ...(["no-such-target", "no-such-namespace", "no-such-cluster", "no-such-kind"] as const),
   ...(["wrong-kind", "bad-argument", "missing-argument"] as const),
 ];
 
 /** Whether the word that was taken for a target names none. */
 export function isText({ endsText }: TargetSpec, { code }: Refusal): boolean {
-  return endsText !== undefined && namesNone.includes(code);
+  return endsText !== undefined && notTargetCodes.includes(code);
 }
 
 export function backToText({ endsText = "" }: TargetSpec, typed: Record<string, string>, key: string): void {

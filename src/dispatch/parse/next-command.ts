@@ -62,9 +62,9 @@ function formatNextStep({ text, parsed, verbs }: Typed, refusal: Refusal): strin
     const { fixed, lead, verb } = withFlagFixed(text, wrongFlag, verbs);
     return suggest(lead, fixed) ?? (verb === null ? "" : usage(verb));
   }
-  const asAsked = suggest("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
-  if (asAsked !== null) return asAsked;
-  // Slack empties the field, so “try again” would mean typing all of it once more.
+  const withFixes = suggest("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
+  if (withFixes !== null) return withFixes;
+  // Slack empties the input field, so “try again” would mean retyping the whole command.
   if (/\b(?:Try|Send the command) again(?: in|\.)/.test(hint)) return suggest("To try again:", [parsed]) ?? "";
   if (!syntaxCodes.has(code) && !message.startsWith("There is no ")) return "";
   const isForOthers = refusal.byOthers === true || /\badmin\b/i.test(hint);
@@ -73,7 +73,7 @@ function formatNextStep({ text, parsed, verbs }: Typed, refusal: Refusal): strin
 
 const usage = (verb: string): string => `Usage: \`/ops help ${verbWord(verb)}\``;
 
-const wholeText = (said: Parsed): string => commandText(said.action, said.typed, { ...said, place: said });
+const wholeText = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
 
 /** Never suggests a command that would be refused next. A word in capitals is a placeholder for any valid value. */
 function isTypable({ action, typed }: Parsed): boolean {
@@ -82,11 +82,11 @@ function isTypable({ action, typed }: Parsed): boolean {
 }
 
 /** A person who asked for a dry run is never offered the real command. */
-function asDryRun(command: string, { parsed: asked, verbs }: Typed): string {
+function asDryRun(command: string, { parsed: original, verbs }: Typed): string {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.dryRun) return command;
   // Another verb is advice, such as `unhalt`, and no guess at what was meant.
-  if (!isRefusal(asked) && asked.action.name !== parsed.action.name) return command;
+  if (!isRefusal(original) && original.action.name !== parsed.action.name) return command;
   const reason = parsed.reason === null ? -1 : command.lastIndexOf(` because ${parsed.reason}`);
   return reason === -1 ? `${command} --dry-run` : `${command.slice(0, reason)} --dry-run${command.slice(reason)}`;
 }

@@ -28,40 +28,40 @@ export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusa
 }
 
 export function noSuchNamespace(
-  wanted: TargetQuery,
+  query: TargetQuery,
   name: string,
   known: ReadonlyMap<string, readonly string[]>,
 ): Refusal {
   const clusters = [...known.keys()];
   const scopes = clusters.flatMap((cluster) =>
-    nearest(name, shownNamespaces(wanted, cluster, known.get(cluster) ?? []), 3).map(
+    nearest(name, shownNamespaces(query, cluster, known.get(cluster) ?? []), 3).map(
       (namespace) => `${cluster}:${namespace}/`,
     ),
   );
-  const isScope = wanted.spec.scope === "object-or-scope";
-  const rest = isScope ? "" : (wanted.text ?? "").replace(/^[^:/]+:/, "").replace(`${name}/`, "");
-  const commands = scopes.map((scope) => wanted.commandWith(`${scope}${rest}`));
+  const isScope = query.spec.scope === "object-or-scope";
+  const rest = isScope ? "" : (query.text ?? "").replace(/^[^:/]+:/, "").replace(`${name}/`, "");
+  const commands = scopes.map((scope) => query.commandWith(`${scope}${rest}`));
   return refuse(
     "no-such-namespace",
     `There is no namespace “${name}” in ${clusters.join(", ")}.`,
     scopes.length > 0 ? `Did you mean ${orCommands(commands)}?` : "List them: `/ops get namespaces`",
-    isScope ? scopes.map((scope) => ({ label: scope, command: wanted.commandWith(scope) })) : [],
+    isScope ? scopes.map((scope) => ({ label: scope, command: query.commandWith(scope) })) : [],
   );
 }
 
-export function wrongKind(wanted: TargetQuery, resource: string): Refusal {
-  return refuse("wrong-kind", `${wanted.verb} does not support ${resource}.`, `It supports ${formatKinds(wanted)}.`);
+export function wrongKind(query: TargetQuery, resource: string): Refusal {
+  return refuse("wrong-kind", `${query.verb} does not support ${resource}.`, `It supports ${formatKinds(query)}.`);
 }
 
-/** `what` says what they have in common. */
-export function ambiguous(wanted: TargetQuery, what: string, all: readonly ObjectRef[]): Refusal {
-  const found = shownObjects(wanted, all);
+/** `what` is the message that says what the matches have in common. */
+export function ambiguous(query: TargetQuery, what: string, all: readonly ObjectRef[]): Refusal {
+  const found = shownObjects(query, all);
   const more = found.length > maxChoices ? ` The first ${maxChoices} are listed.` : "";
   return refuse(
     "ambiguous-target",
     found.length === all.length ? what : "The name alone is not enough.",
     found.length === 0 ? "Write it as CLUSTER:NAMESPACE/KIND/NAME." : `Choose one, or type its full name.${more}`,
-    choices(wanted, found.slice(0, maxChoices)),
+    choices(query, found.slice(0, maxChoices)),
   );
 }
 
@@ -72,43 +72,43 @@ const formatKinds = ({ spec }: TargetQuery): string =>
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
 
 /** Refuses an object that has the right name, but a kind that the verb does not work on. */
-function notOfKind(wanted: TargetQuery, object: ObjectRef): Refusal {
+function notOfKind(query: TargetQuery, object: ObjectRef): Refusal {
   return refuse(
     "wrong-kind",
-    `${wanted.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
-    wanted.verb === "promote"
+    `${query.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
+    query.verb === "promote"
       ? `For the images of the environment before, type \`/ops promote ${fullName(object)} to ENVIRONMENT\``
-      : `It supports ${formatKinds(wanted)}.`,
+      : `It supports ${formatKinds(query)}.`,
   );
 }
 
 export async function notFound(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
-  seen: { readonly near: readonly ObjectRef[]; readonly candidates: readonly ClusterInfo[] },
+  lists: { readonly near: readonly ObjectRef[]; readonly candidates: readonly ClusterInfo[] },
 ): Promise<Refusal> {
-  const { candidates } = seen;
-  const namespace = await missingNamespace(clusters, wanted, parts, candidates);
+  const { candidates } = lists;
+  const namespace = await missingNamespace(clusters, query, parts, candidates);
   if (namespace !== null) return namespace;
   const namesakes = (await listWorkloads(clusters, parts, candidates)).filter((object) => object.name === parts.name);
-  const [other] = shownObjects(wanted, namesakes);
-  if (other !== undefined && parts.kind === null) return notOfKind(wanted, other);
-  const known = wanted.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
-  const begun = shownObjects(wanted, seen.near);
-  const near = begun.length > 0 ? begun : await findSimilar(clusters, wanted, parts, candidates);
+  const [other] = shownObjects(query, namesakes);
+  if (other !== undefined && parts.kind === null) return notOfKind(query, other);
+  const known = query.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
+  const prefixed = shownObjects(query, lists.near);
+  const near = prefixed.length > 0 ? prefixed : await findSimilar(clusters, query, parts, candidates);
   const names = near.slice(0, maxSuggestions);
   const where = candidates.map((info) => info.name + (parts.namespace === null ? "" : `:${parts.namespace}/`));
-  const [onlyKind, ...otherKinds] = wanted.spec.kinds.map(withoutGroup);
+  const [onlyKind, ...otherKinds] = query.spec.kinds.map(withoutGroup);
   const kind = parts.kind ?? (otherKinds.length === 0 ? onlyKind?.replace(/s$/, "") : undefined);
   const message = `There is no ${known ? "namespace or workload" : (kind ?? "workload")} named “${parts.name}” in ${where.join(", ")}.`;
   return refuse(
     "no-such-target",
     message,
     names.length > 0
-      ? `Did you mean ${orCommands(choices(wanted, names.slice(0, 2)).map(({ command }) => command))}?`
-      : whatToType(wanted, parts, kind),
-    choices(wanted, names),
+      ? `Did you mean ${orCommands(choices(query, names.slice(0, 2)).map(({ command }) => command))}?`
+      : whatToType(query, parts, kind),
+    choices(query, names),
   );
 }
 
@@ -122,44 +122,44 @@ function whatToType({ spec, commandWith }: TargetQuery, { namespace, name }: Tar
     : "What runs: `/ops status`";
 }
 
-function choices(wanted: TargetQuery, objects: readonly ObjectRef[]) {
-  return objects.map((object) => ({ label: typedName(object), command: wanted.commandWith(typedName(object)) }));
+function choices(query: TargetQuery, objects: readonly ObjectRef[]) {
+  return objects.map((object) => ({ label: typedName(object), command: query.commandWith(typedName(object)) }));
 }
 
 async function missingNamespace(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   { namespace }: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Refusal | null> {
   if (namespace === null) return null;
   const known = new Map<string, readonly string[]>();
   for (const { name } of candidates) {
-    const there = await clusters.get(name)?.namespaces();
-    if (there === undefined || isRefusal(there) || there.includes(namespace)) return null;
-    known.set(name, there);
+    const names = await clusters.get(name)?.namespaces();
+    if (names === undefined || isRefusal(names) || names.includes(namespace)) return null;
+    known.set(name, names);
   }
-  return noSuchNamespace(wanted, namespace, known);
+  return noSuchNamespace(query, namespace, known);
 }
 
-/** Workloads of similar names, of those that the asker may see. */
+/** Finds workloads with similar names, among those that the requester may see. */
 async function findSimilar(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
-  const { kinds } = wanted.spec;
+  const { kinds } = query.spec;
   const workloads = (await listWorkloads(clusters, parts, candidates)).filter(
     (object) => kinds.length === 0 || kinds.includes(`${object.kind.resource}.${object.kind.group}`),
   );
-  const searched = takesRollouts(wanted.spec) || kinds.includes(rolloutResource) ? candidates : [];
+  const searched = takesRollouts(query.spec) || kinds.includes(rolloutResource) ? candidates : [];
   const words = parts.namespace === null ? {} : { namespace: parts.namespace };
   const rollouts = await Promise.all(searched.map(({ name }) => findRollouts(clusters.get(name), words)));
-  const objects = [...new Map([...workloads, ...rollouts.flat()].map((one) => [fullName(one), one])).values()];
+  const objects = [...new Map([...workloads, ...rollouts.flat()].map((item) => [fullName(item), item])).values()];
   const names = nearest(parts.name ?? "", [...new Set(objects.map((object) => object.name))], maxSuggestions);
   return shownObjects(
-    wanted,
+    query,
     names.flatMap((name) => objects.filter((object) => object.name === name)),
   );
 }
@@ -169,9 +169,9 @@ async function listWorkloads(
   { namespace }: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
-  const seen = await Promise.all(candidates.map(({ name }) => clusters.get(name)?.loadOverview({ kind: "cluster" })));
-  return seen
-    .flatMap((one) => (one === undefined || one === null || isRefusal(one) ? [] : one.workloads))
+  const lists = await Promise.all(candidates.map(({ name }) => clusters.get(name)?.loadOverview({ kind: "cluster" })));
+  return lists
+    .flatMap((item) => (item === undefined || item === null || isRefusal(item) ? [] : item.workloads))
     .map((row) => row.object)
     .filter((object) => namespace === null || object.namespace === namespace);
 }

@@ -11,8 +11,8 @@ const maxCachedLength = 80;
 export function cachingParser(verbs: Verbs): (text: string) => Parsed | Refusal {
   const cache = new BoundedMap<string, Parsed | Refusal>(maxCachedTexts);
   return (text) => {
-    const known = cache.get(text);
-    if (known !== undefined) return known;
+    const cached = cache.get(text);
+    if (cached !== undefined) return cached;
     const parsed = parse(text, verbs);
     if (text.length <= maxCachedLength) cache.set(text, parsed);
     return parsed;

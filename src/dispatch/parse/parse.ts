@@ -62,10 +62,10 @@ function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
   }
   const key = isRefusal(found) ? null : asTypedParam(found.action);
   if (isRefusal(found) || key === null) return null;
-  const { flags, text: said } = splitFlagsFromText(found.action, found.rest.join(" "));
+  const { flags, text: body } = splitFlagsFromText(found.action, found.rest.join(" "));
   const parsed = parseArguments(found.action, flags);
-  if (isRefusal(parsed) || said === "") return parsed;
-  return { ...parsed, typed: { ...parsed.typed, ...splitLastWord(found.action, key, said) } };
+  if (isRefusal(parsed) || body === "") return parsed;
+  return { ...parsed, typed: { ...parsed.typed, ...splitLastWord(found.action, key, body) } };
 }
 
 /**
@@ -96,9 +96,9 @@ function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; 
 }
 
 function wholeCommand(action: AnyAction | undefined, words: readonly string[]): string | null {
-  const said = action === undefined ? null : parseArguments(action, words);
-  if (said === null || isRefusal(said) || !hasValidArgs(said.action, said.typed)) return null;
-  const text = commandText(said.action, said.typed, { ...said, place: said });
+  const parsed = action === undefined ? null : parseArguments(action, words);
+  if (parsed === null || isRefusal(parsed) || !hasValidArgs(parsed.action, parsed.typed)) return null;
+  const text = commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
   // A value that contains a quote can't be typed again unchanged.
   return isRefusal(tokenize(text)) ? null : text;
 }
@@ -109,7 +109,7 @@ function isFollowUpText({ name }: AnyAction, rest: readonly string[]): boolean {
   return name.startsWith("followup ") && words.length > 1 && !words.some((word) => /^(@|(inc-?)?\d)/i.test(word));
 }
 
-/** `SYSTEM VERB` is the system's verb also where that has the short word. */
+/** `SYSTEM VERB` also finds a system's verb that is registered without the system's name. */
 function verbCalled(text: string, verbs: Verbs): AnyAction | undefined {
   const space = text.indexOf(" ");
   const short = space === -1 ? undefined : verbs.get(text.slice(space + 1));
@@ -128,7 +128,7 @@ export function parseArguments(action: AnyAction, words: readonly string[]): Par
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
   const placed = assignPositionalArgs(action, after.typed, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
-  const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((one) => one !== "");
+  const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((text) => text !== "");
   const parsed = {
     action,
     typed: placed,

@@ -1,4 +1,4 @@
-// Finds the words of a plain question that the parser passes over.
+// Finds the words of a plain question that the parser skips.
 
 import { aDay, asks, asksForChanges, fillers, marks, questionAsCommand, sinceWhen, states } from "./question.ts";
 import { plainText } from "./tokens.ts";
@@ -17,12 +17,13 @@ export function findSkippedWords(slackText: string): readonly string[] {
     .join(" ")
     .toLowerCase()
     .replace(marks, "");
-  const ask = [...asks, asksForChanges, /^(?:is|are|why) /].map((one) => one.exec(text)?.[0]).find((one) => one) ?? "";
+  const ask =
+    [...asks, asksForChanges, /^(?:is|are|why) /].map((item) => item.exec(text)?.[0]).find((item) => item) ?? "";
   // A day does not reach back to the start of yesterday.
-  const about =
+  const subject =
     command[0] === "changes" && !text.endsWith("yesterday") ? text.replace(sinceWhen, "").replace(aDay, "") : text;
   const kept = command.flatMap((word) => [word.toLowerCase(), ...word.toLowerCase().split("/")]);
-  const rest = about.slice(ask.length).split(" ");
+  const rest = subject.slice(ask.length).split(" ");
   const isLost = (word: string): boolean =>
     !/^(?:|back|yet|really|always)$/.test(word) && !fillers.has(word) && !states.has(word) && !kept.includes(word);
   return rest.some(isLost) ? [rest.slice(rest.findIndex(isLost), rest.findLastIndex(isLost) + 1).join(" ")] : [];

@@ -6,9 +6,9 @@ import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { readTarget } from "./target.ts";
 
-interface Said {
+interface Positionals {
   readonly words: readonly string[];
-  /** By `--cluster` and `-n`. */
+  /** From `--cluster` and `-n`. */
   readonly place: { readonly cluster: string | null; readonly namespace: string | null };
 }
 
@@ -16,10 +16,10 @@ interface Said {
 export function assignPositionalArgs(
   action: AnyAction,
   flags: Readonly<Record<string, string>>,
-  { words, place }: Said,
+  { words, place }: Positionals,
 ): Readonly<Record<string, string>> | Refusal {
   const typed: Record<string, string> = Object.assign(Object.create(null), flags);
-  const left = inOrder(action, takeSaid(action, typed, words));
+  const left = inOrder(action, takeKeywords(action, typed, words));
   const open = Object.entries(action.params).filter(
     ([key, { place }]) => (place === "word" || place === "target" || place === "rest") && !Object.hasOwn(typed, key),
   );
@@ -67,18 +67,18 @@ function inOrder({ params }: AnyAction, words: string[]): string[] {
   const [target, number] = Object.values(params).filter(({ place }) => place === "word" || place === "target");
   const [first = "", ...others] = words;
   const last = others.at(-1) ?? "";
-  const isTurned = /^\d+$/.test(first) && /[^\d]/.test(last) && target?.place === "target" && number?.place === "word";
-  return isTurned ? [...others, first] : words;
+  const isSwapped = /^\d+$/.test(first) && /[^\d]/.test(last) && target?.place === "target" && number?.place === "word";
+  return isSwapped ? [...others, first] : words;
 }
 
 /**
  * In `on shop for 2h`, the value after a parameter's keyword belongs to that parameter, in any position. Without the
  * keyword, values are assigned in order. A target is taken last, because it may be two words.
  */
-function takeSaid(action: AnyAction, typed: Record<string, string>, words: readonly string[]): string[] {
+function takeKeywords(action: AnyAction, typed: Record<string, string>, words: readonly string[]): string[] {
   const left = [...words];
-  const said = Object.entries(action.params).filter(([, { after }]) => after !== undefined);
-  for (const [key, param] of said.sort(([, a], [, b]) => Number(a.place === "target") - Number(b.place === "target"))) {
+  const keys = Object.entries(action.params).filter(([, { after }]) => after !== undefined);
+  for (const [key, param] of keys.sort(([, a], [, b]) => Number(a.place === "target") - Number(b.place === "target"))) {
     const at = left.findIndex((word) => word.toLowerCase() === param.after);
     if (at === -1 || at + 1 >= left.length || Object.hasOwn(typed, key)) continue;
     const rest = left.splice(at).slice(1);
@@ -108,7 +108,7 @@ function takeTarget(left: string[], needed: number): string | undefined {
 /** For a change, extra words are most often its reason. */
 function tooMany(
   action: AnyAction,
-  { typed, place }: Pick<Said, "place"> & { readonly typed: Readonly<Record<string, string>> },
+  { typed, place }: Pick<Positionals, "place"> & { readonly typed: Readonly<Record<string, string>> },
   left: readonly string[],
 ): Refusal {
   const words = left.join(" ");

@@ -27,15 +27,15 @@ export function inEnvironment(search: Search, parsed: Parsed, key: string): Sear
   const param = parsed.action.params[key]?.target?.inEnvironment ?? "";
   const environment = parsed.typed[param];
   if (environment === undefined) return search;
-  const there = clusters.all().filter((info) => info.environment === environment);
-  if (there.length === 0) {
-    const known = [...new Set(clusters.all().map((info) => info.environment))];
+  const infos = clusters.all().filter((info) => info.environment === environment);
+  if (infos.length === 0) {
+    const names = [...new Set(clusters.all().map((info) => info.environment))];
     const message = `No cluster has the environment “${environment}”.`;
-    const near = nearest(environment, known);
-    const instead = (near.length > 0 ? near : known).map((one) => ({ [param]: one }));
-    return { ...refuse("not-promotable", message, `Environments: ${known.join(", ")}`), instead };
+    const near = nearest(environment, names);
+    const instead = (near.length > 0 ? near : names).map((name) => ({ [param]: name }));
+    return { ...refuse("not-promotable", message, `Environments: ${names.join(", ")}`), instead };
   }
   if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
-  const cluster = there.find(({ name }) => name === context.cluster)?.name ?? null;
-  return { clusters: { ...clusters, all: () => there }, context: { ...context, cluster } };
+  const cluster = infos.find(({ name }) => name === context.cluster)?.name ?? null;
+  return { clusters: { ...clusters, all: () => infos }, context: { ...context, cluster } };
 }

@@ -41,11 +41,11 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
   const flags = flagAt === -1 ? [] : words.slice(flagAt);
   const positional = words.slice(0, flagAt === -1 ? undefined : flagAt);
   const text = positional.join(" ").toLowerCase().replace(marks, "");
-  const [isAsked, action, kind, namespace] = asksWho.exec(text) ?? [];
-  if (isAsked !== undefined && action !== undefined && kind !== undefined)
+  const [match, action, kind, namespace] = asksWho.exec(text) ?? [];
+  if (match !== undefined && action !== undefined && kind !== undefined)
     return ["who-can", action, kind, ...(namespace === undefined ? [] : ["-n", namespace]), ...flags];
   const isState = states.has(text.split(" ").at(-1) ?? "") ? /^(?:is|are) /.exec(text)?.[0] : undefined;
-  const ask = isState ?? asks.map((one) => one.exec(`${text}`)?.[0]).find((one) => one !== undefined);
+  const ask = isState ?? asks.map((item) => item.exec(`${text}`)?.[0]).find((item) => item !== undefined);
   if (ask !== undefined)
     return ["diagnose", ...findTargetWords(text.slice(ask.length).split(" "), positional), ...flags];
   const changed = asksForChanges.exec(text)?.[0];
@@ -64,11 +64,11 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
 }
 
 /** Returns the words as typed, because pasted names may hold capitals. */
-function findTargetWords(rest: readonly string[], said: readonly string[]): readonly string[] {
+function findTargetWords(rest: readonly string[], typed: readonly string[]): readonly string[] {
   const until = rest.findIndex((word) => states.has(word));
   const left = rest.slice(0, until === -1 ? undefined : until).filter((word) => word !== "" && !fillers.has(word));
   const [first, second] = left;
   if (first === undefined) return [];
   const name = kinds.has(first) && second !== undefined ? `${first}/${second}` : first;
-  return [said.find((word) => word.toLowerCase().replace(marks, "") === name)?.replace(marks, "") ?? name];
+  return [typed.find((word) => word.toLowerCase().replace(marks, "") === name)?.replace(marks, "") ?? name];
 }

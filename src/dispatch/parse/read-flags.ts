@@ -37,7 +37,7 @@ interface Spec {
   readonly takesValue: boolean;
 }
 
-/** `strict` refuses a flag that the verb does not have; `known-only` leaves it as a word, as befits a reason. Adds to `earlier`. */
+/** `strict` refuses a flag that the verb lacks. `known-only`, for a reason, keeps it as a word. Adds to `earlier`. */
 export function readFlags(
   action: AnyAction,
   words: readonly string[],
@@ -80,7 +80,7 @@ export function readFlags(
   return { typed, words: left, common, repeated };
 }
 
-/** null where one of the two values would be lost. */
+/** Returns null if one of the two values would be lost. */
 function mergedValue(
   { params }: AnyAction,
   { key, name }: Spec,
@@ -132,7 +132,7 @@ function correctSpelling(
   return name === "dry-run" || /^(?:true|yes)$/i.test(value ?? "") ? `--${name}` : null;
 }
 
-/** A word that a verb takes in order may be given by its name too: `scale checkout --replicas=5`. */
+/** A positional parameter can also be given by name: `scale checkout --replicas=5`. */
 function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   const typed = match[1]?.toLowerCase() ?? match[2] ?? "";
   // As in dataos-ctl, where a verb has workspaces.

@@ -2,13 +2,13 @@
 
 import { findTimes, maxLength, type Timed, withoutTimes } from "./times.ts";
 
-const small =
+const fillerWords =
   /\b(?:do|it|is|that|this|please|pls|only|just|but|and|or|then|not|now|yet|ideally|maybe|thanks|sharp)\b/gi;
 
-/** “tonight” and “once Ben agrees” are. “of tonight's sale” and “after the deploy it leaks” give a cause. */
+/** True for “tonight” and “once Ben agrees”. False for causes, such as “of tonight's sale” and “after the deploy it leaks”. */
 export function isOnlyTimeOrCondition(reason: string): boolean {
   const times = findTimes(reason);
-  const rest = withoutTimes(reason, times).replaceAll(small, "");
+  const rest = withoutTimes(reason, times).replaceAll(fillerWords, "");
   return times.length > 0 && !/[\p{L}\p{N}]/u.test(rest) && !times.some(hasMainClause);
 }
 

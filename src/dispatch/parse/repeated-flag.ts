@@ -15,7 +15,7 @@ export function checkRepeatedFlags(first: Parsed, repeated: Flags["repeated"]): 
   const last = repeated.reduce(withValue, first);
   const commands = [first, last]
     .filter(({ action, typed }) => hasValidArgs(action, typed))
-    .map((one) => commandText(one.action, one.typed, { ...one, place: one }))
+    .map((item) => commandText(item.action, item.typed, { ...item, place: item }))
     .filter((command) => !command.includes("`"));
   const names = [...new Set(repeated.map(({ name }) => `--${name}`))];
   const verb = first.action.name;

@@ -7,7 +7,7 @@ import { parse } from "./parse.ts";
 import type { Verbs } from "./parsed.ts";
 import { hasValidArgs } from "./positional-args.ts";
 
-/** Null, or why not in a sentence. */
+/** Returns null if the command is valid, or else a sentence that says why not. */
 export function checkReportCommand(command: string, verbs: Verbs): string | null {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed)) return `${parsed.message} ${parsed.hint}`;

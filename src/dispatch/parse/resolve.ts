@@ -18,69 +18,69 @@ import { findScope, saysCluster, theCluster } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";
 import type { TargetQuery } from "./target-query.ts";
 
-export async function resolveTarget(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
-  if (wanted.text === undefined && wanted.spec.scope !== "object" && wanted.namespace !== null)
-    return namespaceAlone(clusters, wanted);
-  if (wanted.text === undefined)
-    return wanted.spec.isTypedOnly === true
+export async function resolveTarget(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
+  if (query.text === undefined && query.spec.scope !== "object" && query.namespace !== null)
+    return namespaceAlone(clusters, query);
+  if (query.text === undefined)
+    return query.spec.isTypedOnly === true
       ? { kind: "everything" }
-      : ((await incidentTarget(clusters, wanted)) ?? fromContext(clusters, wanted));
-  const known = await readKindNames(clusters, wanted.text);
+      : ((await incidentTarget(clusters, query)) ?? fromContext(clusters, query));
+  const known = await readKindNames(clusters, query.text);
   const read = readTarget(
-    wanted.text,
+    query.text,
     (word) => word.includes(".") || known.has(word.toLowerCase()) || isBuiltInKind(word),
   );
   if (isRefusal(read)) return read;
   // With -n given, the first of two parts can only be a kind.
-  const isKind = wanted.namespace !== null && read.kind === null && read.name !== null;
+  const isKind = query.namespace !== null && read.kind === null && read.name !== null;
   const parts = isKind && read.namespace !== null ? { ...read, namespace: null, kind: read.namespace } : read;
-  const candidates = clustersFor(clusters, parts.cluster ?? wanted.cluster, wanted.context.cluster);
+  const candidates = clustersFor(clusters, parts.cluster ?? query.cluster, query.context.cluster);
   if (isRefusal(candidates)) return candidates;
-  if (parts.name === null || wanted.spec.scope === "object-or-scope") {
-    const scope = await findScope(clusters, wanted, parts, candidates);
+  if (parts.name === null || query.spec.scope === "object-or-scope") {
+    const scope = await findScope(clusters, query, parts, candidates);
     if (scope !== null) return scope;
   }
-  const found = await findObject(clusters, wanted, parts, candidates);
-  if (isRefusal(found) && found.code === "no-such-target" && saysCluster(wanted)) return theCluster(wanted, candidates);
-  return isRefusal(found) ? withHabit(found, wanted.verb, wanted.commandWith(wanted.text)) : found;
+  const found = await findObject(clusters, query, parts, candidates);
+  if (isRefusal(found) && found.code === "no-such-target" && saysCluster(query)) return theCluster(query, candidates);
+  return isRefusal(found) ? withHabit(found, query.verb, query.commandWith(query.text)) : found;
 }
 
 /** `-n shop` and no target: the namespace, of the cluster that is named, or the channel's, or the default or only one. */
-async function namespaceAlone(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
+async function namespaceAlone(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
   const byDefault = clusters.all().find((info) => info.isDefault)?.name ?? null;
-  const candidates = clustersFor(clusters, wanted.cluster ?? wanted.context.cluster, byDefault);
+  const candidates = clustersFor(clusters, query.cluster ?? query.context.cluster, byDefault);
   if (isRefusal(candidates)) return candidates;
   const none: TargetParts = { cluster: null, namespace: null, kind: null, name: null };
-  return (await findScope(clusters, wanted, none, candidates)) ?? { kind: "everything" };
+  return (await findScope(clusters, query, none, candidates)) ?? { kind: "everything" };
 }
 
 /** Returns null if there is no incident, another place is named, or the verb can't work on its service. */
-async function incidentTarget(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal | null> {
-  const { service: text } = wanted.context;
-  if (text === undefined || wanted.cluster !== null || wanted.namespace !== null) return null;
-  const found = await resolveTarget(clusters, { ...wanted, text });
+async function incidentTarget(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal | null> {
+  const { service: text } = query.context;
+  if (text === undefined || query.cluster !== null || query.namespace !== null) return null;
+  const found = await resolveTarget(clusters, { ...query, text });
   return isRefusal(found) && (found.code === "no-such-target" || found.code === "wrong-kind") ? null : found;
 }
 
-function fromContext(clusters: Clusters, wanted: TargetQuery): Target | Refusal {
-  const { context, spec } = wanted;
-  const about = context.objects.filter((object) => fits(object, spec) && isWhere(object, wanted));
-  const [first] = about;
-  if (about.length === 1 && first !== undefined) return { kind: "object", object: first };
+function fromContext(clusters: Clusters, query: TargetQuery): Target | Refusal {
+  const { context, spec } = query;
+  const matches = context.objects.filter((object) => fits(object, spec) && isInScope(object, query));
+  const [first] = matches;
+  if (matches.length === 1 && first !== undefined) return { kind: "object", object: first };
   if (spec.scope === "object-or-scope") {
-    const cluster = wanted.cluster ?? context.cluster;
-    const namespace = wanted.cluster === null || wanted.cluster === context.cluster ? context.namespace : null;
+    const cluster = query.cluster ?? context.cluster;
+    const namespace = query.cluster === null || query.cluster === context.cluster ? context.namespace : null;
     if (cluster !== null && clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
     if (cluster !== null && namespace !== null) return { kind: "namespace", cluster, namespace };
-    if (wanted.cluster !== null) return { kind: "cluster", cluster: wanted.cluster };
+    if (query.cluster !== null) return { kind: "cluster", cluster: query.cluster };
     return { kind: "everything" };
   }
-  if (about.length > 1) return ambiguous(wanted, `This thread is about ${about.length} objects.`, about);
-  return refuse("missing-argument", `${wanted.verb} needs a target.`, "Write it as NAMESPACE/NAME.");
+  if (matches.length > 1) return ambiguous(query, `This thread is about ${matches.length} objects.`, matches);
+  return refuse("missing-argument", `${query.verb} needs a target.`, "Write it as NAMESPACE/NAME.");
 }
 
 /** A typed cluster or namespace also filters the thread's objects. */
-function isWhere(object: ObjectRef, { cluster, namespace }: TargetQuery): boolean {
+function isInScope(object: ObjectRef, { cluster, namespace }: TargetQuery): boolean {
   return (cluster === null || object.cluster === cluster) && (namespace === null || object.namespace === namespace);
 }
 
@@ -124,73 +124,73 @@ function clustersFor(
   const all = clusters.all();
   const name = named ?? fromPlace;
   if (name === null) return all;
-  const one = all.find((info) => info.name === name);
-  return one === undefined ? noSuchCluster(name, all) : [one];
+  const item = all.find((info) => info.name === name);
+  return item === undefined ? noSuchCluster(name, all) : [item];
 }
 
 async function findObject(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
-  const either = await inClusterOrNamespace(clusters, wanted, parts, candidates);
+  const either = await inClusterOrNamespace(clusters, query, parts, candidates);
   if (either !== null) return either;
-  const given = parts.namespace ?? wanted.namespace;
-  const fromPlace = given === null && parts.cluster === null ? wanted.context.namespace : null;
+  const given = parts.namespace ?? query.namespace;
+  const fromPlace = given === null && parts.cluster === null ? query.context.namespace : null;
   if (fromPlace !== null) {
-    const there = await search(clusters, wanted, { ...parts, namespace: fromPlace }, candidates);
-    if (isRefusal(there)) return there;
-    if (there.exact.length > 0) return chooseOne(wanted, there.exact);
+    const local = await search(clusters, query, { ...parts, namespace: fromPlace }, candidates);
+    if (isRefusal(local)) return local;
+    if (local.exact.length > 0) return chooseOne(query, local.exact);
   }
-  const found = await search(clusters, wanted, { ...parts, namespace: given }, candidates);
+  const found = await search(clusters, query, { ...parts, namespace: given }, candidates);
   if (isRefusal(found)) return found;
-  if (found.exact.length > 0) return chooseOne(wanted, found.exact);
-  const gone = await gonePod(clusters, wanted, { ...parts, namespace: given ?? fromPlace }, candidates);
-  return gone ?? notFound(clusters, wanted, { ...parts, namespace: given }, { near: found.others, candidates });
+  if (found.exact.length > 0) return chooseOne(query, found.exact);
+  const gone = await gonePod(clusters, query, { ...parts, namespace: given ?? fromPlace }, candidates);
+  return gone ?? notFound(clusters, query, { ...parts, namespace: given }, { near: found.others, candidates });
 }
 
 /** `staging/checkout` where a cluster is called staging. If a namespace of that name has one too, the person picks. */
 async function inClusterOrNamespace(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal | null> {
-  if (wanted.spec.mayBeginWithCluster !== true || (parts.cluster ?? wanted.cluster) !== null) return null;
+  if (query.spec.mayBeginWithCluster !== true || (parts.cluster ?? query.cluster) !== null) return null;
   const named = clusters.all().filter(({ name }) => name === parts.namespace);
-  const inCluster = await search(clusters, wanted, { ...parts, namespace: wanted.namespace }, named);
+  const inCluster = await search(clusters, query, { ...parts, namespace: query.namespace }, named);
   if (isRefusal(inCluster)) return inCluster;
   if (inCluster.exact.length === 0) return null;
   const others = candidates.filter(({ name }) => name !== parts.namespace);
-  const inNamespace = await search(clusters, wanted, parts, others);
+  const inNamespace = await search(clusters, query, parts, others);
   const more = isRefusal(inNamespace) ? [] : inNamespace.exact;
-  return chooseOne(wanted, [...inCluster.exact, ...more]);
+  return chooseOne(query, [...inCluster.exact, ...more]);
 }
 
-function chooseOne(wanted: TargetQuery, exact: readonly ObjectRef[]): Target | Refusal {
+function chooseOne(query: TargetQuery, exact: readonly ObjectRef[]): Target | Refusal {
   const [first] = exact;
   if (exact.length === 1 && first !== undefined) return { kind: "object", object: first };
-  return ambiguous(wanted, `${exact.length} objects are named “${wanted.text}”.`, exact);
+  return ambiguous(query, `${exact.length} objects are named “${query.text}”.`, exact);
 }
 
-interface Found {
+interface Matches {
   readonly exact: readonly ObjectRef[];
-  /** Names that only begin so: for "did you mean", never taken. */
+  /** Prefix matches. They are only suggested, never chosen. */
   readonly others: readonly ObjectRef[];
 }
 
 async function search(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
-): Promise<Found | Refusal> {
+): Promise<Matches | Refusal> {
   const found: ObjectRef[] = [];
   for (const info of candidates) {
     const cluster = clusters.get(info.name);
     if (cluster === null) continue;
-    const hits = await findIn(cluster, wanted, parts);
+    const hits = await findIn(cluster, query, parts);
     // Where a cluster does not answer, "the only match" may be wrong.
     if (isRefusal(hits)) {
       if (hits.code === "no-such-kind" && candidates.length > 1) continue;
@@ -206,37 +206,37 @@ async function search(
 
 async function findIn(
   cluster: Cluster,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
 ): Promise<readonly ObjectRef[] | Refusal> {
-  let kinds = wanted.spec.kinds;
+  let kinds = query.spec.kinds;
   if (parts.kind !== null) {
     const kind = await cluster.kindOf(parts.kind);
-    if (isRefusal(kind)) return withKindChoices(kind, (word) => wanted.commandWith(inFull(cluster, parts, word)));
+    if (isRefusal(kind)) return withKindChoices(kind, (word) => query.commandWith(inFull(cluster, parts, word)));
     const resource = resourceName({ kind });
-    if (!fitsWithKind({ kind }, wanted.spec)) return wrongKind(wanted, resource);
+    if (!fitsWithKind({ kind }, query.spec)) return wrongKind(query, resource);
     const isPlain = !parts.kind.includes(".") && kinds.length === 0;
     kinds = [resource, ...(isPlain ? await findNamesakes(cluster, kind) : [])];
   }
   const { namespace, name } = parts;
   const words = { ...(namespace === null ? {} : { namespace }), ...(name === null ? {} : { name }) };
   const found = await cluster.find(words, kinds);
-  const otherwise = otherKinds(wanted.spec);
+  const otherwise = otherKinds(query.spec);
   if (isRefusal(found) || otherwise.length === 0 || parts.kind !== null) return found;
-  const exact = found.filter((one) => one.name === name);
+  const exact = found.filter((item) => item.name === name);
   if (exact.length > 0) {
-    const isOpen = namespace === null && wanted.spec.scope === "object" && otherwise.includes(rolloutResource);
+    const isOpen = namespace === null && query.spec.scope === "object" && otherwise.includes(rolloutResource);
     return isOpen ? [...found, ...(await rolloutsElsewhere(cluster, exact))] : found;
   }
   const others = await cluster.find(words, otherwise);
-  return isRefusal(others) ? found : [...others.filter((one) => one.name === name), ...found];
+  return isRefusal(others) ? found : [...others.filter((item) => item.name === name), ...found];
 }
 
 /** A Rollout of the same name in another namespace is another service. Beside a Deployment it is usually the same one. */
 async function rolloutsElsewhere(cluster: Cluster, exact: readonly ObjectRef[]): Promise<readonly ObjectRef[]> {
   const name = exact[0]?.name ?? "";
   return (await findRollouts(cluster, { name })).filter(
-    (one) => one.name === name && exact.every(({ namespace }) => namespace !== one.namespace),
+    (item) => item.name === name && exact.every(({ namespace }) => namespace !== item.namespace),
   );
 }
 
@@ -252,6 +252,6 @@ async function findNamesakes(cluster: Cluster, kind: Kind): Promise<readonly str
   if (kind.namesakes !== true || !isBuiltInGroup(kind.group)) return [];
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return [];
-  const others = kinds.filter((one) => one.namesakes && one.singular === kind.singular && one.group !== kind.group);
-  return [...new Set(others.map((one) => resourceName({ kind: one })))];
+  const others = kinds.filter((item) => item.namesakes && item.singular === kind.singular && item.group !== kind.group);
+  return [...new Set(others.map((item) => resourceName({ kind: item })))];
 }

@@ -7,11 +7,11 @@ import type { Deps } from "../deps.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 
-type Known = Pick<Deps, "verbs" | "systems" | "manifests">;
+type RespellDeps = Pick<Deps, "verbs" | "systems" | "manifests">;
 
-/** From here on it is as if the verb's own name had been typed. `kubectl get operators` stays Kubernetes'. */
+/** The result is as if the verb's own name had been typed. `kubectl get operators` still means Kubernetes objects. */
 export async function respell(
-  deps: Known,
+  deps: RespellDeps,
   input: CommandInput,
   parsed: Parsed | Refusal,
 ): Promise<{ readonly input: CommandInput; readonly parsed: Parsed | Refusal }> {
@@ -22,7 +22,7 @@ export async function respell(
 }
 
 /** The same for a command that comes without a manifest; null where it has no other spelling. */
-export function spelledOut({ verbs, systems }: Omit<Known, "manifests">, text: string): string | null {
+export function spelledOut({ verbs, systems }: Omit<RespellDeps, "manifests">, text: string): string | null {
   return byWords(
     offeredVerbs(verbs, (system) => systems.instances(system).length > 0),
     text,
@@ -37,8 +37,8 @@ export function checkUnambiguous(
 ): Refusal | null {
   const own = byWords(offeredVerbs(verbs, isConfigured), text)?.trim();
   if (own === undefined) return null;
-  const ofCluster = isRefusal(parse(text, verbs)) ? "" : ` For a kind in Kubernetes, write “kubectl ${bare(text)}”.`;
-  return refuse("bad-argument", `“${text}” works only when a person types it.`, `Write “${own}”.${ofCluster}`);
+  const kubectlHint = isRefusal(parse(text, verbs)) ? "" : ` For a kind in Kubernetes, write “kubectl ${bare(text)}”.`;
+  return refuse("bad-argument", `“${text}” works only when a person types it.`, `Write “${own}”.${kubectlHint}`);
 }
 
 const offeredVerbs = (verbs: Verbs, isConfigured: (system: string) => boolean): readonly AnyAction[] =>
@@ -51,28 +51,28 @@ const bare = (text: string): string =>
     .trim()
     .replace(/^\/[\w-]+\s+/, "");
 
-const as = (verb: AnyAction | undefined, after: string): string | null =>
+const withVerb = (verb: AnyAction | undefined, after: string): string | null =>
   verb === undefined ? null : `${verb.name} ${after.trim()}`;
 
 function byWords(offered: readonly AnyAction[], text: string): string | null {
   const words = bare(text);
   const [, first = "", second = "", rest = ""] = /^(\S+)\s*([^\s/]*)\/?(.*)$/s.exec(words) ?? [];
   if (first.toLowerCase() !== "apply")
-    return as(
+    return withVerb(
       offered.find(({ alsoTyped }) => alsoTyped?.words?.includes(`${first} ${second}`.toLowerCase())),
       rest,
     );
   const after = words.slice(first.length);
   // Kubernetes has no workspaces, so the form can be the right one before there is a manifest.
   if (!/\s(-w|(--|[—–])workspace)\b/.test(after)) return null;
-  return as(
+  return withVerb(
     offered.find(({ alsoTyped, params }) => alsoTyped?.applyOf !== undefined && "workspace" in params),
     after,
   );
 }
 
 async function findMeantVerb(
-  { verbs, systems, manifests }: Known,
+  { verbs, systems, manifests }: RespellDeps,
   { text, document }: CommandInput,
 ): Promise<string | null> {
   const offered = offeredVerbs(verbs, (system) => systems.instances(system).length > 0);
@@ -80,14 +80,14 @@ async function findMeantVerb(
   const matched = byWords(offered, text);
   const [, after] = /^apply(\s.*|)$/is.exec(bare(text)) ?? [];
   if (matched !== null || after === undefined) return matched;
-  // Spares the manifests of clusters a second reading.
+  // This avoids parsing Kubernetes manifests twice.
   if (!offered.some(({ alsoTyped }) => alsoTyped?.applyOf && document?.text.toLowerCase().includes(alsoTyped.applyOf)))
     return null;
   if (/^(apiVersion|kind):/m.test(document?.text ?? "")) return null;
   const read = await manifests.read(document?.text ?? "", "maps");
   const { kind, type } = isRefusal(read) ? {} : (read[0]?.content ?? {});
   if (kind !== undefined || typeof type !== "string") return null;
-  return as(
+  return withVerb(
     offered.find(({ alsoTyped }) => alsoTyped?.applyOf === type.toLowerCase()),
     after,
   );

@@ -11,28 +11,28 @@ import { shownNamespaces, type TargetQuery } from "./target-query.ts";
 /** null when the words mean an object. A single word may name a cluster or a namespace: those come before workloads. */
 export async function findScope(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal | null> {
   if (parts.name === null) {
-    if (wanted.spec.scope === "object") return noObject(wanted);
-    const namespace = parts.namespace ?? wanted.namespace;
-    if (namespace !== null) return inClusters(clusters, wanted, namespace, candidates);
+    if (query.spec.scope === "object") return noObject(query);
+    const namespace = parts.namespace ?? query.namespace;
+    if (namespace !== null) return inClusters(clusters, query, namespace, candidates);
     const [only] = candidates;
-    return candidates.length === 1 && only !== undefined ? { kind: "cluster", cluster: only.name } : noObject(wanted);
+    return candidates.length === 1 && only !== undefined ? { kind: "cluster", cluster: only.name } : noObject(query);
   }
   if (parts.kind !== null) {
     const isNamespace = parts.namespace === null && meansNamespace(parts.kind);
-    return isNamespace ? inClusters(clusters, wanted, parts.name, candidates) : null;
+    return isNamespace ? inClusters(clusters, query, parts.name, candidates) : null;
   }
   const named = parts.cluster === null ? candidates.filter(({ name }) => name === parts.name) : [];
-  if (parts.namespace === null && wanted.namespace !== null && named.length > 0)
-    return inClusters(clusters, wanted, wanted.namespace, named);
-  if (parts.namespace !== null || wanted.namespace !== null) return null;
+  if (parts.namespace === null && query.namespace !== null && named.length > 0)
+    return inClusters(clusters, query, query.namespace, named);
+  if (parts.namespace !== null || query.namespace !== null) return null;
   if (parts.cluster === null && clusters.get(parts.name) !== null) return { kind: "cluster", cluster: parts.name };
-  const having = await clustersWith(clusters, parts.name, candidates);
-  return having.names.length === 0 ? null : chooseOne(wanted, parts.name, having.names);
+  const matches = await clustersWith(clusters, parts.name, candidates);
+  return matches.names.length === 0 ? null : chooseOne(query, parts.name, matches.names);
 }
 
 /** `diagnose cluster`. Where a text ends with the word, as in `search lost cluster`, it stays text. */
@@ -52,13 +52,13 @@ export function theCluster({ commandWith }: TargetQuery, candidates: readonly Cl
 
 async function inClusters(
   clusters: Clusters,
-  wanted: TargetQuery,
+  query: TargetQuery,
   namespace: string,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
-  const having = await clustersWith(clusters, namespace, candidates);
-  if (having.names.length > 0) return chooseOne(wanted, namespace, having.names);
-  return having.refusal ?? noSuchNamespace(wanted, namespace, having.known);
+  const matches = await clustersWith(clusters, namespace, candidates);
+  if (matches.names.length > 0) return chooseOne(query, namespace, matches.names);
+  return matches.refusal ?? noSuchNamespace(query, namespace, matches.known);
 }
 
 interface MatchingClusters {
@@ -82,28 +82,28 @@ async function clustersWith(
   return { names: [...known].filter(([, all]) => all.includes(namespace)).map(([name]) => name), known, refusal };
 }
 
-function chooseOne(wanted: TargetQuery, namespace: string, having: readonly string[]): Target | Refusal {
-  const [only] = having;
-  if (having.length === 1 && only !== undefined) return { kind: "namespace", cluster: only, namespace };
-  const scopes = having.flatMap((cluster) =>
-    shownNamespaces(wanted, cluster, [namespace]).map((one) => `${cluster}:${one}/`),
+function chooseOne(query: TargetQuery, namespace: string, matches: readonly string[]): Target | Refusal {
+  const [only] = matches;
+  if (matches.length === 1 && only !== undefined) return { kind: "namespace", cluster: only, namespace };
+  const scopes = matches.flatMap((cluster) =>
+    shownNamespaces(query, cluster, [namespace]).map((name) => `${cluster}:${name}/`),
   );
   if (scopes.length === 0)
     return refuse("ambiguous-target", "The name alone is not enough.", "Write it as CLUSTER:NAMESPACE/.");
   return refuse(
     "ambiguous-target",
-    scopes.length < having.length
+    scopes.length < matches.length
       ? "The name alone is not enough."
-      : `${having.length} clusters have a namespace “${namespace}”.`,
+      : `${matches.length} clusters have a namespace “${namespace}”.`,
     "Choose one.",
-    scopes.map((scope) => ({ label: scope, command: wanted.commandWith(scope) })),
+    scopes.map((scope) => ({ label: scope, command: query.commandWith(scope) })),
   );
 }
 
-function noObject(wanted: TargetQuery): Refusal {
+function noObject(query: TargetQuery): Refusal {
   return refuse(
     "missing-argument",
-    `${wanted.verb} needs one object, not “${wanted.text}”.`,
+    `${query.verb} needs one object, not “${query.text}”.`,
     "Write it as NAMESPACE/NAME.",
   );
 }

@@ -7,16 +7,16 @@ import { resolveTarget } from "./resolve.ts";
 import type { TargetQuery } from "./target-query.ts";
 
 /** Returns the target in the first cluster that has it. The verb looks in the others, and asks the policy about each. */
-export async function resolveInClusters(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
-  if (wanted.cluster === null) return withAllClusters(wanted, await resolveTarget(clusters, wanted));
+export async function resolveInClusters(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
+  if (query.cluster === null) return withAllClusters(query, await resolveTarget(clusters, query));
   const all = clusters.all().map(({ name }) => name);
   let first: Refusal | null = null;
-  for (const cluster of parseClusterNames(wanted.cluster, all)) {
-    const found = await resolveTarget(clusters, { ...wanted, cluster });
+  for (const cluster of parseClusterNames(query.cluster, all)) {
+    const found = await resolveTarget(clusters, { ...query, cluster });
     if (!isRefusal(found) || !/^no-such-(?:target|namespace)$/.test(found.code)) return found;
     first ??= found;
   }
-  return first ?? resolveTarget(clusters, wanted);
+  return first ?? resolveTarget(clusters, query);
 }
 
 function withAllClusters({ text, commandWith }: TargetQuery, found: Target | Refusal): Target | Refusal {

@@ -8,7 +8,7 @@ import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { readTarget } from "./target.ts";
 
-/** A whole command. A word that still holds a `{{placeholder}}` counts as right. */
+/** Parses a complete command. A word that still holds a `{{placeholder}}` counts as valid. */
 export function stepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
   const parsed = parse(text, verbs);
   if (isRefusal(parsed)) return parsed;

@@ -67,7 +67,7 @@ const pattern = new RegExp(
   "g",
 );
 
-/** No time is longer, and the search costs more with each word. */
+/** Only this many characters are searched, because no time is longer and each word makes the search slower. */
 export const maxLength = 400;
 
 /** Returns the times in order. Quoted text and flag values are skipped. */
@@ -78,11 +78,11 @@ export function findTimes(line: string): readonly Timed[] {
     .replaceAll(/"[^"]*"|(?<!\S)--(?:since|until|from|for|every|ends|due) \S+/g, (kept) => "_".repeat(kept.length));
   const found: Timed[] = [];
   let isAfterMoment = false;
-  for (const { 0: said, index: from, groups = {} } of open.matchAll(pattern)) {
-    const to = from + said.replace(/[\s.!?]+$/, "").length;
+  for (const { 0: match, index: from, groups = {} } of open.matchAll(pattern)) {
+    const to = from + match.replace(/[\s.!?]+$/, "").length;
     const last = isAfterMoment && text.slice(found.at(-1)?.to, from).trim() === "" ? found.at(-1) : undefined;
     isAfterMoment = groups.moment !== undefined;
-    const kind = groups.span === undefined ? timeKind(said, isAfterMoment ? "time" : "condition") : "end";
+    const kind = groups.span === undefined ? timeKind(match, isAfterMoment ? "time" : "condition") : "end";
     // “until tomorrow at 9” is one time.
     if (last !== undefined && kind === "time") found.splice(-1, 1, { ...last, to, text: text.slice(last.from, to) });
     else found.push({ kind, text: text.slice(from, to), from, to });
@@ -97,6 +97,6 @@ function timeKind(text: string, otherwise: "time" | "condition"): Timed["kind"] 
   return isOther.test(text) ? "other" : otherwise;
 }
 
-/** The line with spaces in their place, so that all else stays where it is. */
+/** Replaces the times with spaces, so that all other text keeps its position. */
 export const withoutTimes = (line: string, times: readonly Timed[]): string =>
   times.reduce((text, { from, to }) => text.slice(0, from) + " ".repeat(to - from) + text.slice(to), line);

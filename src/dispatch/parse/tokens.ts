@@ -10,7 +10,7 @@ const quotes: ReadonlyMap<string, string> = new Map([
 /**
  * Slack's entities become the words that were typed: `<@U1|ann>` → `@U1`, `<#C1|ops>` → `#C1`, an auto-made link → its
  * label, `&lt;` → `<`. Curly quotes become straight, a dash that a phone made of `--` becomes `--` again,
- * and backticks around the whole are left away.
+ * and backticks around the whole text are removed.
  * Source: docs.slack.dev/messaging/formatting-message-text, "Escaping text" and "Advanced formatting".
  */
 export function plainText(slackText: string): string {

@@ -19,7 +19,7 @@ export interface Translated {
 const tools = [kubectl, helm, argocd, flux, gh];
 
 /** kubectl's verbs that are not ordinary English, and so need no `kubectl` before them. */
-const ofKubectl =
+const kubectlVerbs =
   /^(?:rollout \w+|auth \S+|argo rollouts|config \w+-\w+|(?:exec|attach|port-forward|cluster-info|edit|patch|annotate|taint|autoscale)\b)/;
 
 /** These beginnings belong to one tool, so people leave its name out. */
@@ -32,26 +32,26 @@ const impliedTools: readonly (readonly [RegExp, string])[] = [
 /** Returns null if the words are not a command line of these tools, or if no single command matches it. */
 export function translate(all: readonly string[], verbs: Verbs): Translated | null {
   const because = all.findIndex((word) => word.toLowerCase() === "because");
-  const [said, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
-  const text = said.join(" ").toLowerCase();
+  const [args, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
+  const text = args.join(" ").toLowerCase();
   const implied = impliedTools.find(([start]) => start.test(text))?.[1];
   if (implied !== undefined) return translate([implied, ...all], verbs);
   const named = text.startsWith("argo rollouts")
     ? undefined
     : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
-  if (named === undefined && !ofKubectl.test(text) && !/ --?[a-z]/.test(text)) return null;
+  if (named === undefined && !kubectlVerbs.test(text) && !/ --?[a-z]/.test(text)) return null;
   const tool = named ?? kubectl;
-  const line = readLine(said.slice(named === undefined ? 0 : 1), tool);
+  const line = readLine(args.slice(named === undefined ? 0 : 1), tool);
   for (const translation of tool.translations) {
     const command = formatCommand(translation, line);
     const action = command === null ? undefined : findAction(command, verbs);
     if (command === null || action === undefined) continue;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
-    if (translation.instead !== undefined && named === undefined && !ofKubectl.test(text)) return null;
+    if (translation.instead !== undefined && named === undefined && !kubectlVerbs.test(text)) return null;
     if (translation.instead !== undefined) return { command, note: translation.instead, isInstead: true };
     const { kept, lost } = flagsFor(action, line, { ...tool, flags: { ...tool.flags, ...translation.flags } });
     // Without the tool's name, an unknown flag is more likely a typo, and its refusal helps more.
-    if (named === undefined && lost.some((flag) => !isOfKubectl(flag))) return null;
+    if (named === undefined && lost.some((flag) => !isKubectlFlag(flag))) return null;
     // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
     const isDry = lost.length > 0 && action.kind === "change" && !kept.includes("--dry-run");
     const words = [command, ...kept, ...(isDry ? ["--dry-run"] : []), ...(action.kind === "change" ? reason : [])];
@@ -64,7 +64,7 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
   return null;
 }
 
-const isOfKubectl = (flag: string): boolean => /^(?:-f|--follow|--field-selector|\|.*)$/.test(flag);
+const isKubectlFlag = (flag: string): boolean => /^(?:-f|--follow|--field-selector|\|.*)$/.test(flag);
 
 function formatCommand({ typed, command }: Translation, line: Line): string | null {
   const start = typed.split(" ");
@@ -104,8 +104,8 @@ function flagsFor(action: AnyAction, line: Line, tool: Tool): { kept: string[]; 
   const [kept, lost]: [string[], string[]] = [[], []];
   for (const [name, value] of line.flags) {
     const typed = /^\W/.test(name) ? name : `${name.length === 1 ? "-" : "--"}${name}`;
-    const asItIs = value === null ? typed : `${typed} {}`;
-    const here = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? asItIs : undefined;
+    const unchanged = value === null ? typed : `${typed} {}`;
+    const here = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? unchanged : undefined;
     const isTaken = here !== undefined && (!here.startsWith("--") || known.has(/^--([\w-]+)/.exec(here)?.[1] ?? ""));
     if (isTaken && here !== "") kept.push(here.replace("{}", () => quoted(value ?? "")));
     // A read without a namespace looks everywhere anyway.
