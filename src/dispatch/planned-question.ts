@@ -18,7 +18,7 @@ import type { DefaultScope } from "./parse/target-query.ts";
 import { buildQuestion } from "./plan/question.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
-/** null where verb and target alone make no plan, such as `scale` without a number. */
+/** Returns null if the verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
   planner: Pick<ExecutionDeps, "deps" | "portsFor">,
   { verb, target, args, waiting, kind }: SimulatedCommand,
@@ -44,20 +44,20 @@ export async function plannedQuestion(
   return isRefusal(plan) ? null : buildQuestion(deps, invoked, plan, { person, now, dryRun: false });
 }
 
-interface Asked {
+interface CanIQuery {
   readonly parsed: Parsed;
   readonly context: DefaultScope;
 }
 
 /** `can-i delete pods` asks about a kind, unless a workload or a namespace has that name. */
-export async function invokeCanI(verbs: Verbs, clusters: Clusters, asked: Asked): Promise<Invoked | Refusal> {
-  const { parsed, context } = asked;
+export async function invokeCanI(verbs: Verbs, clusters: Clusters, query: CanIQuery): Promise<Invoked | Refusal> {
+  const { parsed, context } = query;
   const { target: word, ...typed } = parsed.typed;
-  if (word === undefined || typed.kind !== undefined) return invokeOnTarget(verbs, clusters, asked);
+  if (word === undefined || typed.kind !== undefined) return invokeOnTarget(verbs, clusters, query);
   // For a namespace, `delete` means the object itself, not everything in it.
   if (typed.verb?.toLowerCase() === "delete" && meansNamespace(/([^:/]+)\/[^/]+$/.exec(word)?.[1] ?? ""))
     return invoke(clusters, { ...parsed, typed: { ...parsed.typed, kind: "namespaces" } }, context);
-  const found = await invokeOnTarget(verbs, clusters, asked);
+  const found = await invokeOnTarget(verbs, clusters, query);
   if (!isRefusal(found) || found.code === "ambiguous-target" || !(await isKind(clusters, word))) return found;
   const { service: _, ...place } = context;
   return invoke(clusters, { ...parsed, typed: { ...typed, kind: word } }, { ...place, objects: [] });
@@ -73,12 +73,12 @@ async function isKind(clusters: Clusters, word: string): Promise<boolean> {
 async function invokeOnTarget(
   verbs: Verbs,
   clusters: Clusters,
-  { parsed, context }: Asked,
+  { parsed, context }: CanIQuery,
 ): Promise<Invoked | Refusal> {
   const { action, typed } = parsed;
   const word = (typed.waiting ?? typed.verb)?.toLowerCase();
-  const asked = [...verbs.values()].find(({ name }) => name.replaceAll(" ", "-") === word);
-  const [own, theirs] = [action.params.target, asked?.params.target?.target];
+  const askedVerb = [...verbs.values()].find(({ name }) => name.replaceAll(" ", "-") === word);
+  const [own, theirs] = [action.params.target, askedVerb?.params.target?.target];
   if (own?.target === undefined || theirs === undefined) return invoke(clusters, parsed, context);
   const otherwise = theirs.otherwise ?? [];
   const params = { ...action.params, target: { ...own, target: { ...own.target, kinds: theirs.kinds, otherwise } } };

@@ -13,7 +13,7 @@ import { withdraw, withdrawnMessage } from "./vote/vote.ts";
 
 export async function handleCardButton(
   commandDeps: CommandDeps,
-  pressed: {
+  press: {
     readonly person: Person;
     readonly origin: Origin;
     readonly action: string;
@@ -21,7 +21,7 @@ export async function handleCardButton(
     readonly card: CardOrigin;
   },
 ): Promise<Reply> {
-  const { origin, action, value, person } = pressed;
+  const { origin, action, value, person } = press;
   const card = readCardValue(value);
   switch (action) {
     case "run-command":
@@ -37,11 +37,11 @@ export async function handleCardButton(
     case "show-request":
       return handle(commandDeps, asCommand(origin, `request ${card?.id ?? value}`));
     case "cancel-request":
-      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
       return handle(commandDeps, asCommand(origin, `cancel ${card?.id ?? value}`));
     case "start-looking":
     case "stop-looking":
-      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
       return handleLookingButton(commandDeps.deps, {
         person,
         origin,
@@ -49,7 +49,7 @@ export async function handleCardButton(
         kind: action === "start-looking" ? "look" : "look-away",
       });
     case "withdraw-vote": {
-      if (card === null || !(await isFromUs(commandDeps, card.id, pressed.card))) break;
+      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
       const withdrawn = await withdraw(commandDeps.deps, person, { ...origin, id: card.id });
       return isRefusal(withdrawn)
         ? { kind: "refusal", refusal: withdrawn }

@@ -10,7 +10,7 @@ interface AuditDeps {
   readonly messages: Pick<Messages, "auditLine">;
 }
 
-/** The steps of a request that goes well. They exclude its start, its end, break-glass and anything unusual. */
+/** The routine steps of a successful request. Its start, its end, break-glass and anything unusual are not routine. */
 const routineCodes: ReadonlySet<AuditCode> = new Set([
   ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
   ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),
@@ -25,7 +25,7 @@ export async function recordAudit(deps: AuditDeps, tx: Tx, event: AuditEvent): P
   const root = event.request === null ? null : `audit:${event.request}`;
   const opens = event.code === "request.created";
   await tx.outbox.put({
-    // A restored store uses numbers again. Without the hash, the post of a lost entry would count as this one's.
+    // A restored store reuses sequence numbers. Without the hash, the post of a lost entry would count as this entry's post.
     key: opens && root !== null ? root : `audit:#${record.seq}:${record.hash.slice(-12)}`,
     living: false,
     to: { channelId: deps.channels.audit, thread: root === null || opens ? null : { key: root } },

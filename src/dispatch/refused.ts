@@ -12,8 +12,8 @@ import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { privacyDetails } from "./privacy/commands.ts";
 
-export function refusal(said: Refusal): Reply {
-  return { kind: "refusal", refusal: said };
+export function refusal(reason: Refusal): Reply {
+  return { kind: "refusal", refusal: reason };
 }
 
 interface Refused {
@@ -27,18 +27,25 @@ export async function recordedRefusal(
   commandDeps: CommandDeps,
   parsed: Parsed,
   refused: Refused,
-  said: Refusal,
+  reason: Refusal,
   question?: Question,
 ): Promise<Reply> {
   const { deps, reads } = commandDeps;
   if (parsed.action.kind === "read" && refused.person !== null) {
     reads.note(refused.person, parsed.action.name, refused.input.origin.channelId, "refused");
-    return refusal(said);
+    return refusal(reason);
   }
-  const command = recordedCommand(parsed, said, question !== undefined);
-  const asked = question === undefined ? {} : { question: recordedQuestion(question) };
+  const command = recordedCommand(parsed, reason, question !== undefined);
+  const questionDetails = question === undefined ? {} : { question: recordedQuestion(question) };
   const privacy = await privacyDetails(deps, parsed, refused.input.origin.channelId);
-  const details = { command, refusal: said.code, says: said.message, userId: refused.userId, ...asked, ...privacy };
+  const details = {
+    command,
+    refusal: reason.code,
+    says: reason.message,
+    userId: refused.userId,
+    ...questionDetails,
+    ...privacy,
+  };
   const event = plainEvent(parsed.action.name === "breakglass" ? "breakglass.refused" : "request.refused", {
     actor: refused.person,
     channel: refused.input.origin.channelId,
@@ -46,14 +53,14 @@ export async function recordedRefusal(
     details,
   });
   // A deployment that waits for a gate is requested again at each poll, with the same key.
-  const gated = said.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
+  const gated = reason.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
   await deps.store.transact(async (tx) => {
     if (!gated || (await isFirst(tx, `gated:${gated}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
   });
-  return refusal(said);
+  return refusal(reason);
 }
 
-/** A verb may know a credential that the audit log's own redaction does not. */
+/** A verb may recognise a credential that the audit log's own redaction does not. */
 function recordedCommand({ action, typed }: Parsed, { code }: Refusal, isPlanned: boolean): string {
   if (code === "contains-credential") return action.name;
   const hidden = Object.entries(typed).map(([key, text]) => [key, action.params[key]?.hide?.(text) ?? text]);

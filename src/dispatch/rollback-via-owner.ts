@@ -39,18 +39,18 @@ interface Planned {
   readonly plan: Plan | Refusal;
 }
 
-/** The plan of any typed change, and the command that it is the plan of. */
+/** Plans any typed change. Returns the plan and the command that it belongs to, which may be the owner's verb. */
 export async function planTyped(planner: Planner, invoked: Invoked, context: RollbackContext): Promise<Planned> {
-  const { target: meant } = invoked.targets;
-  const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
+  const { target } = invoked.targets;
+  const ref = invoked.action.name === verb && target?.kind === "object" ? target.object : null;
   if (ref?.kind.kind === "Rollout") return planForRollout({ planner, invoked, context, ref });
   if (ref !== null) return planForWorkload({ planner, invoked, context, ref });
   return { invoked, plan: await planOf(planner, invoked, context) };
 }
 
 /**
- * By a commit if there can be one that the policy does not deny, and whose side effects don't make it the harder way.
- * Otherwise as if no repository were configured.
+ * Rolls back by a commit if one is possible, the policy does not deny it, and its side effects don't make it harder to
+ * approve. Otherwise it plans as if no repository were configured.
  */
 async function planForWorkload(rollback: Rollback): Promise<Planned> {
   const { planner, invoked, context } = rollback;
@@ -58,12 +58,12 @@ async function planForWorkload(rollback: Rollback): Promise<Planned> {
   const isCommit = isRefusal(plan) ? plan.isOfCommit === true : findCommit(plan.changes) !== undefined;
   if (!isCommit) return withoutCommit(rollback, plan);
   const committed = await toLastHealthy(rollback, plan);
-  const prospect = await prospectIn(rollback, committed);
+  const prospect = await assess(rollback, committed);
   if (!isRefusal(prospect) && prospect.burden === null) return committed;
   const direct = withOwner(context, "cluster");
   const other = await withoutCommit({ ...rollback, context: direct }, await planOf(planner, invoked, direct));
   if (!isRefusal(prospect)) {
-    const otherwise = await prospectIn(rollback, other);
+    const otherwise = await assess(rollback, other);
     if (isRefusal(otherwise) || !isHarder(prospect, otherwise)) return committed;
   }
   const why = `No commit: ${isRefusal(prospect) ? prospect.message : `${prospect.burden}, and the policy asks more for that.`}`;
@@ -122,30 +122,30 @@ async function planForRollout(rollback: Rollback): Promise<Planned> {
 
 async function planForOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Planned> {
   const { planner, invoked, context, ref } = rollback;
-  const way = await chooseRoute(clustersOf(rollback), ref);
+  const route = await chooseRoute(clustersOf(rollback), ref);
   const { to } = invoked.invocation.args;
-  // --to counts the workload's own revisions. Of those an owner knows only the previous one, which a diagnosis offers.
-  const isPlain = to !== undefined && !(way?.isOnlyWay === true && (await isPrevious(rollback, Number(to))));
-  if (way === null || isPlain) return { invoked, plan: plain };
+  // --to counts the workload's own revisions. An owner can go back only to the previous one, which a diagnosis offers.
+  const isPlain = to !== undefined && !(route?.isOnlyWay === true && (await isPrevious(rollback, Number(to))));
+  if (route === null || isPlain) return { invoked, plan: plain };
   const fallBack = (why: string): Planned => ({
     invoked,
     plan: isRefusal(plain)
       ? { ...plain, message: `${plain.message} ${why}` }
       : { ...plain, notes: [`Only the workload is rolled back. ${why}`, ...plain.notes] },
   });
-  if (way.command === null) return fallBack(way.because);
-  // The policy hears what the plain rollback would do, also where the owner would revert that.
+  if (route.command === null) return fallBack(route.because);
+  // The policy is asked about what the plain rollback would do, even if the owner would revert that.
   const simulated = isRefusal(plain)
     ? await planOf(planner, invoked, { ...context, commandContext: { ...context.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
   const about = aboutPlan(simulated, placeContext(planner.deps));
-  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, way, about);
-  // A step that opens the owner's way is better than a rollback that the owner reverts.
-  const step = way.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
+  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, route, about);
+  // Offering a step that unblocks the owner's route is better than a rollback that the owner reverts.
+  const step = route.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
   const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
-  return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
+  return obstacle === null ? other : fallBack(`${route.because} The bot can't go through it: ${obstacle}`);
 }
 
 async function isPrevious(rollback: Rollback, revision: number): Promise<boolean> {
@@ -163,9 +163,9 @@ async function chooseRoute(clusters: Clusters, ref: ObjectRef): Promise<Rollback
   if (claim === undefined) return helmRollbackRoute(live.object, ref);
   const app = await provenOwner(cluster, claim, ref);
   // A label is only a guess: Argo CD may have handed the workload over to Helm.
-  const ofHelm =
+  const helmRoute =
     claim.otherwise !== undefined && (app === null || isRefusal(app)) && helmRollbackRoute(live.object, ref);
-  if (ofHelm) return ofHelm;
+  if (helmRoute) return helmRoute;
   if (isRefusal(app)) return { command: null, because: `Its owner can't be read: ${app.message}` };
   return app && appRollbackRoute(live.object, app.object, app.ref);
 }
@@ -191,7 +191,7 @@ async function planThrough(
   const { invoked: typed } = rollback;
   const { invoked, plan } = await planCommand(rollback, command ?? "");
   if (isRefusal(plan)) return { invoked, plan };
-  // The card shows no notes, so the title says which way it is.
+  // The card shows no notes, so the title names the route.
   const title = `Rollback of ${rollback.ref.name} by ${invoked.action.name}: ${plan.title}`;
   const notes = [because, ...plan.notes];
   return {
@@ -212,11 +212,11 @@ function checkCoversWorkload(ref: ObjectRef, { plan }: Planned): string | null {
     : `Revision ${release.base} has the same pod template for ${ref.name}.`;
 }
 
-const prospectIn = ({ planner, context }: Rollback, planned: Planned) =>
+const assess = ({ planner, context }: Rollback, planned: Planned) =>
   assessPlan(planner.deps, planned, context.commandContext);
 
-/** A policy that only knows `rollback` keeps the plain way. */
+/** If the policy allows only `rollback`, the owner's verb is refused and the plain rollback is used. */
 async function refusalReason(rollback: Rollback, planned: Planned): Promise<string | null> {
-  const prospect = await prospectIn(rollback, planned);
+  const prospect = await assess(rollback, planned);
   return isRefusal(prospect) ? prospect.message : null;
 }

@@ -10,16 +10,16 @@ import type { Parsed } from "./parse/parsed.ts";
 import { timeInReason } from "./parse/reason-time.ts";
 import { findTimes } from "./parse/times.ts";
 
-interface Asked {
+interface CommandSource {
   readonly input: CommandInput;
   readonly person: Person;
 }
 
-/** The words with which an incident is closed or reopened are its reason. */
+/** The text with which an incident is resolved, mitigated or reopened counts as its reason. */
 const isReason = ({ name, params }: Parsed["action"], key: string): boolean =>
   params[key]?.usage.endsWith("REASON") || (key === "text" && /^incident (?:resolve|mitigate|reopen)$/.test(name));
 
-/** The reason, wherever the verb keeps it, and the command with another in its place. */
+/** Returns the reason, wherever the verb keeps it, and a function that builds the command with another reason. */
 function splitReason(parsed: Parsed): readonly [reason: string | null, (cause: string | null) => Parsed] {
   const key = Object.keys(parsed.typed).find((name) => isReason(parsed.action, name));
   if (key === undefined) return [parsed.reason, (reason) => ({ ...parsed, reason })];
@@ -34,10 +34,10 @@ function splitReason(parsed: Parsed): readonly [reason: string | null, (cause: s
   return [parseReason(text.slice(terms.length)), withCause];
 }
 
-/** A stop must not be held up by words that don't put it off: “not today” is about the request that is cancelled. */
+/** A stop must not be refused for words that don't postpone it: “not today” is about the request that is cancelled. */
 function isStopForNow({ name }: Parsed["action"], when: string): boolean {
   if (name === "cancel") return /^(?:not|wait|only)\b/i.test(when);
-  // These last for a time of their own, and “during the sale” says what it is for.
+  // These verbs have their own duration, and “during the sale” says what they are for.
   if (name === "freeze" || name === "silence") return /^(?:during|while|until|till?)\b/i.test(when);
   return name === "halt" && findTimes(when).every(({ kind }) => kind === "end" || kind === "other");
 }
@@ -46,7 +46,7 @@ function isStopForNow({ name }: Parsed["action"], when: string): boolean {
 export async function checkReason(
   deps: Pick<Deps, "features" | "clock">,
   parsed: Parsed,
-  { input, person }: Asked,
+  { input, person }: CommandSource,
 ): Promise<Refusal | null> {
   const { action, typed } = parsed;
   const saysWhen = "when" in action.params || (action.params.from?.usage === "TIME" && "from" in typed);

@@ -1,4 +1,4 @@
-// Refuses a line that begins with no verb, and names the verb that has its meaning. It offers no button.
+// Refuses a line that does not begin with a verb, and suggests the verb that was probably meant. It offers no button.
 // People in Slack get more: dispatch goes on to read the line as a phrase.
 
 import { type Refusal, refuse } from "../../core/refusal.ts";

@@ -24,8 +24,8 @@ export function needsTarget(incomplete: Incomplete, key: string, refusal: Refusa
     const [first = "", param] = Object.entries(action.params)[0] ?? [];
     const word = param?.place === "word" && typed[first] !== undefined ? param.read(typed[first]) : null;
     if (isRefusal(word)) return word;
-    const what = `${action.name} needs a target (${action.params[key]?.summary ?? ""}).`;
-    return refuse("missing-argument", what, exampleText(incomplete));
+    const message = `${action.name} needs a target (${action.params[key]?.summary ?? ""}).`;
+    return refuse("missing-argument", message, exampleText(incomplete));
   }
   if (text === undefined) return refusal;
   const withName = `Type ${wholeCommand(incomplete, { [key]: `${text.replace(/\/$/, "")}/NAME` })}`;
@@ -35,7 +35,7 @@ export function needsTarget(incomplete: Incomplete, key: string, refusal: Refusa
   return refuse("missing-argument", `Which ${text}? ${action.name} needs its name.`, `${withName}. List them: ${list}`);
 }
 
-/** Which word is missing first, or null where none is. */
+/** Names the first missing argument, or returns null if none is missing. */
 export function formatMissingArgument({ action, typed }: Incomplete): string | null {
   const [, missing] =
     Object.entries(action.params).find(([key, param]) => isNeeded(param) && (typed[key] ?? "") === "") ?? [];
@@ -46,7 +46,7 @@ export function exampleText(incomplete: Incomplete): string {
   const { action, typed, cluster, namespace } = incomplete;
   const [example] = action.examples;
   const isBare = Object.keys(typed).length === 0 && cluster === null && namespace === null;
-  // Where nothing was typed, an example that is whole: `metrics errors` alone would be refused again.
+  // If no argument was typed, show a complete example: `metrics errors` alone would be refused again.
   return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(incomplete)}`;
 }
 
@@ -56,7 +56,7 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   const wrong = Object.entries(action.params).filter(
     ([key, { place, read }]) => place !== "target" && typed[key] !== undefined && isRefusal(read(typed[key])),
   );
-  // A fixed example or the usage gives way to the person's command, where that has more than the wrong word.
+  // The person's own command replaces a fixed example or the usage, if it holds more than the wrong word.
   const saysMore =
     Object.keys(typed).length > wrong.length || incomplete.cluster !== null || incomplete.namespace !== null;
   const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;

@@ -18,9 +18,9 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
   const old = new Map(before.changes.map((change) => [changeName(change), change]));
   for (const change of after.changes) {
     const name = changeName(change);
-    const known = old.get(name);
-    if (known === undefined) lines.push(`${name} would be changed too`);
-    else lines.push(...otherwise(known, change).map((line) => `${name} ${line}`));
+    const previous = old.get(name);
+    if (previous === undefined) lines.push(`${name} would be changed too`);
+    else lines.push(...changeDifferences(previous, change).map((line) => `${name} ${line}`));
     old.delete(name);
   }
   for (const name of old.keys()) lines.push(`${name} would not be changed any more`);
@@ -31,8 +31,8 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
     : [...lines.slice(0, maxLines), `and ${lines.length - maxLines} more lines; the new card has the whole diff`];
 }
 
-/** The same object, or setting, changed in another way. */
-function otherwise(before: PlannedChange, after: PlannedChange): readonly string[] {
+/** Describes how two changes of the same object or setting differ. */
+function changeDifferences(before: PlannedChange, after: PlannedChange): readonly string[] {
   const [was, is] = [changeView(before), changeView(after)];
   const [then, now] = [was.lines(), is.lines()];
   const fields = new Set(now.map(changedField));
@@ -84,10 +84,10 @@ export function planDrift(before: Plan, after: Plan): readonly string[] {
     // If a plan was made before its objects were redacted, its values are not known to be harmless.
     const hides = change.shown !== undefined || again.shown !== undefined;
     const then = changeSides({ ...change, shown: { before: change.before, after: again.before } });
-    return fieldDifferences(then.before, then.after).map((one) =>
+    return fieldDifferences(then.before, then.after).map((field) =>
       hides
-        ? `${changeName(change)} ${one.path} changed`
-        : `${changeName(change)} ${one.path}: ${briefValue(one.before)} → ${briefValue(one.after)}`,
+        ? `${changeName(change)} ${field.path} changed`
+        : `${changeName(change)} ${field.path}: ${briefValue(field.before)} → ${briefValue(field.after)}`,
     );
   });
 }

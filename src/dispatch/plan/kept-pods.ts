@@ -14,7 +14,7 @@ import { isSameNormalized } from "../../kubernetes/normalise.ts";
 
 const rolled: ReadonlySet<string> = new Set(["Deployment", "StatefulSet"]);
 
-/** `after` as the dry run gave it, with its status. Nothing where it is not known: then every pod counts as replaced. */
+/** `after` is the dry run's result, with its status. If the counts are unknown, none are returned and all pods count as replaced. */
 export async function countKeptPods(
   clusters: Clusters,
   { object, operation, before }: ObjectChange,
@@ -32,7 +32,7 @@ export async function countKeptPods(
   return staying === 0 ? {} : { pods: { staying, replaced: ready - staying } };
 }
 
-/** Without the disruption budgets of workloads that lose no ready pod. */
+/** Drops the disruption budget risks of workloads that lose no ready pod. */
 export function withoutSparedBudgets(
   risks: readonly RiskFact[],
   changes: readonly PlannedChange[],

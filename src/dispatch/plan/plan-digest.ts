@@ -25,11 +25,11 @@ export interface Meaning {
 }
 
 /**
- * Covers the verb and its schema; per object its cluster with its identity, kind, namespace, name and uid, the exact call, and
- * every field that changes with its value before and after; of an effect the system with its address, and all that is sent; the kinds of risk fact, and of fields that are taken over which and
- * whose; how it is verified; what follows; its planned start; of access that is given, to whom, for how long, and the role's
- * rules. Status, resourceVersion,
- * generation and fields that do not change are outside. Secret values enter as HMAC-SHA-256 under the request's key.
+ * Covers the verb and its schema, the goals, the follow-up, the planned start and the kinds of risk (for fields that are taken
+ * over, also which and whose). For an object: its cluster's identity, kind, namespace, name, uid, the exact call, and each
+ * changed field with its old and new value. For an effect: the system's address and all that is sent. For access: who gets
+ * it, for how long, and the role's rules. Status, resourceVersion, generation and unchanged fields are left out.
+ * Secret values enter as HMAC-SHA-256 under the request's key.
  */
 export function planDigest(plan: Meaning, key: string, identities: Identities): Digest {
   return digestOf({
@@ -37,7 +37,7 @@ export function planDigest(plan: Meaning, key: string, identities: Identities): 
     schema: plan.schema,
     changes: plan.changes.map((change) => changeView(change).content({ key, identities })),
     goals: plan.goals.map((goal) => goalContent(goal, plan.changes, identities)),
-    risks: [...new Set(plan.risks.filter(isMeaning).map(riskContent))].sort(),
+    risks: [...new Set(plan.risks.filter(entersDigest).map(riskContent))].sort(),
     followUp:
       plan.followUp === null ? null : { verb: plan.followUp.verb, args: hmacTextValues(plan.followUp.args, key) },
     ...(plan.end === undefined ? {} : { end: plan.end }),
@@ -53,7 +53,7 @@ function accessContent({ kind, grant, role, beneficiary, credential, lengthMs, r
 }
 
 /** Unlike the other facts of the catalogue, these come from fields that the plan may leave as they are. */
-const ofPods: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "host-path", "host-namespace"]);
+const podRiskKinds: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "host-path", "host-namespace"]);
 
 /**
  * Decides which risks enter the digest. Catalogue risks follow from what the digest already covers, and the catalogue
@@ -61,9 +61,9 @@ const ofPods: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "host-p
  * Whether a disruption budget blocks depends on which pods are ready, which changes by itself. What is known against a
  * revision depends on what is still stored and who may read it, and the revision itself is in the digest.
  */
-function isMeaning({ kind, level, catalogued }: RiskFact): boolean {
+function entersDigest({ kind, level, catalogued }: RiskFact): boolean {
   if (kind === "pdb-blocks" || kind === "bad-revision") return false;
-  return catalogued !== true || level === "high" || ofPods.has(kind);
+  return catalogued !== true || level === "high" || podRiskKinds.has(kind);
 }
 
 /** Which fields are taken from whom is part of the approval. The wording of other risks may change by itself. */
@@ -74,7 +74,7 @@ export function riskContent(risk: RiskFact): string {
 function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: Identities): Json {
   if (goal.kind === "setting" || goal.kind === "procedure") return { ...goal };
   if (goal.kind === "commit")
-    return { kind: goal.kind, afterwards: goal.afterwards.map((one) => goalContent(one, changes, identities)) };
+    return { kind: goal.kind, afterwards: goal.afterwards.map((next) => goalContent(next, changes, identities)) };
   if (goal.kind === "effect") return effectGoalContent(goal, changes);
   const object = identityFields(goal.object, identities);
   // Leaves out the groups: they come from the IdP, and may differ at execution.

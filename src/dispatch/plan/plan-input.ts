@@ -8,7 +8,7 @@ export interface PlanInput {
   readonly action: AnyAction;
   /** The arguments as the action's own params parsed them, with targets resolved. */
   readonly args: unknown;
-  /** As it was typed. No edit goes through Helm without it. */
+  /** The command as it was typed. Edits can go through Helm only if this is set. */
   readonly invocation?: Invocation;
   readonly commandContext: CommandContext;
   /** The request's key. Secret values enter the digest as HMACs under it. */

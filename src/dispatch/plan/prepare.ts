@@ -38,8 +38,8 @@ export type { PlanInput };
 type PlanContext = Pick<Deps, "config" | "spans" | "effects">;
 
 /**
- * The same world, arguments and request time give the same plan, whoever computes it: Slack, the CLI, the executor. The ports
- * are the requester's: rights that the calls take and the requester would lack, even approved, are a refusal here.
+ * The same state, arguments and request time give the same plan in Slack, the CLI and the executor. The ports act as the
+ * requester, so the plan is refused if its calls need rights that the requester would lack even after approval.
  */
 export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const ports = new ReadsOnce().through(given);
@@ -93,7 +93,7 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   if (noToken !== null) return noToken;
   const identities = await readIdentities(deps, ports, draft);
   if (isRefusal(identities)) return identities;
-  const bound = changes.map((change) => boundTo(change, identities));
+  const bound = changes.map((change) => withIdentity(change, identities));
   const { restores = commandContext.restores, ...kept } = draft;
   const whole = complete({ action, draft: kept, changes: bound, key: input.digestKey, identities });
   const plan = await withRestoration(ports.clusters, whole, restores);
@@ -160,10 +160,14 @@ async function readIdentities(
     if (system === null) return noSuchSystem(change.system);
     identities.set(systemKey(change.system), system.identity);
   }
-  const objects = [...objectChanges(changes), ...goals].flatMap((one) => ("object" in one ? [one.object] : []));
+  const objects = [...objectChanges(changes), ...goals].flatMap((item) => ("object" in item ? [item.object] : []));
   const commit = findCommit(changes);
-  const ofCommit = commit === undefined ? [] : commit.apps.map(({ app }) => app);
-  for (const { cluster: name } of [...objects, ...ofCommit, ...changes.filter((change) => change.kind === "release")]) {
+  const commitApps = commit === undefined ? [] : commit.apps.map(({ app }) => app);
+  for (const { cluster: name } of [
+    ...objects,
+    ...commitApps,
+    ...changes.filter((change) => change.kind === "release"),
+  ]) {
     if (identities.has(name)) continue;
     // A commit may write nothing to the cluster, so no write would find out that its app was read in another one.
     const uid = (await clusters.get(name)?.identity(commit && "fresh")) ?? noSuchCluster(name);
@@ -174,7 +178,7 @@ async function readIdentities(
 }
 
 /** The name of a system may lead to another server by the time that the change is made. */
-function boundTo(change: PlannedChange, identities: Identities): PlannedChange {
+function withIdentity(change: PlannedChange, identities: Identities): PlannedChange {
   if (change.kind !== "effect") return change;
   const identity = identities.get(systemKey(change.system));
   return identity === undefined ? change : { ...change, identity };

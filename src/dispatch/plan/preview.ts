@@ -30,7 +30,7 @@ export async function previewAll(
     change.kind === "object" ? preview(context, change) : change,
   );
   const refusal = planned.find(isRefusal);
-  return refusal ?? planned.filter((one): one is PlannedChange => !isRefusal(one));
+  return refusal ?? planned.filter((change): change is PlannedChange => !isRefusal(change));
 }
 
 /**
@@ -43,17 +43,17 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   if (cluster === null) return noSuchCluster(change.object.cluster);
   const allowed = clusterConfig(context, change.object.cluster)?.unstablePaths ?? [];
   const dryRun = () => cluster.preview(change.call);
-  const [first, beside] = await Promise.all([dryRun(), isApproved || allowed.length > 0 ? dryRun() : undefined]);
+  const [first, concurrent] = await Promise.all([dryRun(), isApproved || allowed.length > 0 ? dryRun() : undefined]);
   // The dry run needs the same rights as the call. The review only says which one is missing, and who can give it.
   if (isRefusal(first)) return (first.code === "cluster-forbids" ? await cluster.mayWrite(change.call) : null) ?? first;
-  if (isRefusal(beside)) return beside;
+  if (isRefusal(concurrent)) return concurrent;
   if (change.operation === "delete" || first === null) return { ...change, after: null };
   const after = normalizeForChange(change, first);
-  const second = beside === undefined && hasServerValues(change, after) ? await dryRun() : beside;
+  const second = concurrent === undefined && hasServerValues(change, after) ? await dryRun() : concurrent;
   if (isRefusal(second)) return second;
   if (second === null) return { ...change, after: null };
   const again = second === undefined ? after : normalizeForChange(change, second);
-  const unstable = again === after ? [] : fieldDifferences(after, again).map((one) => one.path);
+  const unstable = again === after ? [] : fieldDifferences(after, again).map((field) => field.path);
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   const steady = unstable.length === 0 ? after : withoutPaths(after, again, change.before);

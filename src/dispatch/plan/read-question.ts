@@ -10,14 +10,14 @@ import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { base, known, type QuestionContext, type QuestionDeps } from "./question.ts";
 
-/** `looked` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
+/** `declared` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
 export function questionOfRead(
   clusters: Clusters,
   invoked: Invoked,
-  asked: QuestionContext,
-  looked: readonly (Target | SystemPlace)[] | null = null,
+  context: QuestionContext,
+  declared: readonly (Target | SystemPlace)[] | null = null,
 ): Question {
-  const targets = looked ?? Object.values(invoked.targets);
+  const targets = declared ?? Object.values(invoked.targets);
   const named = targets.flatMap((target) =>
     target.kind === "system" ? systemPlaces(clusters, target) : resolvePlaces(clusters, target),
   );
@@ -29,7 +29,7 @@ export function questionOfRead(
           clusters,
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
-  return toQuestion({ ...base(invoked, asked), beneficiary: null, places, risks: [] });
+  return toQuestion({ ...base(invoked, context), beneficiary: null, places, risks: [] });
 }
 
 function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
@@ -47,9 +47,9 @@ export function inSystem(system: string, { cluster, environment }: Pick<Place, "
 export async function questionOfImmediate(
   { clusters, people }: QuestionDeps,
   invoked: Invoked,
-  asked: QuestionContext,
+  context: QuestionContext,
 ): Promise<Question | Refusal> {
-  const question = questionOfRead(clusters, invoked, asked);
+  const question = questionOfRead(clusters, invoked, context);
   const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
   if (to === undefined || !/^[UW][A-Z0-9]+$/.test(to)) return question;
   const beneficiary = await known(people, to);

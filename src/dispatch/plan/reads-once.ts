@@ -22,8 +22,8 @@ export class ReadsOnce {
 
   /** The resourceVersion that the planning saw; empty if it did not read or find the object. */
   async versionOf(object: Locator): Promise<string> {
-    const seen = await this.#objects.get(readKey(object.cluster, object));
-    return isRefusal(seen) ? "" : textAt(seen, "metadata", "resourceVersion");
+    const cached = await this.#objects.get(readKey(object.cluster, object));
+    return isRefusal(cached) ? "" : textAt(cached, "metadata", "resourceVersion");
   }
 
   read(cluster: Cluster, object: Locator, name: string = object.cluster): ReturnType<Cluster["read"]> {
@@ -48,14 +48,14 @@ const readKey = (cluster: string, object: Locator): string => `${cluster} ${path
 /** Each view of a cluster learns the values that it must hide by reading them itself. */
 const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";
 
-/** A refusal may be over by the next time. */
-function once<T>(known: Map<string, Promise<T>>, key: string, ask: () => Promise<T>): Promise<T> {
+/** Caches the answer, unless it is a refusal: the next call may succeed. */
+function once<T>(cache: Map<string, Promise<T>>, key: string, ask: () => Promise<T>): Promise<T> {
   const answer =
-    known.get(key) ??
+    cache.get(key) ??
     ask().then((found) => {
-      if (isRefusal(found)) known.delete(key);
+      if (isRefusal(found)) cache.delete(key);
       return found;
     });
-  known.set(key, answer);
+  cache.set(key, answer);
   return answer;
 }

@@ -22,15 +22,15 @@ import { changesTemplate, restoredByHelm } from "./restored-by-helm.ts";
 
 const podTemplate = (object: Json | undefined): JsonObject => mapAt(object, "spec", "template");
 
-/** Any other plan is returned as it is, without a call. */
+/** A plan that is not a rollback is returned unchanged, without a call. */
 export async function withRestoration(clusters: Clusters, plan: Plan, restores: Restores | undefined): Promise<Plan> {
   const release = releaseIn(plan.changes);
   if (release?.action === "rollback") {
-    const each = await mapConcurrently(release.objects.filter(changesTemplate), 8, (change) =>
+    const workloads = await mapConcurrently(release.objects.filter(changesTemplate), 8, (change) =>
       restoredByHelm(clusters, change, { base: release.base, restores }),
     );
-    const ranBefore = Object.fromEntries(each.map(({ name, images }) => [name, images]));
-    const lines = each.flatMap((one) => one.lines);
+    const ranBefore = Object.fromEntries(workloads.map(({ name, images }) => [name, images]));
+    const lines = workloads.flatMap((workload) => workload.lines);
     return { ...plan, ...storedRestoration(restores), ranBefore, ...(lines.length > 0 && { notRestored: lines }) };
   }
   if (restores === undefined) return plan;
@@ -56,11 +56,11 @@ const storedRestoration = (restores: Restores | undefined): Pick<Plan, "restored
 
 /** null where the plan has no preview of the workload. A commit outlasts a direct change that comes before it. */
 function resultingTemplate({ changes }: Plan, restores: Restores): JsonObject | null {
-  const isIt = ({ object }: PreviewedChange): boolean => fullName(object) === fullName(restores.object);
+  const isWorkload = ({ object }: PreviewedChange): boolean => fullName(object) === fullName(restores.object);
   const commit = findCommit(changes);
-  const own = commit?.objects.find(isIt) ?? objectChanges(changes).find(isIt);
+  const own = commit?.objects.find(isWorkload) ?? objectChanges(changes).find(isWorkload);
   if (own === undefined) return null;
-  const waiting = commit?.waiting.objects.find(isIt);
+  const waiting = commit?.waiting.objects.find(isWorkload);
   if (waiting === undefined) return podTemplate(own.after);
   // The commit is made on top of those that wait.
   return podTemplate(mergeValue(waiting.after, own.before, own.after));
@@ -75,10 +75,10 @@ async function leftBySync(clusters: Clusters, { object, template }: Restores): P
     templateDifferences(podTemplate(onlyOwned(live.object, mapAt(entry, "fieldsV1"))), template).flatMap(
       ({ path, before }) => (before === undefined ? [] : [path]),
     );
-  const ofArgo = entries.filter((entry) => textAt(entry, "manager") === argoManager).flatMap(pathsOf);
-  const ofAny = entries.flatMap(pathsOf);
+  const argoPaths = entries.filter((entry) => textAt(entry, "manager") === argoManager).flatMap(pathsOf);
+  const managedPaths = entries.flatMap(pathsOf);
   return templateDifferences(podTemplate(live.object), template).filter(
-    ({ path }) => ofAny.includes(path) && !ofArgo.includes(path),
+    ({ path }) => managedPaths.includes(path) && !argoPaths.includes(path),
   );
 }
 

@@ -1,4 +1,4 @@
-// Works out what a Helm rollback leaves in one workload's pod template. Helm keeps what no manifest of its sets.
+// Works out what a Helm rollback leaves in one workload's pod template. Helm keeps the fields that none of its manifests sets.
 
 import { mergePatch, patchChange } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, mapAt } from "../../core/json/json.ts";
@@ -15,7 +15,7 @@ import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { notRestoredLines, templateDifferences } from "../../kubernetes/not-restored.ts";
 import { mergeValue } from "../../kubernetes/three-way-merge.ts";
 
-interface Found {
+interface WorkloadRestoration {
   readonly name: string;
   /** The images of its revisions. */
   readonly images: readonly string[];
@@ -32,23 +32,25 @@ export async function restoredByHelm(
   clusters: Clusters,
   { object, before, after }: PreviewedChange,
   { base, restores }: { readonly base: number; readonly restores: Restores | undefined },
-): Promise<Found> {
+): Promise<WorkloadRestoration> {
   const name = fullName(object);
   const unknown = [`The bot could not check whether all of the pod template of ${object.name} goes back.`];
   const live = await readLive(clusters, object);
   if (isRefusal(live)) return { name, images: [], lines: unknown };
   const meant = restores !== undefined && fullName(restores.object) === name ? restores : null;
-  const [now, old, next] = [normalizeObject(live.object), before, after].map((one) => at(one, "spec", "template"));
-  const [outcome, wanted, revisions] = await Promise.all([
+  const [now, old, next] = [normalizeObject(live.object), before, after].map((version) =>
+    at(version, "spec", "template"),
+  );
+  const [outcome, expected, revisions] = await Promise.all([
     asStored(clusters, live, mapAt(mergeValue(now, old, next))),
     meant?.template ?? asStored(clusters, live, mapAt(next)),
     listRevisions(clusters, live),
   ]);
   const images = isRefusal(revisions) ? [] : [...new Set(revisions.flatMap((revision) => revision.images))];
-  if (outcome === null || wanted === null) return { name, images, lines: unknown };
+  if (outcome === null || expected === null) return { name, images, lines: unknown };
   const from =
     meant === null ? `Helm revision ${base} in ${object.name}` : `revision ${meant.revision} of ${object.name}`;
-  return { name, images, lines: notRestoredLines(from, templateDifferences(outcome, wanted)) };
+  return { name, images, lines: notRestoredLines(from, templateDifferences(outcome, expected)) };
 }
 
 /** The server adds its defaults and rewrites quantities, so only its dry runs can be compared. */

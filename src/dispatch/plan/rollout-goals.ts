@@ -96,8 +96,8 @@ async function risksOfRestart(
   const workload = await readReferred(clusters, planned);
   const template = podTemplateOf({ ...planned, workload: isRefusal(workload) ? null : workload });
   const metadata = { ...mapAt(template, "metadata"), name: textAt(planned.object, "spec", "restartAt") };
-  const holding = (one: typeof template) => ({ ...planned.object, spec: { template: one } });
-  return podRisks({ ...change, before: holding(template), after: holding({ ...template, metadata }) });
+  const withTemplate = (podTemplate: typeof template) => ({ ...planned.object, spec: { template: podTemplate } });
+  return podRisks({ ...change, before: withTemplate(template), after: withTemplate({ ...template, metadata }) });
 }
 
 export function restartRisk({ ref, object }: Live): readonly RiskFact[] {

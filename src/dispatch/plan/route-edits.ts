@@ -1,4 +1,4 @@
-// Finds the owner that plans a verb's edits. The cluster is the owner of whatever no other one takes.
+// Finds the owner that plans a verb's edits. If neither Git nor Helm takes them, they go directly to the cluster.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";

@@ -23,14 +23,14 @@ export function simulateChange(
   return { places, ...(implied.length === 0 ? {} : { implied }) };
 }
 
-/** A verb that creates another kind of its target's API group makes that from the target, as a Job from a CronJob. */
+/** If a verb creates another kind in its target's API group, it creates it from the target, like a Job from a CronJob. */
 function madeFrom({ access = [] }: Definition, place: Place): Place | null {
   const kinds = access.flatMap((rule) =>
     "resource" in rule && rule.subresource === undefined && rule.group !== "" && rule.verbs.includes("create")
       ? [singularOf(`${rule.resource}.${rule.group}`)]
       : [],
   );
-  const kind = kinds.find((one) => kindGroup(one) === kindGroup(place.kind));
+  const kind = kinds.find((candidate) => kindGroup(candidate) === kindGroup(place.kind));
   if (place.name === "" || kind === undefined || kinds.includes(place.kind)) return null;
   return { ...place, kind, name: `${place.name}-r-0000000`, operation: "create" };
 }

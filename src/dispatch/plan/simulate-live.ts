@@ -63,7 +63,7 @@ async function placesOfKind(
         `${action?.name} does not work on ${kind.resource}.`,
         `See \`/ops help ${action?.name}\``,
       );
-    // The policy is asked about a list, as of `get`, without its kind.
+    // For a list, as in `get`, the policy's question has no kind.
     const isListed = action?.kind === "read" && spec === undefined;
     const namespace = kind.namespaced || kind.kind === "Namespace" ? place.namespace : null;
     const name = kind.group === "" ? kind.singular : `${kind.singular}.${kind.group}`;
@@ -128,16 +128,16 @@ export async function placesSeen(clusters: Clusters, target: Target): Promise<Pl
   };
 }
 
-/** A catalogue may leave to the cluster what a role holds; its risks follow from that. */
+/** Reads the role's rules from the cluster if the catalogue does not list them. The role's risks follow from its rules. */
 async function withRights(
   clusters: Clusters,
   access: AccessConfig,
   { role: name, target }: { readonly role: string | undefined; readonly target: Target },
 ): Promise<AccessConfig> {
-  const role = access.roles.find((one) => one.name === name);
+  const role = access.roles.find((entry) => entry.name === name);
   const cluster = target.kind === "namespace" || target.kind === "cluster" ? clusters.get(target.cluster) : null;
   if (role === undefined || role.rules !== null || role.bound.kind === "membership" || cluster === null) return access;
   const rules = await boundRules(cluster, role, target.kind === "namespace" ? target.namespace : null);
   if (isRefusal(rules)) return access;
-  return { ...access, roles: access.roles.map((one) => (one === role ? { ...role, rules } : one)) };
+  return { ...access, roles: access.roles.map((entry) => (entry === role ? { ...role, rules } : entry)) };
 }

@@ -21,53 +21,53 @@ export interface SimulationDeps {
 }
 
 /**
- * `asked` holds scopes and objects as people name them. This builds the question that the bot would ask for that verb,
- * be it a read, a grant, a change or a verb without a target.
+ * `input` holds scopes and objects as people name them. This builds the question that the bot would ask for that verb,
+ * whether it is a read, a grant, a change or a verb without a target.
  */
 export function simulateQuestion(
-  simulating: SimulationDeps,
-  { typedWord, ...asked }: Omit<QuestionInput, "verbKind"> & { readonly typedWord?: string },
+  deps: SimulationDeps,
+  { typedWord, ...input }: Omit<QuestionInput, "verbKind"> & { readonly typedWord?: string },
 ): Question {
-  const { waiting, ...others } = asked;
-  const action = simulating.verbs.get(asked.verb);
-  if (action === undefined) throw new Error(`${asked.verb} is no verb`);
-  if (asked.verb !== "breakglass") {
-    const question = simulateVerb(simulating, action, { typed: asked.verb, ...others, verbKind: action.kind });
-    const words = typedWordQuestions([asked.verb, typedWord], question, asked.args);
+  const { waiting, ...others } = input;
+  const action = deps.verbs.get(input.verb);
+  if (action === undefined) throw new Error(`${input.verb} is no verb`);
+  if (input.verb !== "breakglass") {
+    const question = simulateVerb(deps, action, { typed: input.verb, ...others, verbKind: action.kind });
+    const words = typedWordQuestions([input.verb, typedWord], question, input.args);
     return words.length === 0 ? question : { ...question, implied: [...(question.implied ?? []), ...words] };
   }
   // Break-glass has no place of its own. It is decided on the plan of the waiting request.
   if (waiting === undefined) return toQuestion({ ...others, verbKind: action.kind });
-  const plan = simulateQuestion(simulating, { ...others, verb: waiting });
-  return { ...plan, verb: asked.verb, verbKind: action.kind, waiting: plan.verb };
+  const plan = simulateQuestion(deps, { ...others, verb: waiting });
+  return { ...plan, verb: input.verb, verbKind: action.kind, waiting: plan.verb };
 }
 
 function simulateVerb(
   { access, environmentOf }: SimulationDeps,
   action: SimulatedVerb,
-  asked: QuestionInput,
+  input: QuestionInput,
 ): Question {
-  const { verb, places } = asked;
+  const { verb, places } = input;
   if (verb === "grant" || verb === "extend") {
-    const plan = simulateGrant(access, asked);
+    const plan = simulateGrant(access, input);
     const about = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
-    const args = { ...scopeArg(places), ...asked.args };
+    const args = { ...scopeArg(places), ...input.args };
     return toQuestion({
-      ...asked,
+      ...input,
       verb: "grant",
       typed: "grant",
       args,
       places: about.places,
-      risks: [...asked.risks, ...about.risks],
+      risks: [...input.risks, ...about.risks],
     });
   }
   if (verb === "reschedule")
-    return toQuestion({ ...asked, ...placesFor(action, asked), verb: "schedule", typed: "schedule" });
-  const about = { ...placesFor(action, asked), risks: asked.risks };
+    return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
+  const about = { ...placesFor(action, input), risks: input.risks };
   const { implied: _, ...shared } = about;
-  const also = alsoAsked({ action, invocation: asked }, { changes: [] }, shared);
-  const steps = also.map((one) => ({ ...one, typed: verb, args: { ...windowArgs(asked), ...one.args } }));
-  return toQuestion({ ...asked, ...about, ...(steps.length === 0 ? {} : { steps }) });
+  const also = alsoAsked({ action, invocation: input }, { changes: [] }, shared);
+  const steps = also.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
+  return toQuestion({ ...input, ...about, ...(steps.length === 0 ? {} : { steps }) });
 }
 
 /** A window is a freeze of everything else. */
@@ -75,19 +75,19 @@ function windowArgs({ verb, args }: QuestionInput): Question["args"] {
   return verb === "window open" ? { scope: "everything" } : verb === "window close" ? args : {};
 }
 
-function placesFor(action: SimulatedVerb, asked: QuestionInput): Pick<Question, "places" | "implied"> {
-  const { places } = asked;
-  const system = action.system ?? systemNamed(action, asked);
+function placesFor(action: SimulatedVerb, input: QuestionInput): Pick<Question, "places" | "implied"> {
+  const { places } = input;
+  const system = action.system ?? systemNamed(action, input);
   if (system !== undefined) {
     const about = places.length === 0 ? [{ cluster: "", environment: "" }] : places;
     return { places: about.map((place) => inSystem(system, place)) };
   }
   // An access review reads a cluster, but its start changes only the bot.
   if (!hasPlace(action) || action.name === "access review start") return { places: [] };
-  return action.kind === "change" ? simulateChange(action, asked) : { places: places.map(looked) };
+  return action.kind === "change" ? simulateChange(action, input) : { places: places.map(toReadPlace) };
 }
 
-/** `--system jaeger` in no namespace is about all that the system has. */
+/** Without a namespace, `--system jaeger` covers everything in that system. */
 function systemNamed({ asks = [] }: SimulatedVerb, { args, places }: QuestionInput): string | undefined {
   const isWide = args.namespace === undefined && places.every(({ namespace }) => namespace === null);
   return isWide ? asks.find((name) => name === args.system) : undefined;
@@ -99,7 +99,7 @@ function hasPlace({ params }: Pick<SimulatedVerb, "params">): boolean {
 }
 
 /** A read is decided before anything of the object is known. */
-function looked({ operation: _, replicas: __, ...place }: Place): Place {
+function toReadPlace({ operation: _, replicas: __, ...place }: Place): Place {
   return place.name === "" ? place : { ...place, labels: {}, labelsKnown: false };
 }
 

@@ -15,17 +15,19 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
   const temporary = (at: number | undefined) => (at === undefined ? {} : { at });
   const all = steps.flatMap(({ asks, alsoAsks = [], role }): readonly StepQuestion[] => {
     if (asks === null) return [];
-    return [asks, ...alsoAsks].map((one) => ({
-      ...one,
-      args: one.verbKind === "change" ? { ...one.args, ...named } : one.args,
-      ...(one.implied && { implied: one.implied.map((part) => ({ ...part, args: { ...part.args, ...named } })) }),
+    return [asks, ...alsoAsks].map((question) => ({
+      ...question,
+      args: question.verbKind === "change" ? { ...question.args, ...named } : question.args,
+      ...(question.implied && {
+        implied: question.implied.map((part) => ({ ...part, args: { ...part.args, ...named } })),
+      }),
       ...temporary(role === "finally" ? (back ?? first) : first),
     }));
   });
   // Rules about starting a runbook also apply to a schedule that starts it.
   if (runbook !== null) {
-    const risks = [...new Set(all.flatMap((one) => one.risks))];
-    const newRisks = [...new Set(all.flatMap((one) => one.newRisks ?? one.risks))];
+    const risks = [...new Set(all.flatMap((question) => question.risks))];
+    const newRisks = [...new Set(all.flatMap((question) => question.newRisks ?? question.risks))];
     const about = { args: named, places: placesOfSteps(steps), risks, newRisks };
     const start = { verb: "run runbook", args: named };
     const isShorthand = repeat !== null && !/\brun\s+runbook\s/i.test(repeat.command);
@@ -42,7 +44,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
       ...temporary(first),
     });
   }
-  return [...new Map(all.map((one) => [JSON.stringify({ ...one, step: "" }), one])).values()];
+  return [...new Map(all.map((question) => [JSON.stringify({ ...question, step: "" }), question])).values()];
 }
 
 /** The objects that steps name and do not change. */

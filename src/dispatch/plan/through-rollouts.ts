@@ -1,4 +1,4 @@
-// Makes any plan that changes a Deployment name and watch the Argo Rollouts that run its pods.
+// Adds to a plan that changes a Deployment the notes and goals for the Argo Rollouts that run its pods.
 
 import { rolloutGoalsAndNotes } from "../../changes/drafts/rollout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
@@ -19,7 +19,7 @@ import {
 } from "../../kubernetes/live/workload-ref.ts";
 import { asNewlyKnown, restartRisk, withChangedRollouts } from "./rollout-goals.ts";
 
-/** The same draft where it changes neither a Rollout nor a Deployment that one refers to. */
+/** Returns the draft unchanged if it changes neither a Rollout nor a Deployment that a Rollout refers to. */
 export async function throughRollouts(
   clusters: Clusters,
   draft: Draft,
@@ -96,7 +96,7 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
     goals: [
       ...draft.goals.filter((goal) => !isAbout(goal, ref)),
       ...(hasOwnPods(after) ? ordinary.goals : []),
-      ...unfollowed.map((one) => rolloutGoal(one, { after: "template", hash: "", deployment: ref.name })),
+      ...unfollowed.map((rollout) => rolloutGoal(rollout, { after: "template", hash: "", deployment: ref.name })),
     ],
     risks: [...draft.risks, ...(before === null ? [] : restarts)],
     notes: hasOwnPods(after) ? draft.notes : draft.notes.filter((note) => !ordinary.notes.includes(note)),

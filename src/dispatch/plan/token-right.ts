@@ -25,5 +25,5 @@ export async function checkMayCreateToken(
 export function findTokenObject(changes: readonly Change[], kind: string): ObjectRef | undefined {
   return objectChanges(changes)
     .map(({ object }) => object)
-    .find((one) => one.kind.kind === kind);
+    .find((ref) => ref.kind.kind === kind);
 }

@@ -28,7 +28,7 @@ export async function readTypedObjects(
   const values = args as Readonly<Record<string, ObjectRef | undefined>>;
   const unchanged = Object.entries(action.params)
     .flatMap(([key, { target }]) => (target?.scope === "object" ? (values[key] ?? []) : []))
-    // A Rollout whose pods change through the Deployment in its workloadRef.
+    // Also add a Rollout whose pods change through the Deployment in its workloadRef.
     .concat(goals.flatMap((goal) => (goal.kind === "status" && goal.expected.after === "template" ? goal.object : [])))
     .filter((object) => !changed.includes(fullName(object)));
   const typed = new Map(unchanged.map((object) => [fullName(object), object]));
@@ -45,10 +45,10 @@ async function deploymentsBehind(
 ): Promise<readonly TypedObject[]> {
   const all = allObjectChanges(changes);
   const found = all.map(async ({ object: rollout, before, after }): Promise<readonly TypedObject[]> => {
-    const named = at(before ?? after, "spec", "workloadRef");
-    if (!isRollout(rollout) || textAt(named, "kind") !== "Deployment") return [];
+    const workloadRef = at(before ?? after, "spec", "workloadRef");
+    if (!isRollout(rollout) || textAt(workloadRef, "kind") !== "Deployment") return [];
     const kind = { ...rollout.kind, ...deployments };
-    const object = { ...rollout, kind, name: textAt(named, "name"), uid: "" };
+    const object = { ...rollout, kind, name: textAt(workloadRef, "name"), uid: "" };
     if (changed.includes(fullName(object))) return [];
     return [{ ...(await read(clusters, object)), runBy: fullName(rollout) }];
   });

@@ -22,26 +22,26 @@ export async function incidentForCommand(
   channelId: string,
   isRead: boolean,
 ): Promise<IncidentLookup> {
-  const known = lastKnown.get(store) ?? new BoundedMap<string, Incident | null>(maxOngoingIncidents, "clear");
-  lastKnown.set(store, known);
+  const cache = lastKnown.get(store) ?? new BoundedMap<string, Incident | null>(maxOngoingIncidents, "clear");
+  lastKnown.set(store, cache);
   const fresh = store.incidents.inChannel(channelId).then((found) => {
-    known.set(channelId, found);
+    cache.set(channelId, found);
     return { found };
   });
   if (!isRead) return fresh;
-  const stale = (): IncidentLookup => ({ found: known.get(channelId) ?? null, isStale: true });
-  const over = new AbortController();
+  const stale = (): IncidentLookup => ({ found: cache.get(channelId) ?? null, isStale: true });
+  const controller = new AbortController();
   try {
-    return await Promise.race([fresh, clock.wait(timeoutMs, over.signal).then(stale)]);
+    return await Promise.race([fresh, clock.wait(timeoutMs, controller.signal).then(stale)]);
   } catch (error) {
     if (error instanceof StoreUnavailable) return stale();
     throw error;
   } finally {
-    over.abort();
+    controller.abort();
   }
 }
 
-/** The incidents that go on in this channel because Slack refused them their own. They give it no default target and no powers. */
+/** Lists incidents that use this channel because Slack refused to create theirs. They give it no default target or powers. */
 export async function fallbackIncidents(
   { store }: Pick<Deps, "store">,
   channelId: string,
@@ -51,20 +51,20 @@ export async function fallbackIncidents(
 
 /** False while the store does not answer, because answers to reads must not wait for it. */
 export async function hasFallbackIncident(deps: Pick<Deps, "store" | "clock">, channelId: string): Promise<boolean> {
-  const over = new AbortController();
+  const controller = new AbortController();
   try {
-    const late = deps.clock.wait(timeoutMs, over.signal).then(() => []);
+    const late = deps.clock.wait(timeoutMs, controller.signal).then(() => []);
     return (await Promise.race([fallbackIncidents(deps, channelId), late])).length > 0;
   } catch (error) {
     if (error instanceof StoreUnavailable) return false;
     throw error;
   } finally {
-    over.abort();
+    controller.abort();
   }
 }
 
 /** These verbs answer about the requester, or repeat what the channel has already seen. */
-const personal: readonly string[] = [
+const personalVerbs: readonly string[] = [
   "help",
   "whoami",
   "can-i",
@@ -79,4 +79,4 @@ const personal: readonly string[] = [
   "incidents",
 ];
 
-export const isAnsweredToAll = (verb: string): boolean => !personal.includes(verb);
+export const isAnsweredToAll = (verb: string): boolean => !personalVerbs.includes(verb);

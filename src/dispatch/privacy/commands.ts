@@ -13,7 +13,7 @@ import { belongsTo } from "./messages.ts";
 import { returnsRequests } from "./read-ports.ts";
 import { Visibility } from "./visibility.ts";
 
-/** The id of a schedule's run is that of its request with a number. */
+/** The id of a schedule's run is its request's id followed by a number. */
 function findRequestIds(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
   if (!action.needs.some((port) => returnsRequests(deps, port))) return [];
   // Any seven letters can be an id. A read must not wait for the store because of them, and its ports hide the request anyway.
@@ -24,7 +24,7 @@ function findRequestIds(deps: Pick<Deps, "features">, { action, typed }: Parsed)
   );
 }
 
-/** A sentence about the private request that the command names and must not show; else null. */
+/** Returns a sentence about the private request that the command names and must not show, or null if there is none. */
 export async function findHidden(deps: Deps, parsed: Parsed, commandContext: CommandContext): Promise<string | null> {
   const ids = findRequestIds(deps, parsed);
   if (ids.length === 0) return null;
@@ -46,17 +46,19 @@ export function withoutDetails(reply: Reply, verb: string, hidden: string): Repl
 export async function privacyDetails(deps: Deps, parsed: Parsed, channelId: string): Promise<JsonObject> {
   const { incidents } = deps.store;
   // The id of a follow-up begins with that of its incident.
-  const ofFollowUp = parsed.action.needs.includes("followUps") ? /^(.+)\./.exec(parsed.typed.id ?? "")?.[1] : undefined;
-  const named = readIncidentId(parsed.typed.incident ?? ofFollowUp ?? "");
-  const [here, meant, requests] = await Promise.all([
+  const followUpIncident = parsed.action.needs.includes("followUps")
+    ? /^(.+)\./.exec(parsed.typed.id ?? "")?.[1]
+    : undefined;
+  const incidentId = readIncidentId(parsed.typed.incident ?? followUpIncident ?? "");
+  const [here, namedIncident, requests] = await Promise.all([
     incidents.inChannel(channelId),
-    isRefusal(named) ? null : incidents.get(named),
+    isRefusal(incidentId) ? null : incidents.get(incidentId),
     incidents.privateIncidentsFor(findRequestIds(deps, parsed)),
   ]);
-  const incident = [meant, here].find((one) => one?.isPrivate)?.id ?? [...requests.values()][0];
+  const incident = [namedIncident, here].find((candidate) => candidate?.isPrivate)?.id ?? [...requests.values()][0];
   if (incident !== undefined) return { incident, isPrivate: true };
-  // A mistyped id may have meant a private one.
-  return parsed.typed.private !== undefined || (parsed.typed.incident !== undefined && meant === null)
+  // A mistyped id may have been meant for a private incident.
+  return parsed.typed.private !== undefined || (parsed.typed.incident !== undefined && namedIncident === null)
     ? { isPrivate: true }
     : {};
 }

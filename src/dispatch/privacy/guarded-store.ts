@@ -18,22 +18,25 @@ import { isParty } from "./request-incident.ts";
 const maxPublicCached = 10_000;
 
 export function guardedStore(store: Store): Store {
-  const plain = new Set<RequestId>();
-  const noted = <T extends Request | null>(request: T): T => {
-    if (plain.size >= maxPublicCached) plain.clear();
-    if (request !== null && request.incident === undefined) plain.add(request.id);
+  const withoutIncident = new Set<RequestId>();
+  const remember = <T extends Request | null>(request: T): T => {
+    if (withoutIncident.size >= maxPublicCached) withoutIncident.clear();
+    if (request !== null && request.incident === undefined) withoutIncident.add(request.id);
     return request;
   };
   const guarded = (tx: Tx): Tx => ({
     ...tx,
     requests: {
       ...tx.requests,
-      get: (id) => tx.requests.get(id).then(noted),
-      insert: (request) => tx.requests.insert(noted(request)),
+      get: (id) => tx.requests.get(id).then(remember),
+      insert: (request) => tx.requests.insert(remember(request)),
     },
     outbox: {
       ...tx.outbox,
-      put: (one) => (one.request === null || plain.has(one.request) ? tx.outbox.put(one) : put(tx, one, one.request)),
+      put: (message) =>
+        message.request === null || withoutIncident.has(message.request)
+          ? tx.outbox.put(message)
+          : put(tx, message, message.request),
     },
   });
   return { ...store, transact: (work, reads) => store.transact((tx) => work(guarded(tx)), reads) };
@@ -41,14 +44,14 @@ export function guardedStore(store: Store): Store {
 
 async function put(tx: Tx, given: OutboxMessage, id: RequestId): Promise<void> {
   // Its incident may become private at any time, and a held message would then still be posted in public.
-  const { routine: _, ...one } = given;
+  const { routine: _, ...message } = given;
   const incidentId = (await tx.incidents.privateIncidentsFor([id])).get(id);
-  if (incidentId === undefined) return tx.outbox.put(one);
+  if (incidentId === undefined) return tx.outbox.put(message);
   const incident = await tx.incidents.get(incidentId);
   if (incident === null) throw new Error(`${incidentId} of ${id} is not stored`);
   const request = await tx.requests.get(id);
-  for (const each of [...routeMessage(one, incident, request), ...directCopies(one, request)])
-    await tx.outbox.put(each);
+  for (const copy of [...routeMessage(message, incident, request), ...directCopies(message, request)])
+    await tx.outbox.put(copy);
 }
 
 function routeMessage(message: OutboxMessage, incident: Incident, request: Request | null): readonly OutboxMessage[] {
@@ -56,7 +59,7 @@ function routeMessage(message: OutboxMessage, incident: Incident, request: Reque
   const incidentChannel = channelOf(incident);
   if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [message];
   if (!incident.formerChannels.includes(channelId)) return [{ ...message, message: reduceMessage(message, incident) }];
-  // Under its old key, a living message would be updated in its old channel.
+  // Under its old key, a message that the bot keeps updating would be updated in its old channel.
   return incidentChannel === null
     ? []
     : [

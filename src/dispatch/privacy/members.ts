@@ -19,7 +19,7 @@ export async function isMember(
     return people.includes(userId);
   try {
     const members = await incidentChannels.members(room.channelId);
-    // Its follow-ups and its report outlast the channel. `people` then holds the last members.
+    // The incident's follow-ups and report outlast its channel. `people` then holds the last members.
     return isRefusal(members) ? room.isArchived && people.includes(userId) : members.includes(userId);
   } catch (error) {
     if (error instanceof TryLater) return false;

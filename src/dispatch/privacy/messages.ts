@@ -1,4 +1,4 @@
-// The only texts that people outside a private incident see about it.
+// Holds the only texts that people outside a private incident see about it.
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -20,42 +20,42 @@ export function readPorts(
   { visibility, left }: { readonly visibility: Visibility; readonly left: Set<string> },
 ): Ports {
   const { requests, breakGlass, audit } = ports;
-  const own = ({ id }: { readonly id: string }) => id;
-  const parent = ({ request }: { readonly request: string }) => request;
+  const ownId = ({ id }: { readonly id: string }) => id;
+  const requestId = ({ request }: { readonly request: string }) => request;
   const filterHidden = async <T>(
     all: readonly T[],
-    idOf: (one: T) => string,
+    idOf: (item: T) => string,
     isNamed = true,
   ): Promise<readonly T[]> => {
     const hidden = await visibility.hidden(all.map(idOf));
     if (isNamed) for (const [id, incident] of hidden) left.add(`${id} (${incident})`);
-    return all.filter((one) => !hidden.has(idOf(one)));
+    return all.filter((item) => !hidden.has(idOf(item)));
   };
   const one = async <T>(found: T | null, idOf: (one: T) => string): Promise<T | null> =>
     found === null ? null : ((await filterHidden([found], idOf))[0] ?? null);
   const wrap = <K extends keyof Ports>({ privatePorts }: Feature, name: K) =>
     privatePorts?.[name]?.(ports[name], { one, some: filterHidden });
-  const ofFeatures = features.flatMap((feature) =>
+  const featurePorts = features.flatMap((feature) =>
     (Object.keys(feature.privatePorts ?? {}) as (keyof Ports)[]).map((name) => [name, wrap(feature, name)]),
   );
   return {
     ...ports,
-    ...Object.fromEntries(ofFeatures),
+    ...Object.fromEntries(featurePorts),
     requests: {
       ...requests,
-      get: async (id) => one(await requests.get(id), own),
-      pruned: async (id) => one(await requests.pruned(id), own),
+      get: async (id) => one(await requests.get(id), ownId),
+      pruned: async (id) => one(await requests.pruned(id), ownId),
       async list(filter) {
         const all = await requests.list(filter);
         if (all.every(({ incident }) => incident === undefined)) return all;
         // Verbs search past requests for a place or a time, so most of these would not be in the answer anyway.
-        return filterHidden(all, own, filter.states?.includes("done") === false);
+        return filterHidden(all, ownId, filter.states?.includes("done") === false);
       },
     },
     breakGlass: {
       ...breakGlass,
-      reviews: async (limit) => filterHidden(await breakGlass.reviews(limit), parent),
-      reviewsOf: async (id) => filterHidden(await breakGlass.reviewsOf(id), parent),
+      reviews: async (limit) => filterHidden(await breakGlass.reviews(limit), requestId),
+      reviewsOf: async (id) => filterHidden(await breakGlass.reviewsOf(id), requestId),
     },
     audit: { ...audit, search: (question) => audit.search({ ...question, shown: (all) => visibility.records(all) }) },
   };

@@ -4,7 +4,7 @@ import type { IncidentReads } from "../../core/ports/incidents.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import type { Request } from "../../core/records/request.ts";
 
-/** A request of no incident costs no read. */
+/** Reads nothing from the store if the request belongs to no incident. */
 export async function findPrivateIncident(
   from: { readonly incidents: IncidentReads },
   request: { readonly incident?: string | undefined },

@@ -14,7 +14,7 @@ type Reader = Pick<CommandContext, "person" | "channelId" | "isShared">;
 export class Visibility {
   readonly #deps: Pick<Deps, "store" | "incidentChannels">;
   readonly #reader: Reader;
-  readonly #known = new Map<string, Promise<boolean>>();
+  readonly #cache = new Map<string, Promise<boolean>>();
 
   constructor(deps: Pick<Deps, "store" | "incidentChannels">, reader: Reader) {
     this.#deps = deps;
@@ -22,7 +22,7 @@ export class Visibility {
     this.#reader = reader.person.runsAs === undefined ? reader : { ...reader, isShared: true };
   }
 
-  /** Those of the requests that the answer must not show, each with its incident. */
+  /** Returns the requests that the answer must not show, each with its incident. */
   async hidden(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const hidden = new Map<string, string>();
     for (const [id, incident] of await this.#deps.store.incidents.privateIncidentsFor([...new Set(ids)]))
@@ -47,13 +47,13 @@ export class Visibility {
     return channel === null || this.#knows("inChannel", channel);
   }
 
-  #knows(by: "get" | "inChannel", key: string): Promise<boolean> {
+  #knows(lookup: "get" | "inChannel", key: string): Promise<boolean> {
     const knows =
-      this.#known.get(key) ??
-      this.#deps.store.incidents[by](key).then(async (found) =>
+      this.#cache.get(key) ??
+      this.#deps.store.incidents[lookup](key).then(async (found) =>
         found === null ? !(await this.#deps.store.incidents.wasPrivate(key)) : mayKnow(this.#deps, found, this.#reader),
       );
-    this.#known.set(key, knows);
+    this.#cache.set(key, knows);
     return knows;
   }
 

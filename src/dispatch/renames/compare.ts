@@ -3,7 +3,7 @@ import type { KnownCluster } from "../../core/records/known-clusters.ts";
 
 export type ClusterChange = { readonly from: KnownCluster } & (
   | { readonly kind: "renamed" | "environment"; readonly to: KnownCluster }
-  /** It keeps its name, and is also accepted under this one. */
+  /** The cluster keeps its name, and is also accepted under the name in `to`. */
   | { readonly kind: "second-name"; readonly to: KnownCluster }
   /** Its name now means another cluster, and it has no other name. */
   | { readonly kind: "replaced"; readonly to: KnownCluster }
@@ -11,7 +11,7 @@ export type ClusterChange = { readonly from: KnownCluster } & (
   | { readonly kind: "removed"; readonly candidates: readonly KnownCluster[] }
 );
 
-/** `after` has only configured clusters. One that `before` already has as removed is no change until it is back. */
+/** `after` has only configured clusters. A cluster that `before` marks as removed is not reported again until it is back. */
 export function compareClusters(
   before: readonly KnownCluster[],
   after: readonly KnownCluster[],

@@ -17,7 +17,7 @@ export interface AffectedRecords {
 }
 
 export interface Description extends ClusterChangeText {
-  /** Something ends, or may. */
+  /** Whether something ends, or may end, because of the change. */
   readonly hasLoss: boolean;
 }
 
@@ -28,7 +28,7 @@ export function describeChange(change: ClusterChange, affected: AffectedRecords)
   const lost = losses.flat();
   if (lost.length === 0 && change.kind !== "renamed" && change.kind !== "removed") return null;
   const ending =
-    change.kind === "removed" ? held.filter(isLocal) : held.filter((one) => !keeps(change, one, change.to));
+    change.kind === "removed" ? held.filter(isLocal) : held.filter((freeze) => !keeps(change, freeze, change.to));
   return {
     message: [opening, ...follows, ...lost].join(" "),
     freezes: ending.map(({ name }) => name),
@@ -44,8 +44,8 @@ interface Parts {
 
 function describeParts(change: ClusterChange, affected: AffectedRecords): Parts {
   const { name, environment } = change.from;
-  const recordsWith = (fate: ClusterRecord["onRename"]) =>
-    affected.records.filter((record) => record.onRename === fate).map(({ what }) => what);
+  const recordsWith = (outcome: ClusterRecord["onRename"]) =>
+    affected.records.filter((record) => record.onRename === outcome).map(({ what }) => what);
   const named = affected.freezes.filter(({ scope }) => scope.clusters.includes(name)).map(freezeText);
   const following = [...named, ...recordsWith("clean-up"), ...recordsWith("follows")];
   const askAgain = list("Approved for the old name, and so ending", recordsWith("ends"));
@@ -111,14 +111,14 @@ function endedFreezes(
   { freezes, source }: AffectedRecords,
   to: KnownCluster,
 ): readonly string[] {
-  const ofPolicy = (section: string, what: string) =>
+  const endedInPolicy = (section: string, what: string) =>
     listAt(source, "policy", section)
-      .filter((one) => selects(toSelector(one), change.from) && !selects(toSelector(one), to))
-      .map((one) => `${what} ${textAt(one, "name")}`);
+      .filter((entry) => selects(toSelector(entry), change.from) && !selects(toSelector(entry), to))
+      .map((entry) => `${what} ${textAt(entry, "name")}`);
   return [
     ...freezes.filter((freeze) => !keeps(change, freeze, to)).map(freezeText),
-    ...ofPolicy("freezes", "the policy's freeze"),
-    ...ofPolicy("rules", "rule"),
+    ...endedInPolicy("freezes", "the policy's freeze"),
+    ...endedInPolicy("rules", "rule"),
   ];
 }
 

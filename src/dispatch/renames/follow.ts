@@ -27,7 +27,7 @@ async function readState({ settings }: Pick<Store, "settings">) {
   // An earlier version stored no list, and its first start on this one may bring a new name.
   const earlier = new Set([...identities.keys(), ...freezes.flatMap(({ scope }) => scope.clusters)]);
   const removed = [...earlier]
-    .filter((name) => !accepted.some((one) => one.name === name))
+    .filter((name) => !accepted.some((cluster) => cluster.name === name))
     .map((name): KnownCluster => ({ name, environment: "", uid: identities.get(name)?.uid ?? "" }));
   return { identities, source, freezes, known, accepted, before: known.length > 0 ? known : [...accepted, ...removed] };
 }
@@ -47,7 +47,7 @@ export async function followRenames(deps: Deps): Promise<void> {
   const keyOf = ({ known, accepted, freezes }: State) => JSON.stringify([known, accepted, freezes]);
   const isStored = await deps.store.transact(async (tx) => {
     if (keyOf(await readState(tx)) !== keyOf(state)) return false;
-    for (const one of described) await appendAudit(tx, buildEvent(one), deps.channels.audit);
+    for (const change of described) await appendAudit(tx, buildEvent(change), deps.channels.audit);
     if (names.size > 0) await renameRecords(deps, tx, (name) => asClusterName(names.get(name) ?? name));
     await tx.settings.set("known-clusters", next);
     return true;
@@ -66,9 +66,9 @@ export async function previewClusterChanges(
   replaced: readonly ReplacedCluster[],
 ): Promise<readonly Description[]> {
   const state = await readState(deps.store);
-  const after = configuredClusters(source, state.identities).map((one) => ({
-    ...one,
-    uid: replaced.find(({ cluster }) => cluster === one.name)?.answered ?? one.uid,
+  const after = configuredClusters(source, state.identities).map((configured) => ({
+    ...configured,
+    uid: replaced.find(({ cluster }) => cluster === configured.name)?.answered ?? configured.uid,
   }));
   return describeAll(deps, compareClusters(state.before, after), { ...state, source });
 }
@@ -96,10 +96,12 @@ function nextKnown(
 ): readonly KnownCluster[] {
   const isRenamed = (name: string) => described.some(({ kind, from }) => kind === "renamed" && from.name === name);
   const removed = before
-    .filter(({ name }) => !accepted.some((one) => one.name === name) && !isRenamed(name))
-    .map((one): KnownCluster => ({ ...one, isRemoved: true }));
+    .filter(({ name }) => !accepted.some((cluster) => cluster.name === name) && !isRenamed(name))
+    .map((cluster): KnownCluster => ({ ...cluster, isRemoved: true }));
   return [...accepted, ...removed].map((cluster) => {
-    const changed = described.filter((one) => (one.kind === "removed" ? one.from : one.to).name === cluster.name);
+    const changed = described.filter(
+      (change) => (change.kind === "removed" ? change.from : change.to).name === cluster.name,
+    );
     const level = changed.some(({ hasLoss }) => hasLoss) ? "warn" : "ok";
     const earlier = before.find(({ name, isRemoved }) => name === cluster.name && isRemoved === cluster.isRemoved);
     if (changed.length > 0)

@@ -31,7 +31,7 @@ export async function listClusterRecords(deps: Deps, cluster: string): Promise<r
   return records;
 }
 
-/** Its digest covers the cluster's name, so its approvals hold for no other name. */
+/** A plan's digest covers the cluster's name, so its approvals are not valid under another name. */
 export function changesCluster({ changes }: Plan, cluster: string): boolean {
   const where = { environmentOf: () => "", clustersOf: () => [] };
   return changes.some((change) =>
@@ -54,7 +54,7 @@ export async function renameRecords(deps: Deps, tx: Tx, rename: Rename): Promise
   for (const feature of deps.features) await feature.clusterRecords?.rename?.(deps, tx, rename);
 }
 
-/** An unreadable list stays as it is. It refuses every change. */
+/** An unreadable list of freezes is left as it is. While it is unreadable, every change is refused. */
 async function renameFreezes({ settings }: Tx, rename: Rename): Promise<void> {
   const moved = readStoredFreezes(await settings.get("freezes"))?.map(
     ({ window, ...freeze }): StoredFreeze => ({

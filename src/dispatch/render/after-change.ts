@@ -27,7 +27,7 @@ function verdictLine({ id, directTo }: Request, verdict: ChangeVerdict, isAtCard
   return message === verdict.says ? message : `${message} Figures: \`/ops request ${id}\``;
 }
 
-/** It requests the undo for whoever presses it. After somebody's later change, it would undo that one too. */
+/** The button requests the undo for whoever presses it. It is hidden after a later change, which it would undo too. */
 export function undoButtons({ id, afterChange, autoUndo }: Request, undoCommand: string | null): readonly Button[] {
   const verdict = afterChange?.verdict;
   if (undoCommand === null || verdict === undefined || verdict.isChangedSince) return [];

@@ -6,17 +6,17 @@ import type { Request } from "../../core/records/request.ts";
 import type { LinkTo } from "./digest.ts";
 
 /** Posted in the card's thread. People to notify are mentioned; the others are named in plain text. */
-export function approvalRequestMessage(request: Request, ringing: Escalation): Message {
-  const { mentioned, named } = ringing;
+export function approvalRequestMessage(request: Request, escalation: Escalation): Message {
+  const { mentioned, named } = escalation;
   const mentions: Text = mentioned.flatMap(({ userId }) => [person(userId), " "]);
   const names = named.length === 0 ? [] : [bold(formatNameList(named.map(({ name }) => name))), " "];
-  const isLater = ringing.ring === 2 || ringing.ring === 3;
+  const isLater = escalation.ring === 2 || escalation.ring === 3;
   const text = `${request.plan.title} (${request.id}) ${isLater ? "still needs" : "needs"} ${request.says}.`;
   return message(text, [
     {
       kind: "text",
       icon: isLater ? "warn" : "wait",
-      text: [...mentions, ...names, `${text} ${formatWhyAsked(ringing)} Open until `, time(request.expiresAt), "."],
+      text: [...mentions, ...names, `${text} ${formatWhyAsked(escalation)} Open until `, time(request.expiresAt), "."],
     },
   ]);
 }

@@ -8,19 +8,19 @@ import { notice } from "../../core/messages/notice.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 
 export function auditLine(record: AuditRecord): Message {
-  const about = record.request === null ? "" : ` ${record.request}`;
+  const requestSuffix = record.request === null ? "" : ` ${record.request}`;
   if (record.details.isPrivate === true)
     return notice("lock", [
       `#${record.seq} ${record.code} · private incident ${textAt(record.details, "incident")}`.trim(),
     ]);
   // A request's other lines are in the thread of its first line, which names it.
   const opens = record.code === "request.created";
-  return message(`#${record.seq} ${record.code}${about}`, [
+  return message(`#${record.seq} ${record.code}${requestSuffix}`, [
     {
       kind: "text",
       text: [
         ...sentence(renderClause(record, new Names())),
-        opens ? about : "",
+        opens ? requestSuffix : "",
         " · ",
         { kind: "code", text: record.code },
         record.outcome === "ok" || record.code.endsWith(record.outcome) ? "" : ` (${record.outcome})`,

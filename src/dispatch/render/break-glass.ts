@@ -24,7 +24,7 @@ export function offerMessage(request: Request, missing: string): Message {
 }
 
 /** Renders the alarm: who, what, why, how dangerous, and how to stop it. Every recipient gets the same text. */
-export function alarmMessage(request: Request, review: Review, untold: readonly string[]): Message {
+export function alarmMessage(request: Request, review: Review, notNotified: readonly string[]): Message {
   const breakGlass = activeBreakGlassUse(request);
   const skipped = breakGlass?.skipped ?? "its approvals";
   const parts: Part[] = [
@@ -62,26 +62,26 @@ export function alarmMessage(request: Request, review: Review, untold: readonly 
         " (or “not-ok”)",
       ],
     },
-    ...notNotifiedParts(untold),
+    ...notNotifiedParts(notNotified),
   ];
   return message(`Break-glass by ${review.by.name}: ${request.plan.title}`, parts);
 }
 
 /** The admin has to fix the policy. Meanwhile a reader may know whom to notify. */
-function notNotifiedParts(untold: readonly string[]): readonly Part[] {
-  if (untold.length === 0) return [];
-  return [{ kind: "text", icon: "warn", text: [formatNotNotified(untold)] }];
+function notNotifiedParts(notNotified: readonly string[]): readonly Part[] {
+  if (notNotified.length === 0) return [];
+  return [{ kind: "text", icon: "warn", text: [formatNotNotified(notNotified)] }];
 }
 
 function formatReviewCount(count: number): string {
   return counted(count, "review");
 }
 
-export function dueMessage(review: Review, how: "reminder" | "overdue"): Message {
+export function dueMessage(review: Review, kind: "reminder" | "overdue"): Message {
   const missing = review.rule.count - review.verdicts.length;
-  const head = how === "overdue" ? "The review of a break-glass is overdue" : "A break-glass still needs its review";
+  const head = kind === "overdue" ? "The review of a break-glass is overdue" : "A break-glass still needs its review";
   return message(`${head}: ${review.request}`, [
-    { kind: "heading", icon: how === "overdue" ? "high" : "wait", text: head },
+    { kind: "heading", icon: kind === "overdue" ? "high" : "wait", text: head },
     {
       kind: "text",
       text: [
@@ -109,12 +109,12 @@ export function dueMessage(review: Review, how: "reminder" | "overdue"): Message
 }
 
 export function reviewedMessage(review: Review): Message {
-  const words = review.state === "ok" ? "was justified" : "was not justified";
-  return message(`Reviewed: the break-glass on ${review.request} ${words}`, [
+  const outcome = review.state === "ok" ? "was justified" : "was not justified";
+  return message(`Reviewed: the break-glass on ${review.request} ${outcome}`, [
     {
       kind: "text",
       icon: review.state === "ok" ? "ok" : "stop",
-      text: [`Reviewed: the break-glass on `, code(review.request), ` ${words}.`],
+      text: [`Reviewed: the break-glass on `, code(review.request), ` ${outcome}.`],
     },
     ...review.verdicts.map(
       (verdict): Part => ({

@@ -27,7 +27,7 @@ const objectsShown = 5;
 export function cardChangeParts(plan: Plan): readonly Piece[] {
   const direct = objectChanges(plan.changes);
   const committed = (findCommit(plan.changes)?.objects ?? []).filter(
-    ({ object }) => !direct.some((one) => fullName(one.object) === fullName(object)),
+    ({ object }) => !direct.some((change) => fullName(change.object) === fullName(object)),
   );
   const objects = [...direct, ...committed];
   const others = plan.changes
@@ -37,8 +37,8 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     ...accessParts(plan),
     ...canaryParts(plan),
     ...(objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined)),
-    ...linesParts(others.filter((one) => one.kind === "lines")),
-    ...others.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
+    ...linesParts(others.filter((content) => content.kind === "lines")),
+    ...others.flatMap((content) => (content.kind === "parts" ? content.parts : [])),
     ...highlightParts(plan),
     // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
@@ -81,7 +81,7 @@ export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): r
   ];
 }
 
-/** Every changed field, as the card has only some. It is shortened only where nothing else could be meant. */
+/** Lists every changed field, since the card shows only some. A path is shortened only where that is unambiguous. */
 export function formLines(change: PlannedChange): ChangeCardContent {
   const whole = changeDisplay(change).card();
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
@@ -126,7 +126,7 @@ function listDifferences(change: PreviewedChange): readonly string[] {
     .map((field) => differenceLine(field, change.object.name));
 }
 
-/** kubectl's own notes, which do nothing: the title says that it is a restart or a rollback. */
+/** These kubectl annotations are left out, because the title already says that it is a restart or a rollback. */
 const bookkeeping = /annotations\["(?:kubernetes\.io\/change-cause|kubectl\.kubernetes\.io\/restartedAt)"\]$/;
 
 const isNote = ({ path }: FieldDifference): boolean => path.startsWith("metadata.");
@@ -141,7 +141,7 @@ function differenceLine({ path, before, after }: FieldDifference, object: string
   return `${name}: ${from} → ${to}`;
 }
 
-/** `spec.template.spec.containers[app].image` as "app image"; of the container that is named like its workload "image". */
+/** Shortens `spec.template.spec.containers[app].image` to "app image", or to "image" if the workload is also named app. */
 function shortPath(path: string, object: string): string {
   const inside = path.replace(/^(spec\.template\.|spec\.)(spec\.)?/, "");
   const [, container, field] = /^(?:initC|c)ontainers\[([^\]]+)\]\.(.+)$/.exec(inside) ?? [];

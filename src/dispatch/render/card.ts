@@ -50,7 +50,7 @@ import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts
 
 export interface CardFacts {
   readonly request: Request;
-  /** null when nobody is waited for. */
+  /** null if the request is not waiting for anybody. */
   readonly approvalStatus: ApprovalStatus | null;
   readonly progress: Progress | null;
   /** The undo as a command to type, when there is one. */
@@ -117,7 +117,7 @@ function openParts(facts: CardFacts): readonly Part[] {
   ];
 }
 
-/** Nobody decides any more, so the remaining risks are left to `request`. For access, only its end is shown. */
+/** Nothing is left to decide, so only `/ops request` shows the remaining risks. For access, only its end is shown. */
 function finishedParts(facts: CardFacts): readonly Part[] {
   const { request } = facts;
   const { plan } = request;
@@ -158,7 +158,7 @@ function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
   return [{ kind: "text", icon: "info", text: commands(`Slack refused the file with the diff. ${where}`) }];
 }
 
-/** An earlier version's card: without buttons, with what changed since. */
+/** Renders the card of an earlier version: it has no buttons, and shows what changed since. */
 export function replacedCard(request: Request, changed: readonly string[]): Message {
   const text = "The plan changed, so votes on this card no longer count. Vote on its new card below.";
   return message(`${request.plan.title}: version ${request.version} is replaced (${request.id})`, [
@@ -201,16 +201,16 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   const denial = denialText(request);
   if (denial !== null) return denial;
   const state = formatState(request).replace(/^(?:is|was) /, "");
-  const words: Text = [bold(sentence(state)), ...plannedStartText(request)];
+  const stateLabel: Text = [bold(sentence(state)), ...plannedStartText(request)];
   // While it runs, the bar shows its progress.
-  const isTold = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
-  if (isTold) return words;
+  const isComplete = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
+  if (isComplete) return stateLabel;
   // "Cancelled by ben" says that it was cancelled.
   const message = saysText(request);
-  return request.says.startsWith(state) ? message : [...words, ...spaced(message)];
+  return request.says.startsWith(state) ? message : [...stateLabel, ...spaced(message)];
 }
 
-/** Where all who can approve were called, the line that says so names them. */
+/** Leaves out the approvers' names if the line about who was called already lists the same people. */
 function withoutCalled(missing: string, request: Request): string {
   const [, needed, names = ""] = /^(.+) \(([^()]+)\)$/.exec(missing) ?? [];
   const called = calledText(request).length === 0 ? [] : (request.called?.people ?? []).map(({ name }) => name);
@@ -225,8 +225,8 @@ function withoutCalled(missing: string, request: Request): string {
 /** Shows what an approval needs in addition to the click, while approvals are open. */
 function demandParts({ requirement, state }: Request): readonly Part[] {
   const isAsked = state === "planned" || state === "pending";
-  const words = isAsked && requirement !== null ? formatApprovalDemands(requirement) : [];
-  return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: commands(words.join(" ")) }];
+  const demands = isAsked && requirement !== null ? formatApprovalDemands(requirement) : [];
+  return demands.length === 0 ? [] : [{ kind: "text", icon: "info", text: commands(demands.join(" ")) }];
 }
 
 function progressParts(request: Request, progress: Progress | null): readonly Part[] {
@@ -273,14 +273,14 @@ const endButtons = (request: Request, undoCommand: string): readonly Button[] =>
   { action: "run-command", label: leavesCommit(request) ? "Plan the revert" : "Plan the undo", value: undoCommand },
 ];
 
-/** Nobody should make a change last that has failed, or that the bot takes back. */
+/** The button makes a change permanent, so it is hidden if the change failed or the bot is undoing it. */
 function offerButtons({ plan: { offer }, state, autoUndo }: Request): readonly Button[] {
   const isUndone = ["requested", "held", "undone"].includes(autoUndo?.state ?? "");
   if (offer === undefined || isUndone || (state !== "pending" && state !== "done")) return [];
   return [{ action: "run-command", label: offer.label, value: offer.command }];
 }
 
-/** A request of its own, for whoever presses it. */
+/** The button creates a separate request for whoever presses it. */
 function deletionButtons({ id }: Request, progress: Progress | null): readonly Button[] {
   const broken = progress?.broken;
   if (broken === undefined) return [];
@@ -288,7 +288,7 @@ function deletionButtons({ id }: Request, progress: Progress | null): readonly B
   return [{ action: "run-command", label: "Plan to delete the broken pod", value }];
 }
 
-/** Until it starts it can be denied, and whoever has voted may take that back: one button for all, on the one card. */
+/** Until a request starts, it can be denied and votes can be withdrawn. Everybody sees the same buttons on the card. */
 function votingButtons(request: Request, value: string): Part {
   const deny: Button = { action: "open-deny", label: "Deny", style: "danger", value };
   const looking: Button = { action: "start-looking", label: "I'm looking", value };
@@ -384,7 +384,7 @@ function resultText(request: Request): Text {
   const access = accessText(request);
   if (access !== null) return [`${formatState(request)}: `, ...access];
   // "Denied by ben" and "Cancelled by ben" name the state themselves.
-  const isStateTold = says.startsWith(formatState(request).replace(/^was /, "")) && alreadyDone === undefined;
-  if (isStateTold) return [`${plan.title}. `, ...(denialText(request) ?? saysText(request))];
+  const namesState = says.startsWith(formatState(request).replace(/^was /, "")) && alreadyDone === undefined;
+  if (namesState) return [`${plan.title}. `, ...(denialText(request) ?? saysText(request))];
   return [`${formatState(request)}: ${plan.title}.`, ...(alreadyDone === undefined ? spaced(saysText(request)) : [])];
 }

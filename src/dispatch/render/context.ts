@@ -39,10 +39,10 @@ export function whyParts(request: Request, { incident, finding }: ShownContext):
   return lines.filter((text) => text.length > 0).map((text) => ({ kind: "text", text }));
 }
 
-/** "@ana for @ben: “it crashes”". Their words come last, so that nothing in them can pass for the bot's. */
+/** Example: "@ana for @ben: “it crashes”". The reason comes last, so that nothing in it can pass for the bot's text. */
 function whoText(request: Request): Text {
   const { requester, reason, beneficiary, authors, tickets = [], version, incident, context } = request;
-  // Its own line says why it runs. The reason is that of the change.
+  // An automatic undo has its own line that says why it runs. Its reason is that of the original change.
   if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester)];
   const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);

@@ -36,7 +36,7 @@ export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Mes
 
 export const isUrgent = ({ called }: Request): boolean => called?.severity !== undefined;
 
-/** Names are plain text here too: whoever asked is not notified by being named. */
+/** Names are plain text, so that the requester is not notified. */
 export function requestLine(request: Request, linkTo: LinkTo): Text {
   const link = linkTo(request.card);
   const severity = request.called?.severity;

@@ -4,7 +4,7 @@ import type { Piece, Step } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 
-/** Empty for other requests, and once the drain has ended: then the card says how. */
+/** Returns nothing for other requests, or once the drain has ended: the card then shows the outcome. */
 export function drainStepParts({ state, plan, execution }: Request): readonly Piece[] {
   if (state !== "executing" && state !== "verifying") return [];
   if (!plan.goals.some(({ kind }) => kind === "drained")) return [];

@@ -6,29 +6,29 @@ import type { Grant } from "../../core/records/access.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
-/** How much more the button asks for; whoever needs another length types it. */
+/** The extension that the button requests. For another length, people type the command. */
 const extendBy = "30m";
 
 export type GrantNews = "active" | "extended" | "ended" | "ends-soon";
 
 export function grantUpdateMessage(grant: Grant, update: GrantNews, leftMs = 0): Message {
-  const what = `${grant.role} in ${grant.where}`;
+  const access = `${grant.role} in ${grant.where}`;
   const until: readonly Span[] = grant.endsAt === null ? [] : [" until ", time(grant.endsAt)];
   switch (update) {
     case "active":
       return holderMessage(
-        `You have ${what}`,
-        [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`],
+        `You have ${access}`,
+        [code(grant.id), ` You have ${access}`, ...until, `. ${usageText(grant)}`],
         grant,
       );
     case "extended":
       return holderMessage(
-        `You have ${what} for longer`,
-        [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`],
+        `You have ${access} for longer`,
+        [code(grant.id), ` You have ${access}`, ...until, `. ${usageText(grant)}`],
         grant,
       );
     case "ends-soon": {
-      const message = `${what} ends in ${formatDuration(Math.max(60_000, Math.round(leftMs / minuteMs) * minuteMs))}`;
+      const message = `${access} ends in ${formatDuration(Math.max(60_000, Math.round(leftMs / minuteMs) * minuteMs))}`;
       return holderMessage(
         message,
         [code(grant.id), ` ${message}, at `, time(grant.endsAt ?? 0), ". To keep it longer, press “Extend”."],
@@ -36,19 +36,23 @@ export function grantUpdateMessage(grant: Grant, update: GrantNews, leftMs = 0):
       );
     }
     case "ended":
-      return message(`${what} has ended`, [
-        { kind: "text", icon: "lock", text: [code(grant.id), ...sentence(` ${what} has ended: ${endedText(grant)}`)] },
+      return message(`${access} has ended`, [
+        {
+          kind: "text",
+          icon: "lock",
+          text: [code(grant.id), ...sentence(` ${access} has ended: ${endedText(grant)}`)],
+        },
       ]);
   }
 }
 
-function howText(grant: Grant): string {
-  const words = {
+function usageText(grant: Grant): string {
+  const texts = {
     token: "To use it, get your kubeconfig: it is shown once.",
     binding: "Use your own kubeconfig.",
     membership: "You are a member until then.",
   } as const;
-  return words[grant.credential];
+  return texts[grant.credential];
 }
 
 function holderMessage(summary: string, text: readonly Span[], grant: Grant): Message {
@@ -63,7 +67,7 @@ export function endedText(grant: Grant): string {
   const { ending } = grant;
   const by = ending === null || ending.by === null ? "" : ` by ${ending.by.name}`;
   const why = ending === null || ending.reason === null ? "" : ` (“${ending.reason}”)`;
-  const words = {
+  const texts = {
     expired: "it expired",
     revoked: `revoked${by}${why}`,
     done: "you ended it",
@@ -72,5 +76,5 @@ export function endedText(grant: Grant): string {
     "not-begun": "it never started",
     incident: "its incident was resolved",
   } as const;
-  return `${words[ending?.how ?? "expired"]}. ${grant.says}`;
+  return `${texts[ending?.how ?? "expired"]}. ${grant.says}`;
 }

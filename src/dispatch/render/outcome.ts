@@ -5,20 +5,22 @@ import { type Piece, type Text, time } from "../../core/messages/message.ts";
 import { activeVotes, type Request, type StepRecord } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
-/** "Ana has read-logs in data on production until 02:47." Null for anything but access that was given. */
+/** Example: "Ana has read-logs in data on production until 02:47." Returns null unless access was given. */
 export function accessText({ state, plan: { access }, accessUntil }: Request): Text | null {
   if (state !== "done" || access === undefined) return null;
-  const [who, what] = [visible(access.beneficiary.name), `${access.role} in ${access.where}`];
+  const [who, grant] = [visible(access.beneficiary.name), `${access.role} in ${access.where}`];
   return accessUntil === undefined
-    ? [`${who} was given ${what}.`]
-    : [`${who} has ${what} until `, time(accessUntil), "."];
+    ? [`${who} was given ${grant}.`]
+    : [`${who} has ${grant} until `, time(accessUntil), "."];
 }
 
-/** "Denied by ben: “not now”". Null for anything but a denial by votes. */
+/** Example: "Denied by ben: “not now”". Returns null unless the request was denied by votes. */
 export function denialText(request: Request): Text | null {
   const denials = request.state === "denied" ? activeVotes(request).filter(({ choice }) => choice === "deny") : [];
-  const each = denials.map(({ voter, reason }) => visible(reason === null ? voter.name : `${voter.name}: “${reason}”`));
-  return each.length === 0 ? null : [`Denied by ${each.join(", and by ")}`];
+  const voters = denials.map(({ voter, reason }) =>
+    visible(reason === null ? voter.name : `${voter.name}: “${reason}”`),
+  );
+  return voters.length === 0 ? null : [`Denied by ${voters.join(", and by ")}`];
 }
 
 /** Returns what was read back, or why it ended. "As written" is left out, because it adds nothing to "verified". */

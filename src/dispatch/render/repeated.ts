@@ -34,19 +34,19 @@ export function askedBeforeMessage(
   ]);
 }
 
-/** Somebody else asked first. Their title and reason are left to their card. */
+/** The reply when somebody else requested it first. Their title and reason are shown only on their card. */
 export function duplicateMessage(
   first: Request,
   { missing, link }: { readonly missing: string; readonly link: string | null },
 ): Message {
   const waits = first.state === "planned" || first.state === "pending";
   const statusText = waits ? `waits for ${missing || "approvals"}` : formatState(first);
-  const asked = `${visible(formatRequester(first.requester))} already asked for this: `;
+  const opening = `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
   const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
-  return message(`${asked}${first.id} ${statusText}`, [
-    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${statusText}. `, ...card, channel, noVote] },
+  return message(`${opening}${first.id} ${statusText}`, [
+    { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}. `, ...card, channel, noVote] },
   ]);
 }
 
@@ -55,17 +55,17 @@ export function sharedRepeatMessage(
   first: Request,
   { isOwn, link }: { readonly isOwn: boolean; readonly link: string | null },
 ): Message {
-  const asked = isOwn
+  const opening = isOwn
     ? "You already requested this: "
     : `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["Its card"] : [{ kind: "link", url: link, text: "Its card" }];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
   const noVote = isOwn ? "" : " Your command is not a vote.";
-  return message(`${asked}${first.id}`, [
+  return message(`${opening}${first.id}`, [
     {
       kind: "text",
       icon: "info",
-      text: [asked, code(first.id), ". ", ...card, " in ", channel, ` shows its state.${noVote}`],
+      text: [opening, code(first.id), ". ", ...card, " in ", channel, ` shows its state.${noVote}`],
     },
   ]);
 }

@@ -60,7 +60,7 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
   return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts, diff);
 }
 
-/** The attached diff has the others. */
+/** Further identifiers are only in the attached diff. */
 const maxIdentifiers = 20;
 
 function identifierParts({ plan, version }: Request): readonly Piece[] {
@@ -77,6 +77,6 @@ function identifierParts({ plan, version }: Request): readonly Piece[] {
 
 /** Shows what an approval needs in addition to the click, before it is given. A denial needs nothing. */
 function demandParts({ requirement }: Request, choice: "approve" | "deny"): readonly Piece[] {
-  const words = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
-  return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: sentence(words.join(" ")) }];
+  const demands = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
+  return demands.length === 0 ? [] : [{ kind: "text", icon: "info", text: sentence(demands.join(" ")) }];
 }

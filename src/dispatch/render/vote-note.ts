@@ -9,7 +9,9 @@ export function voteNoteMessage({ id, plan, requester, votes }: Request): Messag
   const vote = votes.at(-1);
   if (vote === undefined || vote.reason === null || vote.voter.userId === requester.userId) return null;
   const { human, choice, reason } = vote;
-  if (votes.some((one) => one !== vote && one.human === human && one.choice === choice && one.reason === reason))
+  if (
+    votes.some((other) => other !== vote && other.human === human && other.choice === choice && other.reason === reason)
+  )
     return null;
   const voted = `${visible(vote.voter.name)} ${choice === "approve" ? "approved" : "denied"}`;
   // The voter's words come last, so that nothing in them can pass for the bot's.

@@ -4,14 +4,14 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { JobHandler, JobHandlers } from "../../core/ports/jobs.ts";
 import type { JobKind } from "../../core/ports/stored-jobs.ts";
 
-const goesOn: ReadonlySet<string> = new Set<JobKind>([
+const unheldKinds: ReadonlySet<string> = new Set<JobKind>([
   // These jobs only remove rights, or prevent a change.
   ...(["grant-end", "grant-warn", "stop-sync", "close-pull-request", "expire"] as const),
-  // They write only to Slack and the store.
+  // These jobs write only to Slack and the store.
   ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),
   // A restore is likely to come with an incident.
   ...(["incident", "check-alerts"] as const),
-  // It is refused like any change, and says so on the card.
+  // An execution is refused like any change, and its card says so.
   "execute",
 ]);
 
@@ -26,7 +26,7 @@ export function heldAfterRestore(handlers: JobHandlers, restores: RestoreState, 
   const held =
     (kind: string, run: JobHandler): JobHandler =>
     (job, signal) =>
-      restores.needsReset() || (restores.waiting() !== null && !goesOn.has(kind))
+      restores.needsReset() || (restores.waiting() !== null && !unheldKinds.has(kind))
         ? Promise.resolve({ againAt: clock.now() + retryMs })
         : run(job, signal);
   return Object.fromEntries(Object.entries(handlers).map(([kind, run]) => [kind, held(kind, run)])) as JobHandlers;

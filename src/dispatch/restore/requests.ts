@@ -1,4 +1,4 @@
-// After a restore, leaves no request that can run by the backup's approvals, and none that could run a second time.
+// Resets requests after a restore, so that none runs on the backup's approvals or runs a second time.
 
 import { endedByRestore, reopen } from "../../approvals/lifecycle/restored.ts";
 import { newNonce } from "../../core/ids.ts";
@@ -15,7 +15,7 @@ export const everything = 2 ** 31 - 1;
 export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
   const now = deps.clock.now();
   for (const { id } of (await tx.requests.list({ states: openStates, limit: everything })).toReversed()) {
-    // The end of an undo has changed the request that it undoes.
+    // Read it again, because ending an undo also changes the request that it undoes.
     const request = await tx.requests.get(id);
     if (request === null) continue;
     const nonce = newNonce(deps.random);
@@ -33,8 +33,8 @@ export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
 }
 
 /**
- * Only where the bot can tell that it has not run since: its start is still to come, or it sets a state that the bot
- * compares before it writes. Any other kind of change, also a future one, ends its request.
+ * A request is reopened only if it can't run twice: its planned start is still to come, or it sets a state that the bot
+ * compares before it writes. Any other kind of change, including kinds that are added later, ends its request.
  */
 export function mayAskAgain(request: Request, now: number): boolean {
   const { plan, requirement, execution, under, undoes, isUnreadable, expiresAt } = request;

@@ -25,7 +25,7 @@ export async function resetAfterRestore(deps: Deps): Promise<void> {
   deps.nudge();
 }
 
-/** An agent's token counts only through its person's link. These entries would drown the audit channel. */
+/** An agent's token is valid only while its person's link is. These entries are not posted: they would flood the channel. */
 async function signEverybodyOut({ clock }: Deps, tx: Tx): Promise<void> {
   await tx.signIns.removeAll();
   for (const link of await tx.links.all()) {

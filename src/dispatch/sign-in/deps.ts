@@ -54,6 +54,6 @@ export interface SignInDeps extends LinkDeps {
   readonly config: IdentityConfig;
   readonly providers: Providers;
   readonly ends: () => SignInActions;
-  /** The workspace's name, for showing. */
+  /** The workspace's display name. */
   readonly workspace: string;
 }

@@ -21,7 +21,7 @@ import { bindPurpose, type ConsentText, type PageText, type Purposes } from "./p
 import { createRefusalRecorder, type Leg } from "./refused.ts";
 import { hashOf, newSecret, newSecrets } from "./secrets.ts";
 
-/** Fixed: registered with the providers as redirect URIs, one each (RFC 9700 section 4.4, mix-up). */
+/** These paths are fixed. Each provider has its own registered redirect URI, against mix-up attacks (RFC 9700 section 4.4). */
 export const signInPaths = {
   landing: "/login",
   slack: "/login/slack",
@@ -37,7 +37,7 @@ export interface SignInFlow {
     readonly name: string;
     readonly purpose: SignInPurpose;
   }): Promise<{ readonly url: string; readonly expiresAt: number; readonly signIn: SignIn }>;
-  /** The link was opened: changes nothing, since scanners of links open them too. */
+  /** Handles the opening of the link. It changes nothing, since link scanners open links too. */
   landing(linkSecret: string): Promise<PageText | Refusal>;
   /** Binds the sign-in to this browser, and sends it to Slack. */
   toSlack(linkSecret: string, cookie: string | null): Promise<Bound | Refusal>;
@@ -65,11 +65,15 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   const address = (path: string): string => `${config.baseUrl}${path}`;
 
   /** Returns this browser's sign-in, if it is in the state that this leg expects. */
-  async function here(cookie: string | null, leg: Leg, state: SignIn["state"]): Promise<CurrentSignIn | Refusal> {
+  async function currentSignIn(
+    cookie: string | null,
+    leg: Leg,
+    state: SignIn["state"],
+  ): Promise<CurrentSignIn | Refusal> {
     const signIn = cookie === null ? null : await store.signIns.byBrowser(hashOf(cookie));
     if (signIn === null) return refused(null, leg, otherBrowser());
-    const over = checkSignInOpen(signIn, clock.now());
-    if (over !== null) return refused(signIn, leg, over);
+    const closed = checkSignInOpen(signIn, clock.now());
+    if (closed !== null) return refused(signIn, leg, closed);
     if (signIn.state !== state) return refused(signIn, leg, outOfOrderRefusal(signIn));
     const { half } = signIn;
     return half === null ? refused(signIn, leg, refuseForgotten(signIn)) : { signIn, half };
@@ -79,34 +83,44 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
    * Verifies a provider's callback. The leg's secrets are used up first, durably, so only one of two identical
    * callbacks goes on, at any replica.
    */
-  async function cameBack(at: CurrentSignIn, leg: Leg, back: Back): Promise<CameBack | Refusal> {
-    const { secrets } = at.half;
+  async function verifyCallback(
+    current: CurrentSignIn,
+    leg: Leg,
+    callback: ProviderCallback,
+  ): Promise<VerifiedCallback | Refusal> {
+    const { secrets } = current.half;
     // Reject the response of another sign-in before it can use up this one's secrets.
-    if (secrets === null || !isSameSecret(back.url.searchParams.get("state"), secrets.state))
-      return refused(at.signIn, leg, otherState(at.signIn));
-    const signIn = await move(at.signIn, { kind: "came-back" }, leg);
+    if (secrets === null || !isSameSecret(callback.url.searchParams.get("state"), secrets.state))
+      return refused(current.signIn, leg, otherState(current.signIn));
+    const signIn = await move(current.signIn, { kind: "came-back" }, leg);
     if (isRefusal(signIn)) return signIn;
-    const proven = await back.from.finish(back.url, secrets, address(back.path), back.demands);
+    const proven = await callback.from.finish(callback.url, secrets, address(callback.path), callback.demands);
     if (isRefusal(proven)) return refused(signIn, leg, proven, "ends");
-    if (proven.issuer !== back.from.issuer) return refused(signIn, leg, otherIssuer(signIn, proven, back.from), "ends");
+    if (proven.issuer !== callback.from.issuer)
+      return refused(signIn, leg, otherIssuer(signIn, proven, callback.from), "ends");
     return { signIn, proven };
   }
 
-  async function move(at: SignIn, event: Parameters<typeof step>[1], leg: Leg): Promise<SignIn | Refusal> {
-    const next = step(at, event, clock.now());
-    if (isRefusal(next)) return refused(at, leg, next);
-    const isStored = await store.transact((tx) => tx.signIns.replace(next, at.revision));
-    return isStored ? next : refused(at, leg, outOfOrderRefusal(at));
+  async function move(current: SignIn, event: Parameters<typeof step>[1], leg: Leg): Promise<SignIn | Refusal> {
+    const next = step(current, event, clock.now());
+    if (isRefusal(next)) return refused(current, leg, next);
+    const isStored = await store.transact((tx) => tx.signIns.replace(next, current.revision));
+    return isStored ? next : refused(current, leg, outOfOrderRefusal(current));
   }
 
   return {
-    async begin(of) {
+    async begin(input) {
       const secret = newSecret(random);
       const id = newSecret(random).slice(0, 16);
-      const signIn = beginSignIn({ id, ...of, linkHash: hashOf(secret), now: clock.now() });
-      const person = await deps.people.person(of.account.userId);
-      const details = { userId: of.account.userId, signIn: id, purpose: of.purpose.kind, expiresAt: signIn.expiresAt };
-      const request = requestOfPurpose(of.purpose);
+      const signIn = beginSignIn({ id, ...input, linkHash: hashOf(secret), now: clock.now() });
+      const person = await deps.people.person(input.account.userId);
+      const details = {
+        userId: input.account.userId,
+        signIn: id,
+        purpose: input.purpose.kind,
+        expiresAt: signIn.expiresAt,
+      };
+      const request = requestOfPurpose(input.purpose);
       const event = { ...plainEvent("identity.begun", { actor: isRefusal(person) ? null : person, details }), request };
       await store.transact(async (tx) => {
         await tx.signIns.insert(signIn);
@@ -119,8 +133,8 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     async landing(linkSecret) {
       const signIn = await store.signIns.byLink(hashOf(linkSecret));
       if (signIn === null) return refused(null, "link", unknownLink());
-      const over = checkSignInOpen(signIn, clock.now());
-      if (over !== null) return refused(signIn, "link", over);
+      const closed = checkSignInOpen(signIn, clock.now());
+      if (closed !== null) return refused(signIn, "link", closed);
       const text = await bindPurpose(purposes, signIn).landing();
       return isRefusal(text) ? refused(signIn, "link", text) : text;
     },
@@ -140,12 +154,12 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     },
 
     async backFromSlack(cookie, url) {
-      const at = await here(cookie, "slack", "at-slack");
-      if (isRefusal(at)) return at;
-      const back = { from: providers.slack, url, path: signInPaths.slackCallback, demands: {} };
-      const came = await cameBack(at, "slack", back);
-      if (isRefusal(came)) return came;
-      const { signIn, proven } = came;
+      const current = await currentSignIn(cookie, "slack", "at-slack");
+      if (isRefusal(current)) return current;
+      const callback = { from: providers.slack, url, path: signInPaths.slackCallback, demands: {} };
+      const verified = await verifyCallback(current, "slack", callback);
+      if (isRefusal(verified)) return verified;
+      const { signIn, proven } = verified;
       const wrong = checkAccount(signIn, proven.slack);
       if (wrong !== null) return refused(signIn, "slack", wrong, "ends");
       const secrets = newSecrets(random);
@@ -157,13 +171,13 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     },
 
     async backFromCompany(cookie, url) {
-      const at = await here(cookie, "company", "at-provider");
-      if (isRefusal(at)) return at;
-      const { demands, consent } = bindPurpose(purposes, at.signIn);
-      const back = { from: providers.company, url, path: signInPaths.companyCallback, demands };
-      const came = await cameBack(at, "company", back);
-      if (isRefusal(came)) return came;
-      const { signIn, proven } = came;
+      const current = await currentSignIn(cookie, "company", "at-provider");
+      if (isRefusal(current)) return current;
+      const { demands, consent } = bindPurpose(purposes, current.signIn);
+      const callback = { from: providers.company, url, path: signInPaths.companyCallback, demands };
+      const verified = await verifyCallback(current, "company", callback);
+      if (isRefusal(verified)) return verified;
+      const { signIn, proven } = verified;
       const text = await consent(proven);
       if (isRefusal(text)) return refused(signIn, "company", text, "ends");
       const next = await move(signIn, { kind: "subject-proven", proven, formToken: newSecret(random) }, "company");
@@ -171,35 +185,37 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     },
 
     async consent(cookie) {
-      const at = await here(cookie, "agree", "to-confirm");
-      if (isRefusal(at)) return at;
-      const { proven, formToken } = at.half;
-      if (proven === null || formToken === null) return refused(at.signIn, "agree", refuseForgotten(at.signIn));
-      const text = await bindPurpose(purposes, at.signIn).consent(proven);
-      return isRefusal(text) ? refused(at.signIn, "agree", text, "ends") : { ...text, formToken };
+      const current = await currentSignIn(cookie, "agree", "to-confirm");
+      if (isRefusal(current)) return current;
+      const { proven, formToken } = current.half;
+      if (proven === null || formToken === null)
+        return refused(current.signIn, "agree", refuseForgotten(current.signIn));
+      const text = await bindPurpose(purposes, current.signIn).consent(proven);
+      return isRefusal(text) ? refused(current.signIn, "agree", text, "ends") : { ...text, formToken };
     },
 
     async agree(cookie, formToken) {
-      const at = await here(cookie, "agree", "to-confirm");
-      if (isRefusal(at)) return at;
-      const { proven } = at.half;
-      if (!isSameSecret(at.half.formToken, formToken)) return refused(at.signIn, "agree", otherForm(at.signIn));
-      if (proven === null) return refused(at.signIn, "agree", refuseForgotten(at.signIn));
-      const next = step(at.signIn, { kind: "agreed" }, clock.now());
-      if (isRefusal(next)) return refused(at.signIn, "agree", next);
-      const done = await bindPurpose(purposes, at.signIn).finish(next, proven);
-      return isRefusal(done) ? refused(at.signIn, "agree", done, "ends") : done;
+      const current = await currentSignIn(cookie, "agree", "to-confirm");
+      if (isRefusal(current)) return current;
+      const { proven } = current.half;
+      if (!isSameSecret(current.half.formToken, formToken))
+        return refused(current.signIn, "agree", otherForm(current.signIn));
+      if (proven === null) return refused(current.signIn, "agree", refuseForgotten(current.signIn));
+      const next = step(current.signIn, { kind: "agreed" }, clock.now());
+      if (isRefusal(next)) return refused(current.signIn, "agree", next);
+      const done = await bindPurpose(purposes, current.signIn).finish(next, proven);
+      return isRefusal(done) ? refused(current.signIn, "agree", done, "ends") : done;
     },
   };
 }
 
-interface CameBack {
+interface VerifiedCallback {
   /** The sign-in, with its secrets used up. */
   readonly signIn: SignIn;
   readonly proven: Authentication;
 }
 
-interface Back {
+interface ProviderCallback {
   readonly from: IdentityProvider;
   readonly url: URL;
   readonly path: string;
@@ -215,34 +231,34 @@ function unknownLink(): Refusal {
 }
 
 function otherBrowser(): Refusal {
-  const what = "This sign-in was started in another browser, or this browser blocks cookies.";
+  const message = "This sign-in was started in another browser, or this browser blocks cookies.";
   return refuse(
     "sign-in-over",
-    what,
+    message,
     "Use the browser in which you opened the link, or start again in Slack: `/ops login`",
   );
 }
 
 function refuseForgotten({ purpose }: SignIn): Refusal {
-  const what = "This sign-in was interrupted, and its data was deleted.";
-  return refuse("sign-in-over", what, formatNewLinkHint(purpose));
+  const message = "This sign-in was interrupted, and its data was deleted.";
+  return refuse("sign-in-over", message, formatNewLinkHint(purpose));
 }
 
 function otherState({ purpose }: SignIn): Refusal {
-  const what = "This page belongs to another sign-in than the one in this browser.";
-  return refuse("sign-in-refused", what, formatNewLinkHint(purpose));
+  const message = "This page belongs to another sign-in than the one in this browser.";
+  return refuse("sign-in-refused", message, formatNewLinkHint(purpose));
 }
 
 function otherIssuer({ purpose }: SignIn, proven: Authentication, from: IdentityProvider): Refusal {
-  const what = `The sign-in came from ${proven.issuer} instead of ${from.issuer}.`;
-  return refuse("sign-in-refused", what, formatNewLinkHint(purpose));
+  const message = `The sign-in came from ${proven.issuer} instead of ${from.issuer}.`;
+  return refuse("sign-in-refused", message, formatNewLinkHint(purpose));
 }
 
 function otherForm({ purpose }: SignIn): Refusal {
-  const what = "This form was not sent from the sign-in page in this browser.";
+  const message = "This form was not sent from the sign-in page in this browser.";
   return refuse(
     "sign-in-refused",
-    what,
+    message,
     `Go back to the sign-in page and press its button. ${formatNewLinkHint(purpose)}`,
   );
 }

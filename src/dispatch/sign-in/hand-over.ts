@@ -79,7 +79,7 @@ async function grantFor(deps: LinkDeps, person: Person, id: RequestId): Promise<
   return checkHandOver(grant, person, deps.clock.now()) ?? grant;
 }
 
-/** The link to the page; refused at once where the page would refuse. */
+/** Returns the link to the page, or refuses at once if the page would refuse. */
 export async function beginHandOver(
   deps: LinkDeps,
   flow: SignInFlow,

@@ -89,9 +89,10 @@ async function end(
     const next = endLink(current, clock.now());
     if (!(await tx.links.replace(next, current.revision))) return null;
     await appendAudit(tx, plainEvent("identity.unlinked", { actor: by, details }), channels.audit);
-    const words = `An admin signed you out: your Slack account is no longer linked with ${subject}. To sign in again: \`/ops login\``;
-    const put = message(words, [{ kind: "text", icon: "lock", text: sentence(words) }]);
-    if (direct !== null) await notifyDirectly(tx, { key: `unlinked:${next.id}`, channelId: direct, message: put });
+    const text = `An admin signed you out: your Slack account is no longer linked with ${subject}. To sign in again: \`/ops login\``;
+    const notification = message(text, [{ kind: "text", icon: "lock", text: sentence(text) }]);
+    if (direct !== null)
+      await notifyDirectly(tx, { key: `unlinked:${next.id}`, channelId: direct, message: notification });
     return { next, held };
   });
   if (stored === null) return notLinked(isOwn ? null : account.userId);

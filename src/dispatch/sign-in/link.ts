@@ -19,7 +19,7 @@ import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 
 /** Thrown on a concurrent write between deciding and storing. It rolls the transaction back. */
-class Overtaken extends Error {}
+class ConcurrentWrite extends Error {}
 
 const codes = { link: "identity.linked", refresh: "identity.refreshed", relink: "identity.relinked" } as const;
 
@@ -66,7 +66,7 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
         const direct = await directChannelId(deps, signIn.account.userId);
         await deps.store.transact((tx) => store(deps, tx, { decided, next, before: signIn, person, proven, direct }));
       } catch (error) {
-        if (error instanceof Overtaken) return refuseConcurrentChange();
+        if (error instanceof ConcurrentWrite) return refuseConcurrentChange();
         throw error;
       }
       for (const link of [...decided.ends, decided.made]) deps.linkCache.keep(link);
@@ -105,7 +105,7 @@ async function accountState({ people }: SignInDeps, { account }: AccountLink): P
   return person.code === "not-a-member" ? "gone" : "unknown";
 }
 
-interface Stored {
+interface LinkUpdate {
   readonly decided: LinkInput;
   readonly before: SignIn;
   readonly next: SignIn;
@@ -114,14 +114,14 @@ interface Stored {
   readonly direct: string;
 }
 
-/** The sign-in's end, the link, its record and the message to the person: all or nothing. */
-async function store(deps: SignInDeps, tx: Tx, stored: Stored): Promise<void> {
-  const { decided, before, next, person, proven, direct } = stored;
+/** Stores the sign-in's end, the link, its audit record and the message to the person in one transaction. */
+async function store(deps: SignInDeps, tx: Tx, update: LinkUpdate): Promise<void> {
+  const { decided, before, next, person, proven, direct } = update;
   const { made, ends, kind } = decided;
-  if (!(await tx.signIns.replace(next, before.revision))) throw new Overtaken();
-  for (const link of ends) if (!(await tx.links.replace(link, link.revision - 1))) throw new Overtaken();
+  if (!(await tx.signIns.replace(next, before.revision))) throw new ConcurrentWrite();
+  for (const link of ends) if (!(await tx.links.replace(link, link.revision - 1))) throw new ConcurrentWrite();
   const isWritten = kind === "refresh" ? tx.links.replace(made, made.revision - 1) : tx.links.insert(made);
-  if (!(await isWritten)) throw new Overtaken();
+  if (!(await isWritten)) throw new ConcurrentWrite();
   // The previous token is not revoked, because some providers would revoke the new one with it.
   if (proven.refreshToken !== undefined)
     await tx.refreshTokens.put(made, { token: proven.refreshToken, claimedUntil: 0 });
@@ -136,11 +136,11 @@ async function store(deps: SignInDeps, tx: Tx, stored: Stored): Promise<void> {
   };
   await appendAudit(tx, plainEvent(codes[kind], { actor: person, details }), deps.channels.audit);
   if (kind === "refresh") return;
-  const words = `Your Slack account was linked with ${proven.name} at ${deps.providers.company.title}. If this was not you, type \`/ops logout\` and tell your security team.`;
+  const text = `Your Slack account was linked with ${proven.name} at ${deps.providers.company.title}. If this was not you, type \`/ops logout\` and tell your security team.`;
   await notifyDirectly(tx, {
     key: `linked:${made.id}`,
     channelId: direct,
-    message: message(words, [{ kind: "text", icon: "lock", text: sentence(words) }]),
+    message: message(text, [{ kind: "text", icon: "lock", text: sentence(text) }]),
   });
 }
 

@@ -8,9 +8,9 @@ import type { SignInDeps } from "./deps.ts";
 import type { SignInFlow } from "./flow.ts";
 
 export function stepUpOffer(deps: SignInDeps, flow: SignInFlow): StepUpOffer {
-  return async ({ voter, request, input, demands: asked }) => {
+  return async ({ voter, request, input, demands: required }) => {
     // A rule may ask for a fresh sign-in without saying how fresh.
-    const demands = asked ?? { maxAgeMs: deps.config.stepUpFreshForMs, acr: [], amr: [] };
+    const demands = required ?? { maxAgeMs: deps.config.stepUpFreshForMs, acr: [], amr: [] };
     if (demands.impossible === true)
       return refuse(
         "step-up-required",

@@ -3,7 +3,7 @@ import type { Authentication, SignInDemands } from "../../core/ports/identity-pr
 import type { SignIn, SignInPurpose } from "../../core/records/sign-in.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
-/** A page in plain text; the web escapes it. */
+/** A page in plain text. The web server escapes it. */
 export interface PageText {
   readonly title: string;
   readonly lines: readonly string[];
@@ -38,7 +38,7 @@ export interface Purpose<P extends SignInPurpose> {
   }): Promise<PageText | Refusal>;
 }
 
-/** A purpose that `SignInPurpose` has and this lacks does not compile. */
+/** The compiler requires an entry for every kind of `SignInPurpose`. */
 export type Purposes = {
   readonly [K in SignInPurpose["kind"]]: Purpose<Extract<SignInPurpose, { readonly kind: K }>>;
 };
@@ -63,11 +63,11 @@ export interface BoundPurpose {
   finish(next: SignIn, proven: Authentication): Promise<PageText | Refusal>;
 }
 
-function bindHandlers<P extends SignInPurpose>(how: Purpose<P>, purpose: P, signIn: SignIn): BoundPurpose {
+function bindHandlers<P extends SignInPurpose>(handlers: Purpose<P>, purpose: P, signIn: SignIn): BoundPurpose {
   return {
-    landing: () => how.landing(signIn, purpose),
-    demands: how.demands(purpose),
-    consent: (proven) => how.consent(signIn, purpose, proven),
-    finish: (next, proven) => how.finish({ signIn, next, purpose, proven }),
+    landing: () => handlers.landing(signIn, purpose),
+    demands: handlers.demands(purpose),
+    consent: (proven) => handlers.consent(signIn, purpose, proven),
+    finish: (next, proven) => handlers.finish({ signIn, next, purpose, proven }),
   };
 }

@@ -19,21 +19,21 @@ export type RecordRefusal = (
   signIn: SignIn | null,
   leg: Leg,
   refusal: Refusal,
-  how?: "ends" | "goes on",
+  effect?: "ends" | "goes on",
 ) => Promise<Refusal>;
 
 export function createRefusalRecorder(deps: SignInDeps): RecordRefusal {
   const { store, clock, channels, log } = deps;
   const rate = personRate("refused sign-ins", recordedPerMinute);
-  return async (signIn, leg, said, how = "goes on") => {
+  return async (signIn, leg, refusal, effect = "goes on") => {
     const limited = await rate.take(signIn?.id ?? "unknown");
-    const failed = signIn === null || how === "goes on" ? null : step(signIn, { kind: "failed" }, clock.now());
+    const failed = signIn === null || effect === "goes on" ? null : step(signIn, { kind: "failed" }, clock.now());
     if (limited !== null) log.warn("a refused sign-in was not recorded: too many in a minute", { leg });
-    if (limited !== null && failed === null) return said;
+    if (limited !== null && failed === null) return refusal;
     const details = {
       leg,
-      refusal: said.code,
-      says: said.message,
+      refusal: refusal.code,
+      says: refusal.message,
       ...(signIn === null ? {} : { userId: signIn.account.userId, signIn: signIn.id, purpose: signIn.purpose.kind }),
     };
     // The person at the browser is unknown, so the sign-in's owner goes into the details.
@@ -44,6 +44,6 @@ export function createRefusalRecorder(deps: SignInDeps): RecordRefusal {
       await appendAudit(tx, event, channels.audit);
     });
     deps.nudge();
-    return said;
+    return refusal;
   };
 }

@@ -34,11 +34,11 @@ export async function renewLink(deps: RenewDeps, id: string): Promise<Renewal["k
   const answer = await deps.provider.renew(held.token, link.link);
   if (answer.kind !== "renewed")
     deps.log.warn("groups were not renewed", { userId: link.account.userId, why: answer.message });
-  const now = await storeUntil(deps, held.claimedUntil, (tx) => settle(deps, tx, claimed, answer));
-  deps.linkCache.keep(now);
+  const updated = await storeUntil(deps, held.claimedUntil, (tx) => settle(deps, tx, claimed, answer));
+  deps.linkCache.keep(updated);
   deps.nudge();
   // After a logout in between, nobody else knows the new token.
-  if (now.endedAt !== null || now.link.renewal === "refused") await deps.provider.revoke(answer.refreshToken);
+  if (updated.endedAt !== null || updated.link.renewal === "refused") await deps.provider.revoke(answer.refreshToken);
   return answer.kind;
 }
 

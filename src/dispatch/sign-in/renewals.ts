@@ -86,9 +86,9 @@ async function renewDue(
   for (const batch of toBatches(due.toSorted((a, b) => (failedAt.get(a.id) ?? 0) - (failedAt.get(b.id) ?? 0)))) {
     if (stopping.aborted) return;
     const settled = await Promise.allSettled(batch.map(({ id }) => renewLink(renewing, id)));
-    const outcomes = settled.map((one) => {
-      if (one.status === "rejected") throw one.reason;
-      return one.value;
+    const outcomes = settled.map((result) => {
+      if (result.status === "rejected") throw result.reason;
+      return result.value;
     });
     for (const [index, { id }] of batch.entries()) if (outcomes[index] === "failed") failedAt.set(id, clock.now());
     // Stop if the provider is down, instead of calling it for every link.
@@ -101,7 +101,7 @@ async function discardTokens(deps: RenewalsDeps, settings: RenewalSettings | nul
   const provider = deps.signIn?.provider;
   const reasonOf = ({ link }: AccountLink): string | null => reasonToStop(link, settings, deps.clock.now());
   const tokens: string[] = [];
-  for (const { id, link } of deps.linkCache.renewing().filter((one) => reasonOf(one) !== null)) {
+  for (const { id, link } of deps.linkCache.renewing().filter((entry) => reasonOf(entry) !== null)) {
     const token = await stopRenewing(deps, id, reasonOf);
     // Send a token only to the provider that issued it.
     if (token !== null && link.issuer === provider?.issuer) tokens.push(token);

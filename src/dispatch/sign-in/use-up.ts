@@ -11,7 +11,7 @@ import type { SignInDeps } from "./deps.ts";
 
 export interface FinishContext {
   readonly signIn: SignIn;
-  /** The same, finished. */
+  /** The same sign-in, marked as finished. */
   readonly next: SignIn;
   readonly proven: Authentication;
 }
@@ -40,6 +40,6 @@ export async function useUp(deps: SignInDeps, { signIn, next, proven }: FinishCo
   });
   deps.nudge();
   if (isStored) return person;
-  const what = "This sign-in was already used in another window. It works only once.";
-  return refuse("sign-in-over", what, formatSignInResultHint(signIn.purpose));
+  const message = "This sign-in was already used in another window. It works only once.";
+  return refuse("sign-in-over", message, formatSignInResultHint(signIn.purpose));
 }

@@ -121,10 +121,10 @@ async function noteStepUp(deps: SignInDeps, signIn: SignIn, { request, proof }: 
       ? null
       : { ...link, link: { ...link.link, steppedUpAt: proof.at }, revision: link.revision + 1 };
   const channelId = await directChannelId(deps, signIn.account.userId);
-  const words = `You approved ${request.id} with a fresh sign-in. If this was not you, press “Take my vote back” on its card and tell your security team.`;
-  const put = message(words, [{ kind: "text", icon: "lock", text: [words] }]);
+  const text = `You approved ${request.id} with a fresh sign-in. If this was not you, press “Take my vote back” on its card and tell your security team.`;
+  const notification = message(text, [{ kind: "text", icon: "lock", text: [text] }]);
   const isNoted = await store.transact(async (tx) => {
-    await notifyDirectly(tx, { key: `approved-by:${signIn.id}`, channelId, message: put });
+    await notifyDirectly(tx, { key: `approved-by:${signIn.id}`, channelId, message: notification });
     return next !== null && tx.links.replace(next, next.revision - 1);
   });
   if (next !== null && isNoted) linkCache.keep(next);

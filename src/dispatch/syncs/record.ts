@@ -20,8 +20,8 @@ export interface StopContext extends StartedSync {
 const codes = ["termination.intended", "termination.delayed", "termination.ended"] as const;
 type Code = (typeof codes)[number];
 
-export function recordIntent(deps: Deps, context: StopContext, how: "withdraw" | "terminate"): Promise<void> {
-  const message = `The request has ended, so the bot ${how}s its sync.`;
+export function recordIntent(deps: Deps, context: StopContext, step: "withdraw" | "terminate"): Promise<void> {
+  const message = `The request has ended, so the bot ${step}s its sync.`;
   return withEarlier(deps, context, async (tx, earlier) => {
     if (!earlier.some(({ details }) => details.says === message))
       await record(deps, tx, context, { code: "termination.intended", message });
@@ -36,7 +36,7 @@ export function recordEnd(deps: Deps, context: StopContext, phase: string): Prom
       ? `The sync of ${name} finished before the bot could stop it.`
       : `The sync of ${name} is stopped, and will not run later. Anything that it had applied stays.`;
   return withEarlier(deps, context, async (tx, earlier) => {
-    // A sync that ended by itself needs no word.
+    // A sync that ended by itself needs no message.
     if (earlier.length === 0 || earlier.some(({ details }) => details.says === message)) return;
     await record(deps, tx, context, { code: "termination.ended", message });
     const update = notice("undo", [`${message} (${context.request.id})`]);
@@ -59,7 +59,7 @@ export function recordDelay(deps: Deps, context: StopContext, why: string): Prom
 export const hasIntent = async ({ store }: Deps, { request }: StopContext): Promise<boolean> =>
   (await store.audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 
-const has = (records: readonly AuditRecord[], wanted: Code): boolean => records.some(({ code }) => code === wanted);
+const has = (records: readonly AuditRecord[], expected: Code): boolean => records.some(({ code }) => code === expected);
 
 /** The job is claimed by one process at a time, so nobody writes these events in between. */
 async function withEarlier(

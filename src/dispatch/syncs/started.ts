@@ -9,7 +9,7 @@ import { argoSync } from "../../kubernetes/judges/gitops.ts";
 
 export interface StartedSync {
   readonly object: ObjectRef;
-  /** Stored in the operation, which it distinguishes from all others. */
+  /** The token that is stored in Argo CD's operation, and identifies it. */
   readonly token: string;
 }
 
@@ -21,7 +21,7 @@ export function plannedSync({ goals }: Pick<Plan, "goals">): StartedSync | null 
   return null;
 }
 
-/** The sync of its plan, or else the last one that the bot started for its commit. */
+/** Returns the sync of the request's plan, or else the last sync that the bot started for its commit. */
 export function findStartedSync({ id, plan, execution }: Request): StartedSync | null {
   const last = execution?.commit?.syncs?.at(-1);
   return plannedSync(plan) ?? (last === undefined ? null : { object: last.app, token: id });

@@ -35,14 +35,14 @@ export async function stopSync(deps: Deps, job: Job): Promise<undefined | { read
   const result = await tryToStop(deps, stopping);
   const isLate = deps.clock.now() - (request.endedAt ?? 0) >= expectedWithinMs;
   if (result === "over") return undefined;
-  // A controller that had the operation in hand finishes its pass, and then writes its state back.
+  // A controller that was processing the operation finishes its pass, and then writes its state back.
   if (result === "stopped") return isLate ? undefined : { againAt: deps.clock.now() + recheckMs };
   if (result !== "under-way") await recordDelay(deps, stopping, result.message);
   else if (isLate) await recordDelay(deps, stopping, "Argo CD has not confirmed the termination.");
   return { againAt: deps.clock.now() + (isLate ? slowPollMs : pollMs) };
 }
 
-/** `over`: it ended without the bot. After a write, the next poll reads the result. */
+/** Returns `over` if the sync ended without the bot. After a write, the next poll reads the result. */
 async function tryToStop(deps: Deps, context: StopContext): Promise<"over" | "stopped" | "under-way" | Refusal> {
   const { request, object, token } = context;
   const cluster = await clusterAs(deps, request, object);

@@ -23,11 +23,11 @@ export async function advanceTemporaryChange(
   });
   if (temporary === null) return undefined;
   if (temporary.outcome === null) await (temporary.ending === null ? watch : undoTemporaryChange)(deps, temporary);
-  const now = await store.temporaryChanges.get(id);
-  if (now === null) return undefined;
+  const latest = await store.temporaryChanges.get(id);
+  if (latest === null) return undefined;
   // It ended during this poll, so the undo is due at once.
-  if (temporary.ending === null && now.ending !== null) return { againAt: clock.now() };
-  if ((await isNeeded(deps, now)) || now.outcome === null) return { againAt: clock.now() + pollIntervalMs };
+  if (temporary.ending === null && latest.ending !== null) return { againAt: clock.now() };
+  if ((await isNeeded(deps, latest)) || latest.outcome === null) return { againAt: clock.now() + pollIntervalMs };
   await store.transact((tx) => tx.temporaryChanges.remove(id));
   return undefined;
 }

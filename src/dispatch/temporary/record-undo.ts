@@ -21,11 +21,11 @@ const beforeText = ({ before, canary }: TemporaryChange): string =>
   canary === undefined ? JSON.stringify(before) : splitText(before);
 
 export async function recordIntent(deps: Deps, temporary: TemporaryChange): Promise<TemporaryChange> {
-  await whileOpen(deps, temporary, async (now, tx) => {
-    if (now.isUndoing) return;
-    await tx.temporaryChanges.put({ ...now, isUndoing: true });
-    const message = `${now.ending?.why} The bot sets ${fieldText(now)} back to ${beforeText(now)}.`;
-    await appendAudit(tx, buildEvent("undo.intended", now, message), deps.channels.audit);
+  await whileOpen(deps, temporary, async (current, tx) => {
+    if (current.isUndoing) return;
+    await tx.temporaryChanges.put({ ...current, isUndoing: true });
+    const message = `${current.ending?.why} The bot sets ${fieldText(current)} back to ${beforeText(current)}.`;
+    await appendAudit(tx, buildEvent("undo.intended", current, message), deps.channels.audit);
   });
   return { ...temporary, isUndoing: true };
 }
@@ -41,18 +41,18 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
     "never-made": `${fullName(temporary.object)} is unchanged, so there is nothing to undo.`,
     kept: `Every step passed. The weights stay at ${splitText(temporary.during)}.`,
   }[kind];
-  return whileOpen(deps, temporary, async (now, tx) => {
-    if (isOvertaken(temporary, now)) return;
-    const ended = { ...now, outcome: { kind, at: deps.clock.now(), says: message } };
+  return whileOpen(deps, temporary, async (current, tx) => {
+    if (isOvertaken(temporary, current)) return;
+    const ended = { ...current, outcome: { kind, at: deps.clock.now(), says: message } };
     await tx.temporaryChanges.put(ended);
     await appendAudit(
       tx,
-      buildEvent(kind === "kept" ? "canary.passed" : "undo.ended", now, message),
+      buildEvent(kind === "kept" ? "canary.passed" : "undo.ended", current, message),
       deps.channels.audit,
     );
     await onTemporaryChange(deps, tx, ended);
-    if (now.canary !== undefined && now.trouble === null) return;
-    await notify(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${message}`]));
+    if (current.canary !== undefined && current.trouble === null) return;
+    await notify(deps, tx, current, notice("undo", [`${current.title} (${current.id}). ${message}`]));
   });
 }
 
@@ -60,26 +60,26 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
  * Whether its cluster was renamed, a canary was stopped, or another replica advanced it since it was read. The next
  * poll then decides.
  */
-function isOvertaken(seen: TemporaryChange, now: TemporaryChange): boolean {
-  if (seen.object.cluster !== now.object.cluster) return true;
+function isOvertaken(earlier: TemporaryChange, current: TemporaryChange): boolean {
+  if (earlier.object.cluster !== current.object.cluster) return true;
   const place = ({ ending, course }: TemporaryChange): string => JSON.stringify([ending, course?.step, course?.next]);
-  return now.canary !== undefined && place(seen) !== place(now);
+  return current.canary !== undefined && place(earlier) !== place(current);
 }
 
 export function recordUndoProblem(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
-  return whileOpen(deps, temporary, async (now, tx) => {
+  return whileOpen(deps, temporary, async (current, tx) => {
     const at = deps.clock.now();
-    if (now.trouble !== null && at < now.trouble.at + remindEveryMs) return;
-    const troubled = { ...now, trouble: { at, says: why } };
+    if (current.trouble !== null && at < current.trouble.at + remindEveryMs) return;
+    const troubled = { ...current, trouble: { at, says: why } };
     await tx.temporaryChanges.put(troubled);
     await onTemporaryChange(deps, tx, troubled);
-    await appendAudit(tx, { ...buildEvent("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
-    const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
+    await appendAudit(tx, { ...buildEvent("undo.delayed", current, why), outcome: "failed" }, deps.channels.audit);
+    const byHand = `To do it by hand, set ${fieldText(current)} to ${beforeText(current)}.`;
     await notify(
       deps,
       tx,
       troubled,
-      notice("stop", [`NOT undone yet: ${now.title} (${now.id}). ${why} The bot keeps trying. ${byHand}`]),
+      notice("stop", [`NOT undone yet: ${current.title} (${current.id}). ${why} The bot keeps trying. ${byHand}`]),
     );
   });
 }
@@ -87,11 +87,11 @@ export function recordUndoProblem(deps: Deps, temporary: TemporaryChange, why: s
 function whileOpen(
   { store }: Deps,
   { id }: TemporaryChange,
-  work: (now: TemporaryChange, tx: Tx) => Promise<void>,
+  work: (current: TemporaryChange, tx: Tx) => Promise<void>,
 ): Promise<void> {
   return store.transact(async (tx) => {
-    const now = await tx.temporaryChanges.get(id);
-    if (now?.outcome === null) await work(now, tx);
+    const current = await tx.temporaryChanges.get(id);
+    if (current?.outcome === null) await work(current, tx);
   });
 }
 

@@ -34,7 +34,7 @@ export async function checkNoTemporaryChange(
 ): Promise<Refusal | null> {
   const other = (await temporary.all())
     .filter(({ canary, outcome }) => canary === undefined || outcome === null)
-    .find((one) => one.id !== request && fullName(one.object) === fullName(object));
+    .find((change) => change.id !== request && fullName(change.object) === fullName(object));
   if (other === undefined) return null;
   if (other.canary !== undefined)
     return refuse(

@@ -15,7 +15,7 @@ import { recordIntent, recordOutcome, recordUndoProblem } from "./record-undo.ts
 
 export interface LiveTarget {
   readonly cluster: Cluster;
-  /** null: it was deleted, and may have been created again. */
+  /** null if the object was deleted, even if it was created again. */
   readonly live: KubeObject | null;
 }
 
@@ -47,8 +47,8 @@ export function undoOutcome(temporary: TemporaryChange, live: KubeObject | null)
 /** Runs before the end. Once somebody has changed the field, the bot leaves it alone, even if they set the same value again. */
 export async function watchTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
   if (temporary.write !== "made") return;
-  const seen = await readTemporaryTarget(deps, temporary);
-  const outcome = isRefusal(seen) ? null : undoOutcome(temporary, seen.live);
+  const target = await readTemporaryTarget(deps, temporary);
+  const outcome = isRefusal(target) ? null : undoOutcome(temporary, target.live);
   if (outcome !== null) await recordOutcome(deps, temporary, outcome);
 }
 
@@ -69,9 +69,9 @@ async function restoreField(
 ): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
   let temporary = stored;
   for (let round = 1; round <= maxRounds; round += 1) {
-    const seen = await readTemporaryTarget(deps, temporary);
-    if (isRefusal(seen)) return seen;
-    const { cluster, live: fresh } = seen;
+    const target = await readTemporaryTarget(deps, temporary);
+    if (isRefusal(target)) return target;
+    const { cluster, live: fresh } = target;
     if (fresh === null) return "gone";
     const outcome = undoOutcome(temporary, fresh);
     if (outcome !== null && outcome !== "never-made") return outcome;

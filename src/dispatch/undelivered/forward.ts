@@ -48,7 +48,7 @@ export async function forward(deps: Deps, tx: Tx, dropped: DroppedMessage): Prom
     await copy(userId, "undelivered", withReason(dropped, stored));
 }
 
-/** null where the incident has not moved on from the row's channel. */
+/** Returns null unless the incident has moved away from the row's channel. */
 function findNewChannel({ row, incident }: DroppedMessage): string | null {
   if (incident === null || !isOngoing(incident) || row.to.ephemeralTo !== undefined) return null;
   if (!incident.formerChannels.includes(row.to.channelId)) return null;

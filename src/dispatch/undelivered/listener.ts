@@ -46,10 +46,10 @@ export function outboxListener(deps: Deps): OutboxListener {
 
 async function reroute(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
   const { incidents } = deps.store;
-  const ofChannel = await incidents.inChannel(row.to.channelId);
+  const channelIncident = await incidents.inChannel(row.to.channelId);
   for (const feature of deps.features) await feature.onUndelivered?.(deps, row.to.channelId, reason);
   // An incident without a channel of its own posts in another one.
-  const incident = ofChannel?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
+  const incident = channelIncident?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
   await deps.store.transact(async (tx) =>
     forward(deps, tx, { row, reason, incident: incident === undefined ? null : await tx.incidents.get(incident) }),
   );
@@ -67,14 +67,14 @@ async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }:
       await storeWithCard(deps, tx, { ...request, diffInForm: true, revision: request.revision + 1 });
     return;
   }
-  // Each update of a living message brings its files again.
+  // A message that the bot keeps updating sends its files again with each update.
   if (!(await isFirst(tx, `file:${row.key}:${name}`, deps.clock))) return;
   const { channelId, thread, ephemeralTo } = row.to;
   const to =
     ephemeralTo === undefined
       ? { channelId, thread: thread ?? { key: row.key } }
       : { channelId: ephemeralTo, thread: null };
-  for (const said of asText) await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), said), to });
+  for (const message of asText) await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), message), to });
 }
 
 /** One notice per channel in this time. That also ends the loop if every admin channel refuses. */
@@ -87,14 +87,14 @@ async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise
   const to = channels[(channels.indexOf(channelId) + 1) % channels.length];
   if (to === undefined || to === channelId) return;
   const place: Span = /^[UW]/.test(channelId) ? personName(channelId) : { kind: "channel", channelId };
-  const said = notice("warn", [
+  const message = notice("warn", [
     "The bot could not post a message to ",
     place,
     ` (${reason}). For the next hour, further ones are only logged and counted.`,
   ]);
   await deps.store.transact(async (tx) => {
     if (await tx.seen.mark(`dropped:${channelId}`, deps.clock.now() + quietMs))
-      await tx.outbox.put(postTo(to, `dropped:${row.id}`, said));
+      await tx.outbox.put(postTo(to, `dropped:${row.id}`, message));
   });
 }
 

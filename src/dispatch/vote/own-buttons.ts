@@ -14,7 +14,7 @@ import { buttonToken, isButtonToken } from "./vote-token.ts";
 export interface CardValue {
   readonly id: RequestId;
   readonly version: number;
-  /** "" outside private answers. */
+  /** Empty except in private answers. */
   readonly token: string;
 }
 
@@ -26,7 +26,7 @@ export function readCardValue(value: string): CardValue | null {
   return id === null || !Number.isSafeInteger(version) ? null : { id, version, token };
 }
 
-/** The card itself, or an approver's copy of a private one. */
+/** Whether the message is the request's card, or an approver's copy of a private card. */
 export async function isOwnCard({ store }: Deps, request: Request, card: CardOrigin): Promise<boolean> {
   if (request.card.channelId === card.channelId && request.card.ts !== null && request.card.ts === card.ts) return true;
   if (request.directTo === undefined) return false;
@@ -66,9 +66,9 @@ async function showsRequest(
   request: Request,
   { key, userId }: { readonly key: string; readonly userId: string },
 ): Promise<boolean> {
-  const [kind = "", of] = key.split(":");
-  if (["ask", "announce", "remind", "tell"].includes(kind)) return of === request.id;
-  if (kind === "digest") return of === userId && request.asked?.userIds.includes(userId) === true;
+  const [kind = "", subject] = key.split(":");
+  if (["ask", "announce", "remind", "tell"].includes(kind)) return subject === request.id;
+  if (kind === "digest") return subject === userId && request.asked?.userIds.includes(userId) === true;
   const incident = request.incident === undefined ? null : await store.incidents.get(request.incident);
   return incident !== null && key === summaryKey(incident);
 }
@@ -85,10 +85,10 @@ export async function recordAnswer(
   const { channelId, ts } = place;
   const shown = values.flatMap((value) => readCardValue(value) ?? []);
   await Promise.all(
-    shown.map((one) =>
+    shown.map((value) =>
       store.outbox.markSent(
         [],
-        { key: answerKey(one, place), channelId, ts, sentAt: clock.now() },
+        { key: answerKey(value, place), channelId, ts, sentAt: clock.now() },
         { living: false, isNew: false },
       ),
     ),
@@ -101,8 +101,8 @@ export async function withButtonTokens({ store }: Deps, message: Message, userId
   if (values.length === 0) return message;
   const tokens = new Map<string, string>();
   for (const value of values) {
-    const named = readCardValue(value);
-    const request = named === null ? null : await store.requests.get(named.id);
+    const cardValue = readCardValue(value);
+    const request = cardValue === null ? null : await store.requests.get(cardValue.id);
     if (request !== null) tokens.set(value, `${value}:${buttonToken(request, userId)}`);
   }
   return mapVoteValues(message, (value) => tokens.get(value) ?? value);

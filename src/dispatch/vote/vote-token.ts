@@ -25,8 +25,8 @@ export function isVoteToken(token: string, subject: TokenSubject, now: number): 
   const issuedAt = Number(token.slice(0, dot));
   if (dot < 1 || !Number.isSafeInteger(issuedAt) || issuedAt > now + 1_000 || now - issuedAt > validMs) return false;
   const given = Buffer.from(token.slice(dot + 1));
-  const right = Buffer.from(mac(subject, issuedAt));
-  return given.length === right.length && timingSafeEqual(given, right);
+  const expected = Buffer.from(mac(subject, issuedAt));
+  return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
 function mac({ request, choice, userId }: TokenSubject, issuedAt: number): string {
@@ -43,6 +43,6 @@ export function buttonToken({ id, version, nonce }: Request, userId: string): st
 }
 
 export function isButtonToken(token: string, request: Request, userId: string): boolean {
-  const [given, right] = [Buffer.from(token), Buffer.from(buttonToken(request, userId))];
-  return given.length === right.length && timingSafeEqual(given, right);
+  const [given, expected] = [Buffer.from(token), Buffer.from(buttonToken(request, userId))];
+  return given.length === expected.length && timingSafeEqual(given, expected);
 }

@@ -38,11 +38,11 @@ export async function openVote(
   card: CardOrigin,
   diagnoseAs?: DiagnoseAs,
 ): Promise<VoteForm | Refusal> {
-  const named = readCardValue(value);
-  const stored = named === null ? null : await deps.store.requests.get(named.id);
+  const cardValue = readCardValue(value);
+  const stored = cardValue === null ? null : await deps.store.requests.get(cardValue.id);
   const request = stored && (await recheckIncidentPowers(deps, stored));
-  if (named === null || request === null) return forgery(deps, voter, value, card.channelId);
-  const refusal = await checkMayOpenVote(deps, { voter, request, choice, ...named, card });
+  if (cardValue === null || request === null) return recordForgery(deps, voter, value, card.channelId);
+  const refusal = await checkMayOpenVote(deps, { voter, request, choice, ...cardValue, card });
   if (refusal !== null) {
     await recordRefused(deps, request, voter, refusal, card.channelId);
     return refusal;
@@ -66,14 +66,14 @@ export async function openVote(
   };
 }
 
-/** The card has the file with the whole diff, and Deny. A person with a copy of a private card may not be in its channel. */
+/** Only the card has the whole diff and the Deny button. A person with a copy of a private card may not be in its channel. */
 function withCardLink(body: Message, url: string | null, { directTo }: Request): Message {
   if (url === null || directTo !== undefined) return body;
   const text = ["“Deny” and the attached files are on ", { kind: "link", url, text: "its card" } as const, "."];
   return { ...body, parts: [...body.parts, { kind: "small", text }] };
 }
 
-interface Wanted {
+interface OpenVoteInput {
   readonly voter: Person;
   readonly request: Request;
   readonly choice: "approve" | "deny";
@@ -82,8 +82,8 @@ interface Wanted {
   readonly card: CardOrigin;
 }
 
-async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | null> {
-  const { voter, request, choice, version, card } = wanted;
+async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
+  const { voter, request, choice, version, card } = input;
   if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card }))) return notPosted(request);
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
@@ -101,7 +101,7 @@ async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | n
         : `See the new version, and vote on it: \`/ops request ${request.id}\``,
     );
   }
-  const wrong = (await isOwnCard(deps, request, card)) ? null : await checkAwayFromCard(deps, wanted);
+  const wrong = (await isOwnCard(deps, request, card)) ? null : await checkAwayFromCard(deps, input);
   if (wrong !== null) return wrong;
   if (request.isUnreadable === true && choice === "approve") return unreadable(request);
   const { eligibilities } = await lookUpVoters(deps.people, request, voter.account.userId);
@@ -109,8 +109,9 @@ async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | n
 }
 
 /** A forged message collects no votes, and nobody votes on a request whose card the others can't see. */
-async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: Wanted): Promise<Refusal | null> {
-  if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card }))) return isForged(request.id);
+async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: OpenVoteInput): Promise<Refusal | null> {
+  if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card })))
+    return forgedRefusal(request.id);
   if (request.card.ts === null) return notPosted(request);
   if (request.incident === undefined) return null;
   // The button may be older than the incident's privacy, or than the person's removal from it.
@@ -125,7 +126,7 @@ const notPosted = ({ id }: Request): Refusal =>
 async function isStillPosted(
   { store }: Deps,
   request: Request,
-  { voter, card }: Pick<Wanted, "voter" | "card">,
+  { voter, card }: Pick<OpenVoteInput, "voter" | "card">,
 ): Promise<boolean> {
   if (request.state !== "pending") return false;
   if (card.channelId === request.card.channelId) return request.card.ts === null;
@@ -138,15 +139,15 @@ async function isStillPosted(
 }
 
 /** The value names no stored request. It is still recorded, since somebody forged it. */
-async function forgery(deps: Deps, voter: Person, value: string, channel: string): Promise<Refusal> {
-  const refusal = isForged(value);
+async function recordForgery(deps: Deps, voter: Person, value: string, channel: string): Promise<Refusal> {
+  const refusal = forgedRefusal(value);
   const details = { refusal: refusal.code, says: refusal.message };
   const event = plainEvent("vote.refused", { actor: voter, channel, outcome: "refused", details });
   await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   return refusal;
 }
 
-function isForged(value: string): Refusal {
+function forgedRefusal(value: string): Refusal {
   return refuse(
     "forged-vote",
     `This message is not the bot's own card of a request (${value.slice(0, 40)}).`,
@@ -162,19 +163,19 @@ function reasonHint(request: Request, choice: "approve" | "deny"): string {
 }
 
 /**
- * The one way in for votes. `proof` is of a sign-in made for exactly this vote, verified and used up by the caller; a vote that
- * needs one and has none is offered the sign-in, and is not cast.
+ * Every vote goes through here. `proof` comes from a sign-in for exactly this vote, which the caller verified and used up.
+ * If a vote needs a proof and has none, it is not cast and the voter is offered the sign-in.
  */
 export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: StepUpProof): Promise<Reply> {
   const { choice, origin } = input;
   const request = await deps.store.requests.get(input.request);
   if (request === null)
-    return { kind: "refusal", refusal: await forgery(deps, voter, input.request, origin.channelId) };
+    return { kind: "refusal", refusal: await recordForgery(deps, voter, input.request, origin.channelId) };
   const voted = await cast(deps, { voter, request, input, proof });
   if (isRefusal(voted)) {
     await recordRefused(deps, request, voter, voted, origin.channelId);
     if (voted.code !== "step-up-required" || proof !== undefined) return { kind: "refusal", refusal: voted };
-    return signInOffered(deps, { voter, request, input, demands: await stepUpDemands(deps, request, voter) });
+    return offerSignIn(deps, { voter, request, input, demands: await stepUpDemands(deps, request, voter) });
   }
   // Tell the voter if their denial does not end the request.
   const closesForm = choice === "approve" || voted.state === "denied";
@@ -186,7 +187,7 @@ async function stepUpDemands({ people, clock }: Deps, request: Request, voter: P
   return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, eligibilities);
 }
 
-async function signInOffered(deps: Deps, asked: PendingStepUp): Promise<Reply> {
+async function offerSignIn(deps: Deps, pending: PendingStepUp): Promise<Reply> {
   const offered =
     deps.offerStepUp === undefined
       ? refuse(
@@ -194,7 +195,7 @@ async function signInOffered(deps: Deps, asked: PendingStepUp): Promise<Reply> {
           "Nobody can approve this: each approval needs a fresh sign-in, and this bot has no sign-in set up.",
           "The admin of the bot must set up “identity” in the configuration, or change the rule.",
         )
-      : await deps.offerStepUp(asked);
+      : await deps.offerStepUp(pending);
   if (isRefusal(offered)) return { kind: "refusal", refusal: offered };
   return { kind: "message", message: offered, audience: "asker" };
 }
@@ -281,7 +282,7 @@ export async function withdraw(
   return withdrawn;
 }
 
-/** Refused clicks are events too. */
+/** Refused clicks are recorded in the audit log too. */
 async function recordRefused(
   deps: Deps,
   request: Request,

@@ -27,7 +27,7 @@ function formatField(path: FieldPath): string {
 
 export interface ManualChange {
   readonly object: ObjectRef;
-  /** From the cluster to the release. */
+  /** The edits that lead from the cluster's values to the release's. */
   readonly fields: readonly Edit[];
 }
 
@@ -38,9 +38,10 @@ export function manualChanges(
   change: ReleaseChange,
 ): readonly ManualChange[] {
   return change.objects.flatMap(({ object, before }) => {
-    const stored = found.current.objects.find((one) => isManifestOf(one, object, change.namespace));
+    const stored = found.current.objects.find((manifest) => isManifestOf(manifest, object, change.namespace));
     if (stored === undefined) return [];
-    const edited = (one: KubeObject) => (stored === found.declared ? applyEdits(one, edits.fields) : one);
+    const edited = (manifest: KubeObject) =>
+      stored === found.declared ? applyEdits(manifest, edits.fields) : manifest;
     const fields = editsBetween(before === null ? undefined : edited(before), edited(stored));
     return fields.length === 0 ? [] : [{ object, fields }];
   });

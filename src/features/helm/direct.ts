@@ -1,4 +1,4 @@
-// Adds to the patch of what Helm owns where the release differs, and offers the upgrade that makes the change last.
+// Notes on a direct patch of a Helm-owned object where the release differs, and offers the upgrade that makes it permanent.
 
 import { mayEverUse } from "../../approvals/policy/may-ever.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
@@ -19,7 +19,7 @@ import {
   withVia,
 } from "./edit.ts";
 
-/** `usual` is the way that the verb takes without `--via`. */
+/** `usual` is the route that the verb takes without `--via`. */
 export async function directWithOffer(planner: Planner, edit: HelmEdit, usual: Via): Promise<DryRunDraft | Refusal> {
   const { direct } = edit;
   const found = await releaseToOffer(planner, edit);

@@ -18,7 +18,7 @@ export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 export interface HelmEdit extends OwnerInput {
   readonly action: AnyAction;
   readonly live: Live;
-  /** The one that the object's annotations name. */
+  /** The release that the object's annotations name. */
   readonly release: ReleaseName;
 }
 
@@ -27,7 +27,7 @@ export interface OwningRelease extends ChangeableRelease {
   readonly declared: KubeObject;
 }
 
-/** As the person, with the role that an approval of `helm upgrade` gives. */
+/** Returns ports that act as the person, with the role that an approval of `helm upgrade` gives. */
 export const upgradePorts = ({ portsFor }: Planner, { commandContext }: HelmEdit) =>
   portsFor(commandContext.person, { kind: "change", name: helmUpgradeVerb });
 
@@ -62,7 +62,7 @@ export const withVia = ({ verb, args }: Invocation, via: Via): Invocation => ({
   args: { ...args, [viaParam]: via },
 });
 
-/** The typed command by the other way. null for a verb that has only one. */
+/** Returns the typed command with the other `--via`, or null for a verb without that flag. */
 export function otherWay(edit: HelmEdit, via: Via): Choice | null {
   const { action, invocation } = edit;
   if (invocation === undefined || !hasViaFlag(edit)) return null;

@@ -16,7 +16,7 @@ import { manualChanges } from "./differences.ts";
 import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
 import { planValues, trialOn, type Values } from "./plan-values.ts";
 
-/** It is never run: the undo is planned again when it is due, and compared with this. */
+/** The result is never run: the undo is planned again when it is due, and compared with it. */
 export async function planInverse(
   found: OwningRelease,
   edit: HelmEdit,
@@ -39,8 +39,8 @@ export async function planInverse(
     cluster: clusterAfter(found.cluster, change),
     helm: {
       ...found.helm,
-      render: (head, wanted) =>
-        found.helm.render(head, { ...wanted, assignments: [...assignments, ...wanted.assignments], isTrial: true }),
+      render: (head, options) =>
+        found.helm.render(head, { ...options, assignments: [...assignments, ...options.assignments], isTrial: true }),
     },
   };
   const fields = invertEdits(

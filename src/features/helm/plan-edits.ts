@@ -21,7 +21,7 @@ export async function planEdits(
   const { approved = [], isAhead } = edit.commandContext;
   const own = checkDeployed(found) ?? (await edit.decideFrom({ object: found.declared, isAhead: false }));
   if (isRefusal(own)) return own;
-  // A step that has nothing to change today is an upgrade on the day that it has.
+  // A later step that has nothing to change today is still planned as an upgrade, since it may have when it runs.
   if (isInRelease(found, edit) && !isAhead) return onlyClusterDiffers(found, edit);
   const { systems, clusters } = upgradePorts(planner, edit);
   const repositories = repositoriesFor(systems, found, approved).map(fetchingOnce);
@@ -36,13 +36,13 @@ export async function planEdits(
   return upgradeDraft(planner, edit, { found, own, upgrade, change: { ...change, ...(inverse && { inverse }) } });
 }
 
-/** Not `already-so`: a run would take its step as done, and the cluster has something else. */
+/** The code is not `already-so`, because a run would count its step as done although the cluster differs. */
 function onlyClusterDiffers(found: OwningRelease, edit: HelmEdit): Refusal {
   const message = [`${found.title} has this already, so no value of it changes.`, ...differenceLines(found, edit)];
   return refuse("unsupported-strategy", message.join(" "), `Its revisions: \`/ops helm history ${found.words}\``);
 }
 
-/** Each trial would download the running version of the chart again. */
+/** Caches the download. Otherwise each trial would download the running version of the chart again. */
 function fetchingOnce(repository: ChartRepository): ChartRepository {
   let archive: ReturnType<ChartRepository["fetch"]> | undefined;
   return {

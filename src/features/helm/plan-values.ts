@@ -29,19 +29,23 @@ export const trialOn =
   (assignments) =>
     helm.render(newest, { assignments, version: undefined, repositories, approved: undefined, isTrial: true });
 
-export async function planValues(found: OwningRelease, edit: HelmEdit, how: Values): Promise<PlannedUpgrade | Refusal> {
-  const asked = releaseIn(how.approved);
+export async function planValues(
+  found: OwningRelease,
+  edit: HelmEdit,
+  options: Values,
+): Promise<PlannedUpgrade | Refusal> {
+  const approved = releaseIn(options.approved);
   // The digest covers the render of the approved values, so they need no second search.
-  const kept = asked?.from.uid === found.newest.uid ? asked.assignments : undefined;
+  const kept = approved?.from.uid === found.newest.uid ? approved.assignments : undefined;
   const mayChangeNothing = isInRelease(found, edit);
   const assignments = mayChangeNothing
     ? []
-    : (kept ?? (await findValues(found, edit, trialOn(found, how.repositories))));
+    : (kept ?? (await findValues(found, edit, trialOn(found, options.repositories))));
   if (isRefusal(assignments)) return assignments;
   const settings = assignments.map(asSetting);
   const args = { release: found.newest.name, namespace: found.newest.namespace, cluster: edit.live.ref.cluster };
   const values = { settings, applied: settings, overridden: [], assignments };
-  const planned = await planUpgrade(found, { ...how, ...values, args, mayChangeNothing });
+  const planned = await planUpgrade(found, { ...options, ...values, args, mayChangeNothing });
   if (isRefusal(planned)) return planned;
   const change = releaseIn(planned.changes);
   if (change === undefined) throw new Error("an upgrade was planned without its release");
@@ -50,7 +54,7 @@ export async function planValues(found: OwningRelease, edit: HelmEdit, how: Valu
   );
 }
 
-/** An upgrade takes back every change by hand. That of an image is a hot fix, and nobody expects to lose it. */
+/** An upgrade reverts every manual change. A manually changed image is a hot fix, which nobody expects to lose. */
 function checkImages(found: OwningRelease, { edits }: HelmEdit, { objects }: ReleaseChange): Refusal | null {
   const isAskedFor = (image: string): boolean =>
     edits.fields.some(({ after }) => typeof after === "string" && isSameImage(after, image));

@@ -26,21 +26,21 @@ export async function routeViaHelm(planner: Planner, edit: HelmEdit): Promise<Dr
   const { object, ref } = edit.live;
   // An app would revert the upgrade, as it would the patch.
   if (ownershipFacts(object, fullName(ref), noNeighbours).some(({ kind }) => kind === "gitops-owns")) return null;
-  const chosen = chosenWay(edit);
+  const chosen = chosenVia(edit);
   const usual = defaultWay(planner, edit);
   if ((chosen ?? usual) === "cluster") return hasViaFlag(edit) ? directWithOffer(planner, edit, usual) : null;
   const found = await findOwningRelease(planner, edit);
-  if (isRefusal(found)) return isRefusal(edit.direct) && chosen === undefined ? null : withWayOut(found, edit);
+  if (isRefusal(found)) return isRefusal(edit.direct) && chosen === undefined ? null : withDirectOption(found, edit);
   if (chosen === undefined && leavesReplicasOpen(found, edit)) return null;
   const planned = await planEdits(planner, edit, found);
   if (!isRefusal(planned)) return planned;
-  // Agents read the code, and a promotion has its own.
+  // Agents read the refusal's code, and a promotion has a code of its own.
   const isUnpromotable = edit.action.name === promotionVerb && planned.code === "unsupported-strategy";
-  return isUnpromotable ? { ...planned, code: "not-promotable" } : withWayOut(planned, edit);
+  return isUnpromotable ? { ...planned, code: "not-promotable" } : withDirectOption(planned, edit);
 }
 
-/** A request keeps the way that was approved. */
-function chosenWay(edit: HelmEdit): Via | undefined {
+/** A request keeps the route that was approved. */
+function chosenVia(edit: HelmEdit): Via | undefined {
   const { approved, owner } = edit.commandContext;
   if (approved !== undefined) return releaseIn(approved) === undefined ? "cluster" : "helm";
   return owner === "helm" ? owner : typedWay(edit);
@@ -54,12 +54,12 @@ function defaultWay({ deps }: Planner, edit: HelmEdit): Via {
   return isSwitchedOn ? "helm" : (defaultVia ?? "helm");
 }
 
-/** No upgrade takes back the replicas of a chart that does not set them. */
+/** If a chart does not set the replicas, no upgrade reverts them. */
 const leavesReplicasOpen = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
   edits.fields.every(({ path }) => startsWith(path, replicasPath) && valueAt(declared, path) === undefined);
 
-/** The bot never falls back to the patch by itself: whoever asked for the lasting way must know that this is none. */
-function withWayOut(refusal: Refusal, edit: HelmEdit): Refusal {
+/** Only offers the direct patch. The bot never falls back to it, since the requester must know that it will not last. */
+function withDirectOption(refusal: Refusal, edit: HelmEdit): Refusal {
   const direct = isRefusal(edit.direct) ? null : otherWay(edit, "cluster");
   if (direct === null) return refusal;
   const hint = `${refusal.hint}\nTo change only the cluster: \`/ops ${direct.command}\``.trim();

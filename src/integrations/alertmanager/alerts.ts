@@ -29,10 +29,10 @@ export const alerts = system.read({
       matchers.length > 0 || hasText(alert, which) || isAbout(alert, which, view.scope) ? "fitting" : "others",
     );
     if (!isNarrowed(view, matchers)) return { shown: fitting, elsewhere: [], others, view: { ...view, matcher: null } };
-    const { shown = [], elsewhere = [] } = Object.groupBy(fitting, (one) =>
-      isElsewhere(view, one) ? "elsewhere" : "shown",
+    const { shown = [], elsewhere = [] } = Object.groupBy(fitting, (alert) =>
+      isElsewhere(view, alert) ? "elsewhere" : "shown",
     );
-    return { shown, elsewhere, others: others.filter((one) => !isElsewhere(view, one)), view };
+    return { shown, elsewhere, others: others.filter((alert) => !isElsewhere(view, alert)), view };
   },
   answer: ({ shown, elsewhere, others, view }, { which = "" }, { name, title }) =>
     alertsMessage(shown, {
@@ -45,8 +45,10 @@ export const alerts = system.read({
 });
 
 function hasText({ labels, annotations }: Alert, text: string): boolean {
-  const wanted = text.trim().toLowerCase();
-  return [...Object.values(labels), ...Object.values(annotations)].some((one) => one.toLowerCase().includes(wanted));
+  const needle = text.trim().toLowerCase();
+  return [...Object.values(labels), ...Object.values(annotations)].some((value) =>
+    value.toLowerCase().includes(needle),
+  );
 }
 
 /** Other verbs take `production:shop/deploy/checkout` and `-n shop`, so people type those here too. */
@@ -54,8 +56,8 @@ function isAbout({ labels }: Alert, target: string, scope: ClusterScope): boolea
   const { object, namespace, workload } = alertSubject(labels);
   const names = [clusterOfLabels([scope], labels), namespace, workload, object?.name, object?.kind.toLowerCase()];
   const words = target.toLowerCase().split(/[\s:/]+/);
-  const wanted = words.filter((word) => !fillers.test(word));
-  return wanted.length > 0 && wanted.every((word) => names.includes(word));
+  const terms = words.filter((word) => !fillers.test(word));
+  return terms.length > 0 && terms.every((word) => names.includes(word));
 }
 
 const fillers = /^(|-n|--namespace|ns|namespace|deploy|deployments?|sts|statefulsets?|ds|daemonsets?|ro|rollouts?)$/;

@@ -1,4 +1,4 @@
-// The buttons under an alert: find its cause, silence it, or declare an incident.
+// Builds the buttons under an alert: find its cause, silence it, or declare an incident.
 import { diagnoseCommand } from "../../core/alerts/diagnose-command.ts";
 import { alertTitle, parseFiredAlert } from "../../core/alerts/fired-alert.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
@@ -10,9 +10,9 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import type { Alert } from "./port.ts";
 import { silenceMatchers } from "./signals.ts";
 
-/** `group`: the alerts of one name, severity and cluster. */
+/** `group` holds the alerts of one name, severity and cluster. */
 export function alertButtons(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Button[] {
-  const fired = group.map((one) => parseFiredAlert(one, [scope]));
+  const fired = group.map((alert) => parseFiredAlert(alert, [scope]));
   const [first] = fired;
   if (first === undefined) return [];
   const matchers = sharedMatchers(group, scope);
@@ -32,10 +32,10 @@ const button = (label: string, command: string): Button => ({
 
 /** Returns the labels that all the alerts share, at least their name. Returns null if a label can't be put into a command. */
 function sharedMatchers(group: readonly Alert[], scope: ClusterScope): string | null {
-  const each = group.map(
+  const perAlert = group.map(
     ({ labels }) => silenceMatchers(labels, scope.label ?? defaultLabel).matchers?.split(" ") ?? [],
   );
-  const shared = (each[0] ?? []).filter((matcher) => each.every((one) => one.includes(matcher)));
+  const shared = (perAlert[0] ?? []).filter((matcher) => perAlert.every((matchers) => matchers.includes(matcher)));
   return shared.length === 0 ? null : shared.join(" ");
 }
 

@@ -18,12 +18,12 @@ const maxSilences = 20;
 export const silencesCheck: Check = {
   name: "silences",
   set: "weekly",
-  async run(checking) {
-    const cluster = targetCluster(checking.target);
-    const servers = checking.ports.systems
+  async run(context) {
+    const cluster = targetCluster(context.target);
+    const servers = context.ports.systems
       .instances(system.name)
       .filter(({ clusters }) => cluster === null || clusters.length === 0 || clusters.includes(cluster));
-    return (await Promise.all(servers.map((server) => checkServer(checking, server)))).flat();
+    return (await Promise.all(servers.map((server) => checkServer(context, server)))).flat();
   },
 };
 
@@ -38,7 +38,7 @@ async function checkServer({ ports, target }: CheckContext, server: SystemInstan
     (target.kind === "namespace" &&
       matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace));
   return judgeAlerts(
-    all.filter((one) => one.state === "active" && !isElsewhere(one)),
+    all.filter((silence) => silence.state === "active" && !isElsewhere(silence)),
     server,
   );
 }
@@ -46,18 +46,22 @@ async function checkServer({ ports, target }: CheckContext, server: SystemInstan
 function judgeAlerts(active: readonly Silence[], { key, name, title }: SystemInstance): readonly Verdict[] {
   const list = { label: "Show silences", command: `silences --instance ${name}` };
   const byEnd = active.toSorted((a, b) => a.endsAt - b.endsAt || a.id.localeCompare(b.id));
-  const last = new Map(byEnd.map((one) => [matchersText(one.matchers), one]));
-  const each = byEnd.map((one): Verdict => {
-    const on = matchersText(one.matchers);
-    const days = Math.ceil((one.endsAt - one.startsAt) / dayMs);
+  const last = new Map(byEnd.map((silence) => [matchersText(silence.matchers), silence]));
+  const verdicts = byEnd.map((silence): Verdict => {
+    const on = matchersText(silence.matchers);
+    const days = Math.ceil((silence.endsAt - silence.startsAt) / dayMs);
     const wrong =
-      last.get(on) !== one ? "repeats another one" : days > maxDays ? `lasts ${days} days (limit ${maxDays})` : null;
-    const fix = /^\w[\w-]{3,63}$/.test(one.id)
-      ? { label: "End it", command: `unsilence ${one.id} --instance ${name}` }
+      last.get(on) !== silence
+        ? "repeats another one"
+        : days > maxDays
+          ? `lasts ${days} days (limit ${maxDays})`
+          : null;
+    const fix = /^\w[\w-]{3,63}$/.test(silence.id)
+      ? { label: "End it", command: `unsilence ${silence.id} --instance ${name}` }
       : list;
-    const message = `The silence of ${on} by ${one.createdBy} ${wrong}`;
-    return { key: `${key} ${one.id}`, problem: wrong === null ? null : { message, fix } };
+    const message = `The silence of ${on} by ${silence.createdBy} ${wrong}`;
+    return { key: `${key} ${silence.id}`, problem: wrong === null ? null : { message, fix } };
   });
   const message = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
-  return [{ key, problem: active.length > maxSilences ? { message, fix: list } : null }, ...each];
+  return [{ key, problem: active.length > maxSilences ? { message, fix: list } : null }, ...verdicts];
 }

@@ -15,7 +15,7 @@ export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert)
   return typeof cluster === "string" && !clusters.includes(cluster);
 }
 
-/** The matchers of a silence that hides no other cluster's alerts. */
+/** Adds the cluster's matcher, so that a silence hides no other cluster's alerts. */
 export function narrowMatchers(view: ClusterView, typed: readonly Matcher[]): readonly Matcher[] {
   const { matcher, scope } = view;
   if (matcher === null || !isNarrowed(view, typed)) return typed;
@@ -29,7 +29,7 @@ export function narrowMatchers(view: ClusterView, typed: readonly Matcher[]): re
   return [...typed, own];
 }
 
-/** The same matchers, written so that `narrowed` leaves them as wide as they are. */
+/** Returns equivalent matchers that `narrowMatchers` will not narrow. */
 export function widenMatchers(view: ClusterView, matchers: readonly Matcher[]): readonly Matcher[] {
   if (view.matcher === null || !isNarrowed(view, matchers)) return matchers;
   return [...matchers, { name: view.matcher.label, how: "=~", value: ".*" }];
@@ -40,8 +40,8 @@ export function silencesElsewhere(scope: ClusterScope, matchers: readonly Matche
   return matchers.some(({ name, how, value }) => {
     if (name !== (scope.label ?? defaultLabel) || how.startsWith("!")) return false;
     const values = how === "=" ? [value] : value.replaceAll("\\.", ".").split("|");
-    return values.every((one) => {
-      const named = clusterOfLabels([scope], { [name]: one });
+    return values.every((candidate) => {
+      const named = clusterOfLabels([scope], { [name]: candidate });
       return typeof named === "string" && named !== cluster;
     });
   });

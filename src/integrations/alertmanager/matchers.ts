@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 export interface Matcher {
   readonly name: string;
   readonly how: "=" | "!=" | "=~" | "!~";
-  /** A pattern after `~`: only Alertmanager reads it. */
+  /** After `=~` or `!~` it is a pattern, which only Alertmanager interprets. */
   readonly value: string;
 }
 
@@ -13,7 +13,7 @@ const start = /^([A-Za-z_][A-Za-z0-9_]*) *(=~|!=|!~|=) */;
 const quoted = /^"((?:[^"\\]|\\.)*)"(?=$|[ ,])/;
 const bare = /^[^ ,"{}]+/;
 
-/** With spaces or commas between them, in braces or without. One word alone is an alert's name, as for `amtool`. */
+/** Accepts spaces or commas between matchers, with or without braces. A single word is an alert's name, as in `amtool`. */
 export function readMatchers(text: string): readonly Matcher[] | Refusal {
   const inner = /^\{(.*)\}$/.exec(text.trim())?.[1] ?? text;
   let left = inner.trim();

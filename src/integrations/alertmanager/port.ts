@@ -26,7 +26,7 @@ export interface Alertmanager {
   silences(which?: { readonly withExpired: boolean }): Promise<readonly Silence[] | Refusal>;
   /** When its process started, in ms. */
   startedAt(): Promise<number | Refusal>;
-  /** A call that changes something. */
-  send(ask: JsonRequest, deadlineMs: number): Promise<SendOutcome>;
+  /** Sends a call that changes something. */
+  send(request: JsonRequest, deadlineMs: number): Promise<SendOutcome>;
   readonly longestSilenceMs: number;
 }

@@ -40,14 +40,14 @@ export interface AlertsView {
 export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others }: AlertsView): Message {
   const { active = [], harmless = [] } = Object.groupBy(
     found.filter(({ state }) => state === "active").toSorted((a, b) => rank(b) - rank(a) || b.since - a.since),
-    (one) => (which === "" && reportsNoTrouble(parseFiredAlert(one, [scope])) ? "harmless" : "active"),
+    (alert) => (which === "" && reportsNoTrouble(parseFiredAlert(alert, [scope])) ? "harmless" : "active"),
   );
   const hidden = hiddenText(found);
   const isFor = which === "" ? [] : [" for ", code(which)];
   const folded = [hidden, formatHarmless(harmless), ...formatElsewhere(elsewhere, scope)]
     .filter((text) => text !== "")
     .map((text): Piece => ({ kind: "small", text: [text] }));
-  const { length: unmatched } = others.filter((one) => isTrouble(one, scope));
+  const { length: unmatched } = others.filter((alert) => isTrouble(alert, scope));
   // A word that is spelled differently in the alerts must not read as an all-clear.
   if (active.length === 0 && unmatched > 0) {
     const rest = `${counted(unmatched, "other is", "others are")} firing on ${on.title}.`;
@@ -85,7 +85,7 @@ function formatHarmless(alerts: readonly Alert[]): string {
 const isTrouble = (alert: Alert, scope: ClusterScope): boolean =>
   alert.state === "active" && !reportsNoTrouble(parseFiredAlert(alert, [scope]));
 
-/** They are counted, so that a quiet cluster is not taken for an all-clear. */
+/** Counts the alerts of other clusters, so that a quiet cluster is not taken for an all-clear. */
 function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonly string[] {
   const active = alerts.filter((alert) => isTrouble(alert, scope));
   return [...Map.groupBy(active, ({ labels }) => String(clusterOfLabels([scope], labels)))].map(
@@ -101,8 +101,8 @@ function renderRow(group: readonly Alert[], scope: ClusterScope, instance: strin
   const fired = parseFiredAlert(first, [scope]);
   const { summary } = fired;
   const lines = group.slice(0, maxPerName).map((alert): readonly Span[] => {
-    const about = formatSubject(alert, scope);
-    return [`${about === "" ? "since" : `${about}, since`} `, time(alert.since)];
+    const subject = formatSubject(alert, scope);
+    return [`${subject === "" ? "since" : `${subject}, since`} `, time(alert.since)];
   });
   const more = group.length - lines.length;
   return [
@@ -120,16 +120,16 @@ function renderRow(group: readonly Alert[], scope: ClusterScope, instance: strin
   ];
 }
 
-/** `checkout in shop on production`; where the labels name no object, all of them. */
+/** Example: `checkout in shop on production`. If the labels name no object, they are listed instead. */
 export function formatSubject({ labels }: Pick<Alert, "labels">, scope: ClusterScope): string {
   const { object, namespace } = alertSubject(labels);
   const { [scope.label ?? defaultLabel]: value, ...others } = labels;
   const found = clusterOfLabels([scope], labels);
   // If only one cluster is configured, its name adds nothing.
   const cluster = typeof found !== "string" ? "an unknown cluster" : value || scope.known.length > 1 ? found : "";
-  const what = object === null ? formatLabels(others) : formatAlertObject(object);
+  const subject = object === null ? formatLabels(others) : formatAlertObject(object);
   const places = [namespace === null ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];
-  return [what, ...places].filter((word) => word !== "").join(" ");
+  return [subject, ...places].filter((word) => word !== "").join(" ");
 }
 
 /** Labels that are shown elsewhere, or that only describe the scrape. */

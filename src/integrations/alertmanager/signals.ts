@@ -13,11 +13,11 @@ export const signals = (port: Pick<Alertmanager, "alerts" | "view">): Signals =>
   async about(place) {
     const found = await candidateAlerts(port, place.namespace);
     if (isRefusal(found)) return found;
-    return found.flatMap((one) => {
-      const alert = parseFiredAlert(one, [port.view.scope]);
+    return found.flatMap((raw) => {
+      const alert = parseFiredAlert(raw, [port.view.scope]);
       const isElsewhere = place.namespace !== null && alert.namespace !== place.namespace;
-      if (isElsewhere || one.state === "inhibited" || reportsNoTrouble(alert)) return [];
-      return [toSignal(one, alert, { place, scope: port.view.scope })];
+      if (isElsewhere || raw.state === "inhibited" || reportsNoTrouble(alert)) return [];
+      return [toSignal(raw, alert, { place, scope: port.view.scope })];
     });
   },
 });
@@ -35,7 +35,7 @@ async function candidateAlerts(
     is("namespace", ""),
   ]);
   const all = lists.flatMap((list) => (isRefusal(list) ? [] : list));
-  return lists.find(isRefusal) ?? [...new Map(all.map((one) => [JSON.stringify(one.labels), one])).values()];
+  return lists.find(isRefusal) ?? [...new Map(all.map((alert) => [JSON.stringify(alert.labels), alert])).values()];
 }
 
 function toSignal(
@@ -45,10 +45,10 @@ function toSignal(
 ): Signal {
   const { name, summary, object } = alert;
   // kube-prometheus gives all alerts of a rule the same summary.
-  const about = object && !["Service", "Workload"].includes(object.kind) ? ` for ${formatAlertObject(object)}` : "";
+  const subject = object && !["Service", "Workload"].includes(object.kind) ? ` for ${formatAlertObject(object)}` : "";
   return {
     kind: "alert",
-    message: `Alert ${name} fires${about}${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary.replace(/\.$/, "")}`}`,
+    message: `Alert ${name} fires${subject}${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary.replace(/\.$/, "")}`}`,
     since,
     on: signalObject(alert, place),
     alert,

@@ -18,7 +18,7 @@ export interface Silence {
   readonly key: EffectKey | null;
 }
 
-const made = / ?\(Countersign (r-[0-9a-z]{7}-\d+)\)$/;
+const keySuffix = / ?\(Countersign (r-[0-9a-z]{7}-\d+)\)$/;
 
 export const formatComment = (why: string, key: EffectKey): string => `${why} (Countersign ${key})`.trim();
 
@@ -32,14 +32,14 @@ export function parseSilence(value: Json): Silence {
     startsAt: Date.parse(textAt(value, "startsAt")),
     endsAt: Date.parse(textAt(value, "endsAt")),
     createdBy: textAt(value, "createdBy"),
-    why: comment.replace(made, ""),
-    key: made.exec(comment)?.[1] ?? null,
+    why: comment.replace(keySuffix, ""),
+    key: keySuffix.exec(comment)?.[1] ?? null,
   };
 }
 
 function parseMatcher(value: Json): Matcher {
   const isPattern = at(value, "isRegex") === true;
-  // Older versions leave it out.
+  // Older versions of Alertmanager leave out `isEqual`.
   const isEqual = at(value, "isEqual") !== false;
   const how = isEqual ? (isPattern ? "=~" : "=") : isPattern ? "!~" : "!=";
   return { name: textAt(value, "name"), how, value: textAt(value, "value") };

@@ -50,7 +50,7 @@ export const silence = system.change({
     if (isRefusal(given)) return given;
     const { view } = alertmanager;
     const matchers = narrowMatchers(view, given);
-    const wrong = tooWide(given) ?? wrongLength(typed, ms, alertmanager.longestSilenceMs);
+    const wrong = checkNotTooWide(given) ?? checkLength(typed, ms, alertmanager.longestSilenceMs);
     if (wrong !== null) return wrong;
     // Alertmanager validates the patterns, so one that it cannot read is refused here.
     const found = await alertmanager.alerts(matchers);
@@ -75,7 +75,7 @@ export const silence = system.change({
 });
 
 /** Requires one equality with a value: an empty value or a pattern may match every alert. */
-function tooWide(matchers: readonly Matcher[]): Refusal | null {
+function checkNotTooWide(matchers: readonly Matcher[]): Refusal | null {
   if (matchers.some(({ how, value }) => how === "=" && value !== "")) return null;
   const hint = "Add a label with its value, for example service=checkout.";
   return withFixes(
@@ -84,7 +84,7 @@ function tooWide(matchers: readonly Matcher[]): Refusal | null {
   );
 }
 
-function wrongLength(typed: string, ms: number, longestMs: number): Refusal | null {
+function checkLength(typed: string, ms: number, longestMs: number): Refusal | null {
   if (ms > 0 && ms <= longestMs) return null;
   const longest = formatDuration(longestMs);
   return refuse(

@@ -35,7 +35,7 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
       alerts: (matchers) => fetchAlerts(api, matchers),
       silences: (which) => fetchSilences(api, which?.withExpired === true),
       startedAt: () => startedAt(api),
-      send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
+      send: (request, deadlineMs) => send(api, { ...request, signal: AbortSignal.timeout(deadlineMs) }),
       longestSilenceMs,
       view: emptyView,
     };
@@ -80,11 +80,11 @@ async function fetchSilences(api: JsonApi, withExpired: boolean): Promise<readon
   return withExpired ? all : all.filter(({ state }) => state !== "expired");
 }
 
-async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome> {
-  const answer = await api.send(ask);
+async function send(api: JsonApi, request: JsonRequest): Promise<SendOutcome> {
+  const answer = await api.send(request);
   if (answer.kind !== "answer") return answer;
   // Newer versions answer with an error for a silence that is gone. The read-back decides the outcome.
-  if (answer.status < 300 || ask.method === "DELETE") return { kind: "done" };
+  if (answer.status < 300 || request.method === "DELETE") return { kind: "done" };
   return { kind: "refused", refusal: api.message("its address has no API v2") };
 }
 
@@ -111,21 +111,21 @@ export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt" | "v
   async firing(senders, name) {
     const found = await port.alerts(name === undefined ? [] : [{ name: "alertname", how: "=", value: name }]);
     if (isRefusal(found)) return found;
-    return mapInSlices(found, (one) => ({
-      key: `${one.fingerprint}@${one.since}`,
+    return mapInSlices(found, (alert) => ({
+      key: `${alert.fingerprint}@${alert.since}`,
       isFiring: true,
-      alert: parseFiredAlert(one, senders),
+      alert: parseFiredAlert(alert, senders),
     }));
   },
   async list() {
     const found = await port.alerts([]);
     if (isRefusal(found)) return found;
     const { scope } = port.view;
-    return mapInSlices(found, (one) => ({
-      key: `${one.fingerprint}@${one.since}`,
-      alert: parseFiredAlert(one, [scope]),
-      state: one.state,
-      namedBy: namingLabels(one.labels, scope.label ?? defaultLabel),
+    return mapInSlices(found, (alert) => ({
+      key: `${alert.fingerprint}@${alert.since}`,
+      alert: parseFiredAlert(alert, [scope]),
+      state: alert.state,
+      namedBy: namingLabels(alert.labels, scope.label ?? defaultLabel),
     }));
   },
 });

@@ -1,4 +1,4 @@
-// One attempt to get a credential from a vendor's library: its HTTP calls, its deadline, and an error without secrets.
+// Makes one attempt to get a credential from a vendor's library, with a deadline and an error that holds no secrets.
 import { Agent, request } from "undici";
 import { type CallResult, call } from "../https/get.ts";
 import { CredentialError } from "./renewing.ts";
@@ -18,9 +18,9 @@ interface CloudAnswer {
 
 export interface Calls {
   /** Goes through the proxy, if there is one, and never to a metadata address. */
-  toTokenEndpoint(one: CloudCall): Promise<CloudAnswer>;
+  toTokenEndpoint(cloudCall: CloudCall): Promise<CloudAnswer>;
   /** Never goes through a proxy, which would see the token or answer with its own machine's. */
-  toMetadataService(one: CloudCall): Promise<CloudAnswer>;
+  toMetadataService(cloudCall: CloudCall): Promise<CloudAnswer>;
 }
 
 /** For the error: "no credentials from WHAT: reason. ADVICE". */
@@ -38,11 +38,11 @@ export const renewEarlyMs = 3 * 60_000;
 
 /** A library's error may quote keys and tokens, so its message is dropped. The reason comes from the last HTTP call. */
 export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) => Promise<T>): Promise<T> {
-  const over = new AbortController();
-  const timer = setTimeout(() => over.abort(), deadlineMs);
-  const late = new Promise<never>((_, reject) => over.signal.addEventListener("abort", reject));
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), deadlineMs);
+  const late = new Promise<never>((_, reject) => controller.signal.addEventListener("abort", reject));
   let reason: string | null = null;
-  const noted = async ({ host }: URL, send: Promise<CloudAnswer | string>): Promise<CloudAnswer> => {
+  const track = async ({ host }: URL, send: Promise<CloudAnswer | string>): Promise<CloudAnswer> => {
     const answer = await send;
     if (typeof answer === "string") {
       reason = `the call to ${host} failed, ${answer}`;
@@ -52,26 +52,26 @@ export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) 
     return answer;
   };
   const calls: Calls = {
-    toTokenEndpoint: (one) => noted(one.url, callTokenEndpoint(one, over.signal)),
-    toMetadataService: (one) => noted(one.url, callMetadataService(one, over.signal)),
+    toTokenEndpoint: (cloudCall) => track(cloudCall.url, callTokenEndpoint(cloudCall, controller.signal)),
+    toMetadataService: (cloudCall) => track(cloudCall.url, callMetadataService(cloudCall, controller.signal)),
   };
   try {
     return await Promise.race([work(calls), late]);
   } catch (error) {
     if (error instanceof CredentialError) throw error;
-    const why = reason ?? (over.signal.aborted ? `no answer within ${deadlineMs / 1000} s` : localReason(error));
+    const why = reason ?? (controller.signal.aborted ? `no answer within ${deadlineMs / 1000} s` : localReason(error));
     throw new CredentialError(`no credentials from ${what}${why === null ? "" : `: ${why}`}. ${advice}`);
   } finally {
     clearTimeout(timer);
-    over.abort();
+    controller.abort();
   }
 }
 
-async function callTokenEndpoint(one: CloudCall, signal: AbortSignal): Promise<CloudAnswer | string> {
-  const result: CallResult = await call(one.url, {
-    method: one.method === "GET" ? "GET" : "POST",
-    headers: plainHeaders(one),
-    ...(one.body === "" ? {} : { body: one.body }),
+async function callTokenEndpoint(cloudCall: CloudCall, signal: AbortSignal): Promise<CloudAnswer | string> {
+  const result: CallResult = await call(cloudCall.url, {
+    method: cloudCall.method === "GET" ? "GET" : "POST",
+    headers: plainHeaders(cloudCall),
+    ...(cloudCall.body === "" ? {} : { body: cloudCall.body }),
     maxBytes,
     timeoutMs: deadlineMs,
     // A VPC endpoint has a private address.
@@ -83,12 +83,12 @@ async function callTokenEndpoint(one: CloudCall, signal: AbortSignal): Promise<C
   return { status: result.status, headers: { "content-type": type }, text: result.text };
 }
 
-async function callMetadataService(one: CloudCall, over: AbortSignal): Promise<CloudAnswer | string> {
-  const signal = AbortSignal.any([over, AbortSignal.timeout(metadataMs)]);
+async function callMetadataService(cloudCall: CloudCall, cancelled: AbortSignal): Promise<CloudAnswer | string> {
+  const signal = AbortSignal.any([cancelled, AbortSignal.timeout(metadataMs)]);
   const dispatcher = new Agent({ connect: { signal }, maxResponseSize: maxBytes });
   try {
-    const sent = { method: one.method, headers: plainHeaders(one), body: one.body || null };
-    const { statusCode, headers, body } = await request(one.url, { ...sent, dispatcher, signal });
+    const sent = { method: cloudCall.method, headers: plainHeaders(cloudCall), body: cloudCall.body || null };
+    const { statusCode, headers, body } = await request(cloudCall.url, { ...sent, dispatcher, signal });
     const texts = Object.entries(headers).map(([name, value]) => [name, String(value)]);
     return { status: statusCode, headers: Object.fromEntries(texts), text: await body.text() };
   } catch (error) {

@@ -8,12 +8,12 @@ export interface AwsIdentity {
   readonly region: string;
   /** A role to assume with the credentials that are found. */
   readonly roleArn?: string;
-  /** For `roleArn`. Default: countersign. */
+  /** The session name for `roleArn`. It defaults to countersign. */
   readonly sessionName?: string;
   readonly externalId?: string;
-  /** As `aws --profile`: the keys and the web identity in the environment are then not used. */
+  /** Like `aws --profile`. If it is set, the keys and the web identity in the environment are not used. */
   readonly profile?: string;
-  /** Default: the process's. */
+  /** Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -105,20 +105,20 @@ const isMetadataOff = (env: NodeJS.ProcessEnv): boolean => env.AWS_EC2_METADATA_
 
 function profileSource(profiles: Profiles, name: string, env: NodeJS.ProcessEnv): AwsSource {
   const chain = new Set([name]);
-  for (const one of chain) {
-    const profile = profiles[one] ?? {};
+  for (const link of chain) {
+    const profile = profiles[link] ?? {};
     // The library would run it in a shell, with all of the bot's secrets in its environment.
     if (profile.credential_process !== undefined)
       throw new CredentialError(
-        `the AWS profile ${one} has credential_process, a program that the bot does not run. Export its keys first: eval "$(aws configure export-credentials --profile ${name} --format env)"`,
+        `the AWS profile ${link} has credential_process, a program that the bot does not run. Export its keys first: eval "$(aws configure export-credentials --profile ${name} --format env)"`,
       );
     if (profile.credential_source === "Ec2InstanceMetadata" && isMetadataOff(env))
       throw new CredentialError(
-        `the AWS profile ${one} needs the metadata service, but AWS_EC2_METADATA_DISABLED is set`,
+        `the AWS profile ${link} needs the metadata service, but AWS_EC2_METADATA_DISABLED is set`,
       );
     if (profile.source_profile !== undefined) chain.add(profile.source_profile);
   }
-  const isSso = [...chain].some((one) => Object.keys(profiles[one] ?? {}).some((key) => key.startsWith("sso_")));
+  const isSso = [...chain].some((link) => Object.keys(profiles[link] ?? {}).some((key) => key.startsWith("sso_")));
   return {
     what: `the AWS profile ${name}`,
     advice: isSso ? `Run: aws sso login --profile ${name}` : `Try: aws sts get-caller-identity --profile ${name}`,
@@ -165,7 +165,7 @@ interface SdkRequest {
   readonly body?: string | Uint8Array;
 }
 
-/** The SDK's own HTTP client knows no proxy. */
+/** Replaces the SDK's own HTTP client, which supports no proxy. */
 function clientConfig(region: string, calls: Calls) {
   const handle = async ({ method, protocol, hostname, port, path, query, headers, body = "" }: SdkRequest) => {
     const url = new URL(`${protocol}//${hostname}${port === undefined ? "" : `:${port}`}${path}`);

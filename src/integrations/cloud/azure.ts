@@ -7,9 +7,9 @@ import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSou
 export interface AzureIdentity {
   /** Such as `https://prometheus.monitor.azure.com/.default`. */
   readonly scope: string;
-  /** Default: the first one whose variables are set, and else the managed identity. */
+  /** Defaults to the first login whose variables are set, or else the managed identity. */
   readonly login?: AzureLogin;
-  /** Has Azure's own variables, such as AZURE_CLIENT_ID. Default: the process's. */
+  /** Holds Azure's own variables, such as AZURE_CLIENT_ID. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -49,7 +49,7 @@ export function azureTokens(
   const obtain = async (): Promise<ExpiringValue<string>> => {
     const library = await import("@azure/identity");
     return await attempt(sources[chosen], async (calls) => {
-      // A new credential each time, because it would keep a rejected token and an old token file.
+      // Create a new credential each time, because it would keep a rejected token and an old token file.
       const got = await createCredential(library, chosen, env, calls).getToken(scope);
       if (got === null) throw new Error("no token");
       return { value: got.token, expiresAt: got.expiresOnTimestamp };
@@ -58,13 +58,13 @@ export function azureTokens(
   return createRenewingCache(chosen === "managed-identity" ? () => inTurn(obtain) : obtain, clock, renewEarlyMs);
 }
 
-/** Not `DefaultAzureCredential`, which runs az, azd and PowerShell. */
+/** Avoids `DefaultAzureCredential`, which runs az, azd and PowerShell. */
 function createCredential(library: Library, login: AzureLogin, env: NodeJS.ProcessEnv, calls: Calls): TokenCredential {
   if (login === "managed-identity") {
     // Otherwise the library uses the workload identity, and its call to Entra ID would bypass the proxy.
     if (process.env.AZURE_FEDERATED_TOKEN_FILE) return createCredential(library, "workload-identity", env, calls);
     metadataCalls = calls;
-    const options = credentialOptions((one) => (metadataCalls ?? calls).toMetadataService(one));
+    const options = credentialOptions((call) => (metadataCalls ?? calls).toMetadataService(call));
     return new library.ManagedIdentityCredential({
       ...options,
       ...(env.AZURE_CLIENT_ID ? { clientId: env.AZURE_CLIENT_ID } : {}),
@@ -79,7 +79,7 @@ function createCredential(library: Library, login: AzureLogin, env: NodeJS.Proce
   const options = {
     ...credentialOptions(calls.toTokenEndpoint),
     ...(env.AZURE_AUTHORITY_HOST ? { authorityHost: env.AZURE_AUTHORITY_HOST } : {}),
-    // It would ask the public cloud about any other authority.
+    // Otherwise the library would ask the public cloud about any other authority.
     disableInstanceDiscovery: true,
   };
   const tokenFilePath = login === "workload-identity" ? needed("AZURE_FEDERATED_TOKEN_FILE") : null;
@@ -98,7 +98,7 @@ let metadataCalls: Calls | null = null;
 function credentialOptions(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
   return {
     retryOptions: { maxRetries: 0 },
-    // Never dialled: `send` chooses the proxy. The library would fail on a proxy address without a scheme.
+    // This proxy is never used, since `send` chooses one. The library would fail on a proxy address without a scheme.
     proxyOptions: { host: "http://127.0.0.1", port: 1 },
     httpClient: {
       async sendRequest(request) {

@@ -18,7 +18,7 @@ export function eksTokens(identity: EksIdentity, clock: Pick<Clock, "now">): Tok
   let used: AwsCredentials | null = null;
   const tokens = createRenewingCache(async () => {
     const region = identity.region ?? (await defaultRegion(identity)) ?? "us-east-1";
-    // It becomes part of a host name.
+    // The region becomes part of a host name.
     if (!/^[a-z]+(-[a-z]+)+-\d+$/.test(region)) throw new CredentialError(`“${region}” is not an AWS region`);
     credentials ??= awsCredentials({ ...identity, region }, clock);
     used = await credentials.get();

@@ -22,7 +22,7 @@ export function googleTokens(identity: GoogleIdentity, clock: Pick<Clock, "now">
 
 async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<ExpiringValue<string>> {
   const { GoogleAuth, gaxios, gcpMetadata } = await import("./libraries/google.ts");
-  // With it, a credentials file may name a program, which would get all of the bot's secrets in its environment.
+  // With this variable, a credentials file may name a program, which would get all of the bot's secrets in its environment.
   if (process.env.GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES === "1")
     throw new CredentialError(
       "GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES lets Google's library run a program. Unset it",
@@ -44,8 +44,8 @@ type Gaxios = typeof import("./libraries/google.ts")["gaxios"];
 let ownRequest: Gaxios["Gaxios"]["prototype"]["request"] | undefined;
 
 /**
- * Several kinds of credentials make HTTP clients that take no option, and would follow other rules for proxies. So the
- * class is changed, which nothing else in the process uses. Only the metadata server is asked by its shared instance.
+ * Several kinds of credentials create HTTP clients that take no options and follow other proxy rules. So this patches the
+ * class, which nothing else in the process uses. Its shared instance is used only for the metadata server.
  */
 function routeCalls({ Gaxios, instance }: Gaxios, calls: Calls): void {
   ownRequest ??= Gaxios.prototype.request;

@@ -19,13 +19,13 @@ export function findErrors(resource: JsonObject): Errors {
   const known = [...common, section];
   const isTyped = types.includes(type);
   return [
-    ...must(resource.name, "name", `a name of ${nameRule}`, checkText(isName)),
+    ...checkRequired(resource.name, "name", `a name of ${nameRule}`, checkText(isName)),
     ...checkOneOf(resource.version, "version", versions),
     ...checkOneOf(resource.type, "type", types),
-    ...may(resource.layer, (layer) => checkOneOf(layer, "layer", ["user", "system"])),
-    ...may(resource.owner, (owner) => must(owner, "owner", "a user id", checkText())),
-    ...may(resource.tags, (tags) =>
-      must(tags, "tags", "a list of texts", (all) => Array.isArray(all) && all.every(checkText())),
+    ...checkOptional(resource.layer, (layer) => checkOneOf(layer, "layer", ["user", "system"])),
+    ...checkOptional(resource.owner, (owner) => checkRequired(owner, "owner", "a user id", checkText())),
+    ...checkOptional(resource.tags, (tags) =>
+      checkRequired(tags, "tags", "a list of texts", (all) => Array.isArray(all) && all.every(checkText())),
     ),
     ...(isTyped && !isJsonObject(resource[section]) ? [`${section}: this section is missing, or has no keys`] : []),
     ...Object.keys(resource).flatMap((key) => (!isTyped || known.includes(key) ? [] : [unknownKeyText(key, known)])),
@@ -45,25 +45,30 @@ export function findPlaceholders(resource: JsonObject): Errors {
 }
 
 const checkText =
-  (fits: (text: string) => boolean = (one) => one !== "") =>
+  (fits: (text: string) => boolean = (text) => text !== "") =>
   (value: Json) =>
     typeof value === "string" && fits(value);
 
-function must(value: Json | undefined, path: string, wanted: string, fits: (value: Json) => boolean): Errors {
-  if (value === undefined) return [`${path}: it is missing; write ${wanted}`];
+function checkRequired(
+  value: Json | undefined,
+  path: string,
+  expected: string,
+  fits: (value: Json) => boolean,
+): Errors {
+  if (value === undefined) return [`${path}: it is missing; write ${expected}`];
   const actual = typeof value === "object" ? "it" : `“${oneLine(String(value), 60)}”`;
-  return fits(value) ? [] : [`${path}: ${actual} is not ${wanted}`];
+  return fits(value) ? [] : [`${path}: ${actual} is not ${expected}`];
 }
 
-const may = (value: Json | undefined, check: (value: Json) => Errors): Errors =>
+const checkOptional = (value: Json | undefined, check: (value: Json) => Errors): Errors =>
   value === undefined ? [] : check(value);
 
 const checkOneOf = (value: Json | undefined, path: string, all: readonly string[]): Errors =>
-  must(
+  checkRequired(
     value,
     path,
     `one of ${all.join(", ")}`,
-    checkText((one) => all.includes(one)),
+    checkText((text) => all.includes(text)),
   );
 
 function unknownKeyText(key: string, known: readonly string[], above = ""): string {
@@ -71,32 +76,32 @@ function unknownKeyText(key: string, known: readonly string[], above = ""): stri
   return `${above}${oneLine(key, 60)}: unknown key${near === undefined ? "" : `; did you mean ${near}?`}`;
 }
 
-const count = (value: Json | undefined, path: string): Errors =>
-  must(value, path, "a whole number from 0", (one) => Number.isInteger(one) && Number(one) >= 0);
+const checkCount = (value: Json | undefined, path: string): Errors =>
+  checkRequired(value, path, "a whole number from 0", (number) => Number.isInteger(number) && Number(number) >= 0);
 
 const checkZone = (value: Json | undefined, path: string): Errors =>
-  may(value, (one) => must(one, path, "a time zone like Europe/Berlin", checkText(isZoneName)));
+  checkOptional(value, (zone) => checkRequired(zone, path, "a time zone like Europe/Berlin", checkText(isZoneName)));
 
 const checkCron = (value: Json | undefined, path: string): Errors =>
-  must(value, path, "a cron of five fields", checkText(isCron));
+  checkRequired(value, path, "a cron of five fields", checkText(isCron));
 
 function checkWorkflow(resource: JsonObject): Errors {
   const jobs = listAt(resource, "workflow", "dag");
   const names = jobs.map((job) => textAt(job, "name"));
-  const ofJob = (job: Json, index: number): Errors => {
+  const checkJob = (job: Json, index: number): Errors => {
     const path = `workflow.dag[${index}]`;
     if (at(job, "file") !== undefined) return [`${path}.file: the bot can't read your files; write the job here`];
     return [
-      ...must(
+      ...checkRequired(
         at(job, "name"),
         `${path}.name`,
         "a name that no other job has",
-        checkText((one) => one !== "" && names.indexOf(one) === index),
+        checkText((text) => text !== "" && names.indexOf(text) === index),
       ),
-      ...must(at(job, "spec", "stack"), `${path}.spec.stack`, "a stack like flare:6.0", checkText()),
-      ...listAt(job, "dependencies").flatMap((one, place) =>
-        must(
-          one,
+      ...checkRequired(at(job, "spec", "stack"), `${path}.spec.stack`, "a stack like flare:6.0", checkText()),
+      ...listAt(job, "dependencies").flatMap((dependency, place) =>
+        checkRequired(
+          dependency,
           `${path}.dependencies[${place}]`,
           "another job's name",
           checkText((name) => names.includes(name) && name !== names[index]),
@@ -111,12 +116,12 @@ function checkWorkflow(resource: JsonObject): Errors {
   );
   return [
     ...mistyped.map((key) => unknownKeyText(key, keys, "workflow.")),
-    ...(jobs.length === 0 ? ["workflow.dag: write a list of at least one job"] : jobs.flatMap(ofJob)),
-    ...may(workflowSchedule(resource), (schedule) => [
+    ...(jobs.length === 0 ? ["workflow.dag: write a list of at least one job"] : jobs.flatMap(checkJob)),
+    ...checkOptional(workflowSchedule(resource), (schedule) => [
       ...checkCron(at(schedule, "cron"), "workflow.schedule.cron"),
       ...checkZone(at(schedule, "timezone"), "workflow.schedule.timezone"),
-      ...may(at(schedule, "concurrencyPolicy"), (one) =>
-        checkOneOf(one, "workflow.schedule.concurrencyPolicy", ["Allow", "Forbid", "Replace"]),
+      ...checkOptional(at(schedule, "concurrencyPolicy"), (policy) =>
+        checkOneOf(policy, "workflow.schedule.concurrencyPolicy", ["Allow", "Forbid", "Replace"]),
       ),
     ]),
   ];
@@ -125,12 +130,18 @@ function checkWorkflow(resource: JsonObject): Errors {
 function checkCluster(resource: JsonObject): Errors {
   const path = "cluster.maintenance";
   return [
-    ...may(at(resource, "cluster", "minerva"), (minerva) => count(at(minerva, "replicas"), "cluster.minerva.replicas")),
-    ...may(at(resource, "cluster", "maintenance", "restartCron"), (one) => checkCron(one, `${path}.restartCron`)),
-    ...scalingCrons(resource).flatMap((one, index) => [
-      ...checkCron(at(one, "cron"), `${path}.scalingCrons[${index}].cron`),
-      ...checkZone(at(one, "timezone"), `${path}.scalingCrons[${index}].timezone`),
-      ...may(at(one, "replicas"), (replicas) => count(replicas, `${path}.scalingCrons[${index}].replicas`)),
+    ...checkOptional(at(resource, "cluster", "minerva"), (minerva) =>
+      checkCount(at(minerva, "replicas"), "cluster.minerva.replicas"),
+    ),
+    ...checkOptional(at(resource, "cluster", "maintenance", "restartCron"), (cron) =>
+      checkCron(cron, `${path}.restartCron`),
+    ),
+    ...scalingCrons(resource).flatMap((entry, index) => [
+      ...checkCron(at(entry, "cron"), `${path}.scalingCrons[${index}].cron`),
+      ...checkZone(at(entry, "timezone"), `${path}.scalingCrons[${index}].timezone`),
+      ...checkOptional(at(entry, "replicas"), (replicas) =>
+        checkCount(replicas, `${path}.scalingCrons[${index}].replicas`),
+      ),
     ]),
   ];
 }

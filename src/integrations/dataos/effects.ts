@@ -70,8 +70,8 @@ function deleteEffect(api: JsonApi, ref: Ref, change: EffectChange): Effect {
   });
 }
 
-const isSame = (one: Json | undefined, other: Json | undefined): boolean =>
-  canonicalJson(one ?? null) === canonicalJson(other ?? null);
+const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
+  canonicalJson(a ?? null) === canonicalJson(b ?? null);
 const inPlace = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
 
 /** The value shown for a field that `apply` removes. */
@@ -88,9 +88,9 @@ function applyEffect(
     if (live === null || !listAt(live, "tags").includes(requestMark(key))) return false;
     const stored = new Map(listLeaves(withoutSecrets(resourceDefinition(live))));
     const isThere = listLeaves(withoutSecrets(resource)).every(
-      ([path, one]) => one === hidden || isSame(stored.get(path), one),
+      ([path, value]) => value === hidden || isSame(stored.get(path), value),
     );
-    return isThere && Object.entries(change.input).every(([path, one]) => one !== removed || !stored.has(path));
+    return isThere && Object.entries(change.input).every(([path, value]) => value !== removed || !stored.has(path));
   };
   const call = (live: JsonObject | null): JsonRequest =>
     live === null
@@ -98,7 +98,7 @@ function applyEffect(
       : { method: "PUT", path: resourcePath(ref), body };
   const effect = writeEffect(api, ref, { change, isDone, call });
   // DataOS may repeat a value that it refuses.
-  const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, one]) => one === hidden);
+  const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, value]) => value === hidden);
   const next = change.before === null && runsAtOnce(resource) ? runEnd(api, ref, "") : null;
   return {
     ...effect,
@@ -110,7 +110,7 @@ function applyEffect(
   };
 }
 
-/** A new workflow without a schedule. */
+/** Whether it is a workflow without a schedule, which runs as soon as it is created. */
 export const runsAtOnce = (resource: Json): boolean =>
   at(resource, "type") === "workflow" && at(resource, "workflow", "schedule") === undefined;
 

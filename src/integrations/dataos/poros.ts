@@ -62,7 +62,7 @@ export async function readRuntime(api: JsonApi, ref: Ref): Promise<Runtime | Ref
     type: displayValueAt(node, "type"),
     phase: displayValueAt(node, "phase").toLowerCase(),
     containers: listAt(node, "containers")
-      .map((one) => displayValueAt(one))
+      .map((container) => displayValueAt(container))
       .join(","),
   }));
   const status = displayValueAt(read, "runtimeStatus").toLowerCase();
@@ -79,7 +79,7 @@ export async function readLogs(
   const read = await api.read(`${resourcePath(ref)}/log`, { query });
   if (isRefusal(read)) return read;
   if (read === null) return api.message("it has no log at the address that the bot knows");
-  if (!Array.isArray(read) || !read.every((one) => typeof at(one, "logs") === "string"))
+  if (!Array.isArray(read) || !read.every((entry) => typeof at(entry, "logs") === "string"))
     return api.unreachable(notUnderstood);
   return read.map((value: Json) => ({
     node: displayValueAt(value, "nodeName"),
@@ -88,9 +88,9 @@ export async function readLogs(
   }));
 }
 
-export async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome> {
-  const answer = await api.send(ask);
+export async function send(api: JsonApi, request: JsonRequest): Promise<SendOutcome> {
+  const answer = await api.send(request);
   if (answer.kind !== "answer") return answer;
   if (answer.status < 300) return { kind: "done", says: `${api.system} accepted it.` };
-  return { kind: "refused", refusal: api.message(`it has nothing at ${ask.method} ${ask.path}`) };
+  return { kind: "refused", refusal: api.message(`it has nothing at ${request.method} ${request.path}`) };
 }

@@ -43,7 +43,7 @@ export interface Wanted {
 
 /** The name is "" if it is optional and left out. */
 export function parseRef(named: Named, { verb, only, isNameOptional }: Wanted): Ref | Refusal {
-  const full = spelledOut(named);
+  const full = expandIdentifier(named);
   if (isRefusal(full)) return full;
   const { name = "", workspace } = full;
   const type = full.type?.toLowerCase() ?? only?.[0] ?? "";
@@ -68,14 +68,14 @@ export function parseRef(named: Named, { verb, only, isNameOptional }: Wanted): 
       `dataos ${verb} needs a name.`,
       `Add -n NAME. To list them: \`/ops dataos get -t ${type} -a\``,
     );
-  const wrong = [name, workspace ?? ""].find((one) => one !== "" && !isName(one));
+  const wrong = [name, workspace ?? ""].find((text) => text !== "" && !isName(text));
   if (wrong !== undefined)
     return refuse("bad-argument", `“${wrong}” is not a name in DataOS.`, `A name has ${nameRule}.`);
   return { type, name, workspace: hasWorkspace(type) ? workspace || "public" : "" };
 }
 
 /** A row of `get` may be pasted whole: columns after the workspace are left out. */
-function spelledOut({ identifier, id, ...named }: Named): Named | Refusal {
+function expandIdentifier({ identifier, id, ...named }: Named): Named | Refusal {
   const text = identifier ?? id;
   if (text === undefined) return named;
   const [first, version, third, workspace] = text.split(text.includes("|") ? "|" : ":").map((part) => part.trim());
@@ -89,7 +89,7 @@ function spelledOut({ identifier, id, ...named }: Named): Named | Refusal {
   return refuse("bad-argument", `“${text}” and --${other ?? "id"} name different resources.`, "Keep one of the two.");
 }
 
-/** `public/workflow/nightly`, `depot/lakehouse`: for people, locks and a rule's `names`. */
+/** Formats a reference for people, locks and a rule's `names`: `public/workflow/nightly`, `depot/lakehouse`. */
 export const refText = ({ workspace, type, name }: Ref): string => [workspace, type, name].filter(Boolean).join("/");
 
 export function refIn(text: string): Ref {

@@ -11,16 +11,16 @@ export const hidden = "(hidden)";
 export const requestMark = (key: string): string => `countersign:${key}`;
 const isMark = (tag: Json): boolean => typeof tag === "string" && tag.startsWith(requestMark("r-"));
 
-const ofServer = ["status", "uid", "created", "updated", "generation", "stamp", "workspace"];
+const serverFields = ["status", "uid", "created", "updated", "generation", "stamp", "workspace"];
 
 /** Returns the resource as a manifest has it, without the server's fields. */
 export function resourceDefinition(resource: JsonObject): JsonObject {
   const tags = listAt(resource, "tags").filter((tag) => !isMark(tag));
-  const kept = Object.entries(resource).filter(([key]) => key !== "tags" && !ofServer.includes(key));
+  const kept = Object.entries(resource).filter(([key]) => key !== "tags" && !serverFields.includes(key));
   return { ...Object.fromEntries(kept), ...(tags.length === 0 ? {} : { tags }) };
 }
 
-/** Changes when the resource is edited or made again. It is shown, so no secret value enters it. */
+/** The fingerprint changes when the resource is edited or recreated. It is shown, so no secret value enters it. */
 export function fingerprintOf(resource: JsonObject): string {
   const { uid = null, generation = null, tags = null } = resource;
   return shortDigest(digestOf([uid, generation, tags, withoutSecrets(resourceDefinition(resource))]));
@@ -51,7 +51,7 @@ export function withoutSecrets(resource: JsonObject): JsonObject {
 /** `within` is true below a secret-related key, where `data` and `files` hold secrets. */
 function hide(value: Json, key: string, place: "open" | "within" | "secret"): Json {
   if (Array.isArray(value))
-    return (value as readonly Json[]).map((one) => hide(one, isNameList(key) ? "" : key, place));
+    return (value as readonly Json[]).map((item) => hide(item, isNameList(key) ? "" : key, place));
   if (!isJsonObject(value)) {
     const isSecret = place === "secret" || (looksSecret(key) && typeof value !== "boolean");
     return isSecret ? hidden : typeof value === "string" ? withoutShapes(value) : value;
@@ -62,27 +62,27 @@ function hide(value: Json, key: string, place: "open" | "within" | "secret"): Js
       (name === "value" && looksSecret(textAt(value, "name")));
     return place === "secret" || isValues ? "secret" : looksSecret(name) ? "within" : place;
   };
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, hide(one, name, inner(name))]));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, hide(item, name, inner(name))]));
 }
 
 /** Every value by its path, such as `workflow.dag[0].name`. */
 export function listLeaves(value: Json, path = ""): readonly (readonly [string, Json])[] {
   const step = (key: string) => (/^[\w-]+$/.test(key) ? `${path && "."}${key}` : `[${JSON.stringify(key)}]`);
   const parts = isJsonObject(value)
-    ? Object.entries(value).map(([key, one]) => [step(key), one] as const)
-    : listAt(value).map((one, index) => [`[${index}]`, one] as const);
-  return parts.length === 0 ? [[path, value]] : parts.flatMap(([next, one]) => listLeaves(one, `${path}${next}`));
+    ? Object.entries(value).map(([key, item]) => [step(key), item] as const)
+    : listAt(value).map((item, index) => [`[${index}]`, item] as const);
+  return parts.length === 0 ? [[path, value]] : parts.flatMap(([next, item]) => listLeaves(item, `${path}${next}`));
 }
 
 /** Returns the paths of masked secrets. Written back, the mask would replace the secret. */
 export function maskedPaths(definition: JsonObject): readonly string[] {
   const secret = new Set(
-    listLeaves(withoutSecrets(definition)).flatMap(([path, one]) => (one === hidden ? [path] : [])),
+    listLeaves(withoutSecrets(definition)).flatMap(([path, value]) => (value === hidden ? [path] : [])),
   );
   const isMasked = (path: string, text: string) =>
     /\[redacted[\]:]/.test(text) || (secret.has(path) && /^(\*+|\W*(hidden|redacted|sanitized)\W*)$/i.test(text));
-  return listLeaves(definition).flatMap(([path, one]) =>
-    typeof one === "string" && isMasked(path, one) ? [path] : [],
+  return listLeaves(definition).flatMap(([path, value]) =>
+    typeof value === "string" && isMasked(path, value) ? [path] : [],
   );
 }
 
@@ -97,14 +97,14 @@ export const runtimeStatus = (resource: Json): string => displayValueAt(resource
 
 /** The path of a cluster's replicas, by its engine; null where it has none. */
 export function replicasPath(cluster: Json): readonly string[] | null {
-  const engine = ["minerva", "themis"].find((one) => typeof at(cluster, "cluster", one, "replicas") === "number");
+  const engine = ["minerva", "themis"].find((name) => typeof at(cluster, "cluster", name, "replicas") === "number");
   return engine === undefined ? null : ["cluster", engine, "replicas"];
 }
 
-/** A copy with the value at the path; null takes the key out. */
+/** Returns a copy with the value at the path. A null value removes the key. */
 export function withValue(into: Json | undefined, [key, ...path]: readonly string[], value: Json): Json {
   if (key === undefined) return value;
   const old = isJsonObject(into) ? into : {};
-  const made = { ...old, [key]: withValue(at(old, key), path, value) };
-  return Object.fromEntries(Object.entries(made).filter(([name, one]) => name !== key || one !== null));
+  const updated = { ...old, [key]: withValue(at(old, key), path, value) };
+  return Object.fromEntries(Object.entries(updated).filter(([name, item]) => name !== key || item !== null));
 }

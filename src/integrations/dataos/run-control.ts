@@ -21,27 +21,27 @@ const ends: Readonly<Record<RunAction, (now: Runtime, earlier: string) => boolea
   stop: ({ status }) => status === "stopped",
 };
 
-const isSteer = (effect: string): effect is RunAction => Object.hasOwn(ends, effect);
+const isRunAction = (effect: string): effect is RunAction => Object.hasOwn(ends, effect);
 
 /**
  * Returns the part of a runtime that is approved. A running workflow gains pods, so only its start time identifies it.
  */
-export function approvedState(steer: RunAction, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
+export function approvedState(action: RunAction, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
   return {
     runtime: isUnderWay(now) ? "running" : now.status,
-    "last run": steer === "run" ? runIdentity(now) : now.started,
+    "last run": action === "run" ? runIdentity(now) : now.started,
   };
 }
 
-export function runControlEffect(api: JsonApi, ref: Ref, { effect: steer, before }: EffectChange): Effect | null {
-  if (!isSteer(steer)) return null;
+export function runControlEffect(api: JsonApi, ref: Ref, { effect: action, before }: EffectChange): Effect | null {
+  if (!isRunAction(action)) return null;
   const earlier = textAt(before, "last run");
-  const see = async () => {
+  const pollRuntime = async () => {
     const now = await readRuntime(api, ref);
     if (isRefusal(now)) return waitingResult(now.message);
     const message = `The runtime of the ${formatRefPhrase(ref)} is ${now.status || "unknown"}.`;
-    if (ends[steer](now, earlier)) return { kind: "reached", message } as const;
-    const isOver = steer !== "resume" && ["succeeded", "failed"].includes(now.status);
+    if (ends[action](now, earlier)) return { kind: "reached", message } as const;
+    const isOver = action !== "resume" && ["succeeded", "failed"].includes(now.status);
     return isOver && now.status !== textAt(before, "runtime")
       ? ({ kind: "aborted", message } as const)
       : waitingResult(message);
@@ -54,17 +54,17 @@ export function runControlEffect(api: JsonApi, ref: Ref, { effect: steer, before
       if (isRefusal(live)) return live;
       if (isRefusal(now)) return now;
       if (live === null) return "other";
-      if (ends[steer](now, earlier)) return "done";
-      const { runtime, "last run": run } = approvedState(steer, now);
+      if (ends[action](now, earlier)) return "done";
+      const { runtime, "last run": run } = approvedState(action, now);
       const isSame = runtime === textAt(before, "runtime") && run === earlier;
       return isSame && fingerprintOf(live) === textAt(before, "fingerprint") ? "undone" : "other";
     },
     send: (deadlineMs) =>
       send(api, {
         method: "PUT",
-        path: `${resourcePath(ref)}/runtime/${steer === "run" ? "re-run" : steer}`,
+        path: `${resourcePath(ref)}/runtime/${action === "run" ? "re-run" : action}`,
         signal: AbortSignal.timeout(deadlineMs),
       }),
-    follow: watchByPolling(steer === "run" ? runEnd(api, ref, earlier) : see),
+    follow: watchByPolling(action === "run" ? runEnd(api, ref, earlier) : pollRuntime),
   };
 }

@@ -28,7 +28,7 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
     memberOf: (person) => findUser(api, settings, person),
     observe: (member, role) => observe(api, member, role),
     async add(member, role, deadlineMs): Promise<MembershipOutcome> {
-      const useCase = useCases.find((one) => useCaseName(one) === role);
+      const useCase = useCases.find((candidate) => useCaseName(candidate) === role);
       if (useCase === undefined)
         return { kind: "refused", refusal: api.notNamed(`use case ${role}`, useCases.map(useCaseName)) };
       const body = grantResource(grantName(member, role), member, useCase);

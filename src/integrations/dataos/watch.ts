@@ -24,14 +24,14 @@ export const waitingResult = (message: string, done = 0, total = 1): PollResult 
 /** The first poll is early, because most changes show at once. Later polls follow dataos-ctl's refresh rate. */
 const intervalMs = { firstMs: 100, maxMs: 5_000 };
 
-export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
+export function watchByPolling(check: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
   return async (signal, progress, { clock }) => {
     let last = "nothing was asked";
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
-      const seen = await see();
-      if (seen.kind !== "waiting") return seen;
-      if (seen.message !== last) progress({ done: seen.done, total: seen.total, message: seen.message });
-      last = seen.message;
+      const result = await check();
+      if (result.kind !== "waiting") return result;
+      if (result.message !== last) progress({ done: result.done, total: result.total, message: result.message });
+      last = result.message;
       return null;
     });
     return outcome ?? { kind: "aborted", message: last };
@@ -52,20 +52,21 @@ export async function pollSettled(
 ): Promise<PollResult> {
   const live = await findResource(api, ref);
   if (isRefusal(live)) return waitingResult(live.message);
-  const what = `The ${formatRefPhrase(ref)}`;
-  if (!isDone(live)) return waitingResult(`${what} is ${live === null ? "not there" : "not as it was approved"}.`);
+  const subject = `The ${formatRefPhrase(ref)}`;
+  if (!isDone(live)) return waitingResult(`${subject} is ${live === null ? "not there" : "not as it was approved"}.`);
   const status = resourceStatus(live);
   if (status === "error")
     return {
       kind: "failed",
-      message: `${what} has the status error. Details: \`/ops dataos details ${refFlags(ref)}\``,
+      message: `${subject} has the status error. Details: \`/ops dataos details ${refFlags(ref)}\``,
     };
-  if (status !== "active") return waitingResult(`${what} has the status ${status || "unknown"}.`);
+  if (status !== "active") return waitingResult(`${subject} has the status ${status || "unknown"}.`);
   if (next !== null) return next();
-  if (replicas === undefined) return { kind: "reached", message: `${what} is active, as it was approved.` };
+  if (replicas === undefined) return { kind: "reached", message: `${subject} is active, as it was approved.` };
   const runtime = runtimeStatus(live);
-  if (runtime === `running:${replicas}`) return { kind: "reached", message: `${what} runs ${replicasText(replicas)}.` };
-  return waitingResult(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
+  if (runtime === `running:${replicas}`)
+    return { kind: "reached", message: `${subject} runs ${replicasText(replicas)}.` };
+  return waitingResult(`${subject} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
 }
 
 export const replicasText = (count: number): string => counted(count, "replica");

@@ -21,7 +21,7 @@ export interface SearchedFields {
   readonly areAll: boolean;
 }
 
-/** `capabilities` is the answer of `_field_caps` for all fields. `seen` are those of the newest lines, which come first. */
+/** `capabilities` is the `_field_caps` answer for all fields. `seen` holds the newest lines' fields, which come first. */
 export function searchedFields(
   capabilities: Json,
   layout: Layout,
@@ -31,21 +31,25 @@ export function searchedFields(
   const typesOf = (field: string) =>
     Object.entries(mapAt(fields, field)).filter(([type]) => !/^(_|object|nested)/.test(type));
   const stringTypesOf = (field: string) =>
-    typesOf(field).filter(([type, about]) => /text|keyword|wildcard/.test(type) && at(about, "searchable") === true);
+    typesOf(field).filter(
+      ([type, capability]) => /text|keyword|wildcard/.test(type) && at(capability, "searchable") === true,
+    );
   const isValue = (field: string) => typesOf(field).length > 0;
   const isString = (field: string) => stringTypesOf(field).length > 0;
   const indexesOf = (field: string) =>
     stringTypesOf(field).length === typesOf(field).length
       ? null
-      : stringTypesOf(field).flatMap(([, about]) => listAt(about, "indices").map(String));
+      : stringTypesOf(field).flatMap(([, capability]) => listAt(capability, "indices").map(String));
   const isTwin = (field: string) => field.endsWith(".keyword") && isValue(field.replace(/\.keyword$/, ""));
-  const ofShipper = shipperFields(layout);
-  const own = Object.keys(fields).filter((one) => !one.startsWith("_") && !isTwin(one) && !isAmong(one, ofShipper));
+  const fromShipper = shipperFields(layout);
+  const own = Object.keys(fields).filter(
+    (field) => !field.startsWith("_") && !isTwin(field) && !isAmong(field, fromShipper),
+  );
   const texts = [...new Set([...textFields, "msg"])].filter(isValue);
-  const wanted = [...new Set([...texts, ...seen, ...own.filter(isString), ...own])].filter(isValue);
-  const all = wanted.slice(0, maxFields);
+  const ranked = [...new Set([...texts, ...seen, ...own.filter(isString), ...own])].filter(isValue);
+  const all = ranked.slice(0, maxFields);
   const strings = new Map(all.filter(isString).map((field) => [field, indexesOf(field)]));
-  return { texts, all, strings, areAll: all.length === wanted.length };
+  return { texts, all, strings, areAll: all.length === ranked.length };
 }
 
 /** Without `hasPatterns`, only whole words are found. Typed text is only ever a value, never a part of a query's syntax. */
@@ -56,17 +60,17 @@ export function candidateFilters(
   hasPatterns: boolean,
 ): readonly JsonObject[] {
   // A keyword above its `ignore_above` is not in the index.
-  const unindexed = { bool: { must_not: fields.all.filter((one) => !levels.includes(one)).map(exists) } };
+  const unindexed = { bool: { must_not: fields.all.filter((field) => !levels.includes(field)).map(exists) } };
   const words = splitWords(text);
   const byText = hasPatterns
     ? { bool: { filter: words.map((word) => anyOf(partFilters(word, fields))) } }
     : matchQuery(fields.all, text.toWellFormed(), "phrase");
-  const byLevel = (wanted: LogLevel): JsonObject => {
-    const inText = anyOf([...levelFilters(wanted, fields, hasPatterns), unindexed]);
+  const byLevel = (minLevel: LogLevel): JsonObject => {
+    const inText = anyOf([...levelFilters(minLevel, fields, hasPatterns), unindexed]);
     const among = (values: readonly string[]) =>
       levels.length === 0 ? [] : values.map((value) => matchQuery(levels, value));
-    const lower = lowerLevelValues(wanted).filter((one) => /^(info|debug|warn)$/i.test(one));
-    return anyOf([...among(levelValues(wanted)), { bool: { filter: [inText], must_not: among(lower) } }]);
+    const lower = lowerLevelValues(minLevel).filter((value) => /^(info|debug|warn)$/i.test(value));
+    return anyOf([...among(levelValues(minLevel)), { bool: { filter: [inText], must_not: among(lower) } }]);
   };
   return [...(words.length === 0 ? [] : [anyOf([byText, unindexed])]), ...(level === null ? [] : [byLevel(level)])];
 }

@@ -19,7 +19,7 @@ export interface Search {
 
 export interface Client {
   readonly title: string;
-  /** The newest first, after the first `from`. */
+  /** Returns lines, newest first, skipping the first `from`. */
   lines(search: Search, page: { readonly from: number; readonly size: number }): Promise<Answer<StoredLine>>;
   perMinute(search: Search): Promise<Answer<CountedGroup>>;
   /** The names of the pods that fit the pattern; null if the server can't list all of them. */
@@ -35,8 +35,8 @@ const maxPods = 5_000;
 
 /** A server with `search.allow_expensive_queries: false` runs no `regexp` and no `wildcard`. */
 export function forbidsPatterns(answer: LogSearchResult<unknown> | Refusal): boolean {
-  return (isRefusal(answer) ? [answer.message] : answer.warnings).some((one) =>
-    one.includes("allow_expensive_queries"),
+  return (isRefusal(answer) ? [answer.message] : answer.warnings).some((message) =>
+    message.includes("allow_expensive_queries"),
   );
 }
 
@@ -77,7 +77,7 @@ export function createClient(api: JsonApi, layout: Layout, textFields: readonly 
       });
       if (isRefusal(answer)) return answer;
       const buckets = listAt(answer, "aggregations", "exact", "minutes", "buckets");
-      const counts = buckets.map((one) => [numberAt(one, 0, "key"), numberAt(one, 0, "doc_count")] as const);
+      const counts = buckets.map((bucket) => [numberAt(bucket, 0, "key"), numberAt(bucket, 0, "doc_count")] as const);
       const isShort = numberAt(answer, 0, "aggregations", "unsure", "doc_count") > 0;
       const short = `The count may be too low: an index of ${api.system} has no keyword field for the namespace, pod or cluster.`;
       return {
@@ -93,7 +93,7 @@ export function createClient(api: JsonApi, layout: Layout, textFields: readonly 
         };
         const answer = await ask({ scope: { ...scope, pods: null }, filters: [] }, { size: 0, aggs });
         if (isRefusal(answer) || responseWarnings(answer, api.system).length > 0) continue;
-        const names = listAt(answer, "aggregations", "pods", "buckets").map((one) => textAt(one, "key"));
+        const names = listAt(answer, "aggregations", "pods", "buckets").map((bucket) => textAt(bucket, "key"));
         if (names.length < maxPods && numberAt(answer, 1, "aggregations", "unlisted", "doc_count") === 0) return names;
       }
       return null;
@@ -107,7 +107,7 @@ function responseWarnings(answer: Json, title: string): readonly string[] {
   const total = numberAt(answer, 0, "_shards", "total");
   // A shard that is on no node is not counted as failed.
   const failed = total - numberAt(answer, total - numberAt(answer, 0, "_shards", "failed"), "_shards", "successful");
-  const reasons = listAt(answer, "_shards", "failures").map((one) => textAt(one, "reason", "reason"));
+  const reasons = listAt(answer, "_shards", "failures").map((failure) => textAt(failure, "reason", "reason"));
   const why = reasons.find((reason) => reason.includes("allow_expensive_queries")) ?? reasons[0] ?? "";
   return [
     ...(at(answer, "timed_out") === true ? [`${title} ran out of time, so lines may be missing.`] : []),

@@ -10,11 +10,11 @@ export interface StoredLine extends LogLine, Origin {
   readonly levels: readonly string[];
   /** The document without what the shipper added. */
   readonly own: JsonObject;
-  /** The same without the field that `text` is from. Empty if `text` is all of it. */
+  /** `own` without the field that `text` came from. It is empty if `text` holds the whole document. */
   readonly keys: JsonObject;
 }
 
-const ofAll = ["kubernetes", "@timestamp", "stream", "data_stream"];
+const commonFields = ["kubernetes", "@timestamp", "stream", "data_stream"];
 /** What each shipper adds to a line, by its namespace field. */
 const added: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^kubernetes[._]namespace_name$/, ["_p", "logtag", "docker", "tag"]],
@@ -31,13 +31,13 @@ const added: readonly (readonly [RegExp, readonly string[]])[] = [
 /** The fields that are no part of the line. */
 export function shipperFields({ namespace, pod, cluster, time }: Layout): readonly string[] {
   const own = added.flatMap(([pattern, fields]) => (pattern.test(namespace) ? fields : []));
-  return [...ofAll, ...own, namespace, pod, time, cluster ?? "cluster"];
+  return [...commonFields, ...own, namespace, pod, time, cluster ?? "cluster"];
 }
 
 const isBelow = (field: string, above: string): boolean => field[above.length] === "." && field.startsWith(above);
 
 export const isAmong = (field: string, fields: readonly string[]): boolean =>
-  fields.some((one) => field === one || isBelow(field, one));
+  fields.some((other) => field === other || isBelow(field, other));
 
 /** A field `a.b` may be written as one key or as two. */
 function without(object: JsonObject, fields: readonly string[], above = ""): JsonObject {
@@ -53,7 +53,7 @@ function without(object: JsonObject, fields: readonly string[], above = ""): Jso
 
 /** Lists each value that is not an object, with its field. */
 export function listLeaves(value: Json, path = ""): readonly (readonly [string, Json])[] {
-  if (Array.isArray(value)) return (value as readonly Json[]).flatMap((one) => listLeaves(one, path));
+  if (Array.isArray(value)) return (value as readonly Json[]).flatMap((item) => listLeaves(item, path));
   if (!isJsonObject(value)) return [[path, value]];
   return Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, path === "" ? key : `${path}.${key}`));
 }
@@ -67,8 +67,10 @@ export const baseField = (field: string): string => field.replace(/\.keyword$/, 
 
 /** Returns the reader of a layout's hits. */
 export function lineReader(layout: Layout, textFields: readonly string[]): (hit: Json) => StoredLine {
-  const ofShipper = shipperFields(layout).filter((field) => !textFields.some((one) => isAmong(one, [field])));
-  return (hit) => toStoredLine(hit, without(mapAt(hit, "_source"), ofShipper), layout, textFields);
+  const fromShipper = shipperFields(layout).filter(
+    (field) => !textFields.some((textField) => isAmong(textField, [field])),
+  );
+  return (hit) => toStoredLine(hit, without(mapAt(hit, "_source"), fromShipper), layout, textFields);
 }
 
 function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: readonly string[]): StoredLine {
@@ -97,7 +99,7 @@ function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: re
 /** Returns a function that gives a line in a form that shows `typed`, or null if the line does not have it. */
 export function lineMatcher(typed: string): (line: StoredLine) => StoredLine | null {
   const text = typed.trim();
-  const patternOf = (one: string) => new RegExp(literalPattern(one), "iu");
+  const patternOf = (literal: string) => new RegExp(literalPattern(literal), "iu");
   // The blanks between the keys of a JSON line are not kept.
   const [asTyped, asJson] = [patternOf(text), patternOf(text.replaceAll('": ', '":').replaceAll(', "', ',"'))];
   return (line) => {

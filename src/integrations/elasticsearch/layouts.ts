@@ -11,7 +11,7 @@ export interface Layout extends Fields {
   /** The indexes of the pattern that have this layout. null means all. */
   readonly indexes: readonly string[] | null;
   readonly time: string;
-  /** The time fields that come before this one, and that its lines therefore lack. */
+  /** The time fields that take precedence over `time`. The lines of this layout have none of them. */
   readonly earlierTimes: readonly string[];
   /** The other fields of the index that only a shipper writes a namespace to. */
   readonly otherNamespaces: readonly string[];
@@ -39,15 +39,15 @@ export function detectLayouts(
   if (all.length === 0) return noIndex(title, pattern);
   const types = typesByIndex(capabilities, all);
   const known = new Set([...types.values()].flatMap((fields) => [...fields.keys()]));
-  const ofAll = layoutsAmong(title, { known, are: "keys" }, named);
-  if (isRefusal(ofAll)) return ofAll;
+  const overall = layoutsAmong(title, { known, are: "keys" }, named);
+  if (isRefusal(overall)) return overall;
   const levels = levelsAmong(known, named);
   // An index that has none of the fields has no line yet.
-  const each = [...types]
+  const perIndex = [...types]
     .filter(([, fields]) => fields.size > 0)
     .map(([index, fields]) => ({ index, layouts: layoutsOfIndex(fields, layoutQuery) }));
-  const unfit = each.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
-  const fit = each.flatMap(({ index, layouts }) =>
+  const unfit = perIndex.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
+  const fit = perIndex.flatMap(({ index, layouts }) =>
     isRefusal(layouts) ? [] : layouts.map((layout) => ({ index, layout })),
   );
   const found = [...Map.groupBy(fit, ({ layout }) => JSON.stringify(layout)).values()].flatMap((same) => {
@@ -64,10 +64,10 @@ export function detectLayouts(
 function typesByIndex(capabilities: Json, all: readonly string[]): ReadonlyMap<string, ReadonlyMap<string, string>> {
   const types = new Map(all.map((index) => [index, new Map<string, string>()]));
   for (const [field, byType] of Object.entries(mapAt(capabilities, "fields")))
-    for (const [type, about] of Object.entries(mapAt(byType))) {
+    for (const [type, capability] of Object.entries(mapAt(byType))) {
       if (["unmapped", "object", "nested"].includes(type)) continue;
       // The indexes are listed only where they differ.
-      const listed = listAt(about, "indices").map(String);
+      const listed = listAt(capability, "indices").map(String);
       for (const index of listed.length === 0 ? all : listed) types.get(index)?.set(field, type);
     }
   return types;
@@ -82,14 +82,16 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
   const usual = dates(usualTimes).length > 0 ? usualTimes : [lastTime];
   const times = dates(timeField === undefined ? usual : [timeField]);
   if (times.length === 0) return noTime(title, timeField);
-  const ofShippers = layouts.map(({ namespace }) => namespace).filter((field) => field.startsWith("kubernetes."));
+  const shipperNamespaces = layouts
+    .map(({ namespace }) => namespace)
+    .filter((field) => field.startsWith("kubernetes."));
   return layouts.flatMap((layout) =>
     times.map((time, index) => ({
       ...layout,
       levels: [],
       time,
       earlierTimes: times.slice(0, index),
-      otherNamespaces: ofShippers.filter((field) => field !== layout.namespace),
+      otherNamespaces: shipperNamespaces.filter((field) => field !== layout.namespace),
     })),
   );
 }

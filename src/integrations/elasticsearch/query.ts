@@ -41,7 +41,7 @@ function podWords(pods: string): string {
   return (start === pods ? start : start.slice(0, start.lastIndexOf("-") + 1)).replaceAll("\\", "");
 }
 
-/** `pods` as names, where the server runs no patterns. */
+/** `pods` is a pattern, or a list of names if the server runs no patterns. */
 export type Scope = Omit<LogSearchQuery, "pods" | "text" | "level"> & {
   readonly pods: string | readonly string[] | null;
 };

@@ -142,7 +142,7 @@ async function readUpTo(client: Client, search: Search, max: number): Promise<Re
   return { found: [...lines.values()], warnings: [...warnings], stoppedAtMs };
 }
 
-/** Counts the lines that were read. The server counts the older ones, where it proved to find the right lines. */
+/** Counts the lines that were read. The server counts the older lines, if its results were precise enough. */
 export async function fetchCounts(
   client: Client,
   { found, warnings, rest }: ScanResult,

@@ -46,12 +46,12 @@ export const system = defineSystem<Logs, Settings>({
 
 function createLogSystem(api: JsonApi, { index, textFields, timeField }: Settings): LogSystem<Layout> {
   const client = (layout: Layout) => createClient(api, layout, textFields);
-  // The lines and the counts of one search come from one reading.
+  // The lines and the counts of one search share one scan.
   const scans = new WeakMap<LogSearchQuery, Map<Layout, Promise<ScanResult | Refusal>>>();
   const scanned = (query: LogSearchQuery, layout: Layout): Promise<ScanResult | Refusal> => {
-    const known = scans.get(query) ?? new Map<Layout, Promise<ScanResult | Refusal>>();
-    const found = known.get(layout) ?? scan({ client: client(layout), layout, textFields, query });
-    scans.set(query, known.set(layout, found));
+    const cache = scans.get(query) ?? new Map<Layout, Promise<ScanResult | Refusal>>();
+    const found = cache.get(layout) ?? scan({ client: client(layout), layout, textFields, query });
+    scans.set(query, cache.set(layout, found));
     return found;
   };
   return {

@@ -52,7 +52,7 @@ export function giteaHost(connection: Connection): Host {
       if (approvals > 0) return "the branch requires a review";
       return at(found, "user_can_merge") === false ? "the bot may not merge into the branch" : null;
     },
-    commit: (wanted) => commit(calls, wanted),
+    commit: (input) => commit(calls, input),
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/branches/${encodePath(branch)}`, value: () => true }),
   };
@@ -62,7 +62,7 @@ async function listEntries(calls: Calls, folder: TreeEntry): Promise<readonly Tr
   const entries: TreeEntry[] = [];
   for (let page = 1; page <= 100; page += 1) {
     const found = await calls.read(`/git/trees/${folder.id}`, { page: String(page) });
-    entries.push(...listAt(found, "tree").map((one) => findEntry(folder, one)));
+    entries.push(...listAt(found, "tree").map((entry) => findEntry(folder, entry)));
     if (entries.length === numberAt(found, -1, "total_count")) return entries;
     if (listAt(found, "tree").length === 0) break;
   }
@@ -70,14 +70,14 @@ async function listEntries(calls: Calls, folder: TreeEntry): Promise<readonly Tr
 }
 
 /** Gitea starts `new_branch` only at another branch's head, so the branch is created first. */
-async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
-  const { branch, parent, message } = wanted;
-  if (wanted.isNewBranch) {
+async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = input;
+  if (input.isNewBranch) {
     const body = { new_branch_name: branch, old_ref_name: parent };
     const created = await calls.write({ method: "POST", path: "/branches", body, moved: /^409/, value: () => true });
     if (created.kind !== "done") return created;
   }
-  const files = wanted.files.map(({ path, id, base64 }) => ({ operation: "update", path, sha: id, content: base64 }));
+  const files = input.files.map(({ path, id, base64 }) => ({ operation: "update", path, sha: id, content: base64 }));
   return calls.write({
     method: "POST",
     path: "/contents",

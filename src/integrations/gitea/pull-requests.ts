@@ -14,7 +14,7 @@ import { type Calls, catchRefusal, encodePath } from "../system/git/calls.ts";
 import { entryAt } from "../system/git/files.ts";
 import type { Block, Host, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 
-/** By preference: a merge commit keeps the approved commit itself. */
+/** The merge methods in order of preference. A merge commit comes first, because it keeps the approved commit itself. */
 const methods = [
   ["allow_merge_commits", "merge"],
   ["allow_rebase", "rebase"],
@@ -100,7 +100,7 @@ async function findBlocker(calls: Calls, list: Host["list"], pull: Json): Promis
   const statuses = await calls.all(`/commits/${textAt(pull, "head", "sha")}/status`, { key: "statuses" });
   const checks = statuses.map(toCheckResult);
   const required = at(rules, "enable_status_check") === true ? listAt(rules, "status_check_contexts") : null;
-  const patterns = required?.length === 0 ? ["*"] : (required ?? []).map((one) => textAt(one));
+  const patterns = required?.length === 0 ? ["*"] : (required ?? []).map((context) => textAt(context));
   const missing = patterns.filter((pattern) => !checks.some(({ name }) => matchesGlob(pattern, name)));
   const blocked = blockOfChecks(checks, missing) ?? (await findReviewBlocker(calls, pull, rules));
   if (blocked !== null) return blocked;
@@ -131,7 +131,7 @@ async function findReviewBlocker(calls: Calls, pull: Json, rules: Json): Promise
   const states = reviews
     .filter((review) => at(review, "official") && !at(review, "dismissed"))
     .map((review) => at(review, "state"));
-  const lacking = numberAt(rules, 0, "required_approvals") - states.filter((one) => one === "APPROVED").length;
+  const lacking = numberAt(rules, 0, "required_approvals") - states.filter((state) => state === "APPROVED").length;
   if (states.includes("REQUEST_CHANGES"))
     return { blockedBy: "review", statusText: "a reviewer has requested changes" };
   return lacking > 0

@@ -18,7 +18,7 @@ export interface Repository {
   readonly github: GitHub;
   /** Refuses a 404 with `no-such-target`, and names `what` in it. */
   read(path: string, what: string, query?: Query): Promise<Json | Refusal>;
-  /** The list under `key`, of all pages. */
+  /** Returns the list under `key`, from all pages. */
   list(path: string, key: string, query?: Query): Promise<readonly Json[] | Refusal>;
   /** Never retries. */
   post(path: string, body: Json, signal?: AbortSignal): Promise<PostResult>;
@@ -30,7 +30,7 @@ type PostResult = { readonly kind: "done"; readonly body: Json } | Exclude<JsonA
 const perPage = 100;
 const maxPages = 10;
 
-export const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
+export const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 
 export function chooseRepository(github: GitHub, typed: string | undefined): Repository | Refusal {
   const { repositories } = github;
@@ -84,10 +84,10 @@ export function findRepository(github: GitHub, name: string): Repository {
   };
 }
 
-async function send({ credential, api }: GitHub, ask: JsonRequest): Promise<JsonAnswer> {
+async function send({ credential, api }: GitHub, request: JsonRequest): Promise<JsonAnswer> {
   const client = await credential.client();
   if (isRefusal(client)) return { kind: "refused", refusal: client, why: client.message };
-  const answer = await client.send(ask);
+  const answer = await client.send(request);
   if (answer.status === 401) credential.forget?.();
   if (answer.kind !== "refused" || answer.status !== 403) return answer;
   // The hourly limit is a 403 without Retry-After, and so is a run that is too old to run again.

@@ -45,8 +45,8 @@ function commitLines(compared: Json): readonly string[] {
     ...(behind > 0 ? [`It removes ${formatCommitCount(behind)} that the last deployment had.`] : []),
     `${formatCommitCount(ahead)} since the last deployment${ahead === 0 ? "." : ":"}`,
     ...newest.map(
-      (one) =>
-        `${shortSha(textAt(one, "sha"))} ${safeLine(textAt(one, "commit", "message"))} (${safeLine(textAt(one, "commit", "author", "name"))})`,
+      (commit) =>
+        `${shortSha(textAt(commit, "sha"))} ${safeLine(textAt(commit, "commit", "message"))} (${safeLine(textAt(commit, "commit", "author", "name"))})`,
     ),
     ...(ahead > newest.length ? [`And ${ahead - newest.length} more: ${textAt(compared, "html_url")}`] : []),
   ];

@@ -26,7 +26,7 @@ export const deploy = system.change({
     repo: repoParam,
   },
   async observe(github, args, { approved = [] }) {
-    if (!github.protects?.environments.some((one) => isSameName(one, args.environment)))
+    if (!github.protects?.environments.some((name) => isSameName(name, args.environment)))
       return refuse(
         "no-such-target",
         `The bot does not protect the environment “${args.environment}”.`,

@@ -19,12 +19,12 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     textAt(input, "commit"),
     textAt(input, "marker"),
   ];
-  const marked = async (): Promise<Run | undefined | Refusal> => {
+  const findMarked = async (): Promise<Run | undefined | Refusal> => {
     if (marker === "") return undefined;
     const runs = await readRuns(repo, workflow, { event: "workflow_dispatch", per_page: "100" });
     return isRefusal(runs) ? runs : runs.findLast(({ title }) => title.includes(key));
   };
-  // Keep it, because newer runs push it off the list.
+  // Remember the id, because newer runs push the run off the list.
   let foundId: number | undefined;
   const find = async (message: string): Promise<Run | GoalOutcome | Refusal> => {
     const id = /^Started run (\d+)\.$/.exec(message)?.[1] ?? foundId;
@@ -33,7 +33,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
         kind: "aborted",
         message: `GitHub did not say which run it started. Look for it: \`/ops workflows ${workflow} --repo ${repo.name}\``,
       };
-    const run = id === undefined ? await marked() : await readRun(repo, Number(id), 1);
+    const run = id === undefined ? await findMarked() : await readRun(repo, Number(id), 1);
     if (run === undefined) return repo.github.api.hasNo(`run with ${key} in its name`);
     if (isRefusal(run)) return run;
     foundId = run.id;
@@ -42,7 +42,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
   return {
     retry: "never",
     async readState() {
-      const run = await marked();
+      const run = await findMarked();
       if (run !== undefined) return isRefusal(run) ? run : "done";
       // A moved branch does not show whether a call with a lost answer arrived, so `send` checks the branch.
       return "undone";
@@ -75,14 +75,14 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
   };
 }
 
-/** Somebody pushed between the last check and the call. */
+/** Cancels a run that started on another commit, because somebody pushed between the last check and the call. */
 async function stop(repo: Repository, run: Run, approved: string): Promise<GoalOutcome> {
   const isCancelled = run.isOver
     ? run.state === "cancelled"
     : (await repo.post(`/actions/runs/${run.id}/cancel`, {})).kind === "done";
-  const did = isCancelled ? "The bot told GitHub to cancel it." : "The bot could not cancel it.";
+  const outcome = isCancelled ? "The bot told GitHub to cancel it." : "The bot could not cancel it.";
   return {
     kind: "failed",
-    message: `Run ${run.id} started on ${shortSha(run.sha)}, not on the approved ${shortSha(approved)}. ${did} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
+    message: `Run ${run.id} started on ${shortSha(run.sha)}, not on the approved ${shortSha(approved)}. ${outcome} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
   };
 }

@@ -43,7 +43,7 @@ export async function parseInputs(text: string, file: string): Promise<readonly 
   const inputs = Object.entries(mapAt(on, "workflow_dispatch", "inputs"));
   if (inputs.length > maxInputs) return wrong(`it has more than ${maxInputs} inputs`);
   if (inputs.some(([name]) => !/^[A-Za-z_][\w-]{0,63}$/.test(name))) return wrong("the name of an input is not valid");
-  return inputs.map(([name, one]) => parseInput(name, one));
+  return inputs.map(([name, declared]) => parseInput(name, declared));
 }
 
 function parseInput(name: string, value: Json): Input {
@@ -63,7 +63,7 @@ function parseInput(name: string, value: Json): Input {
   };
 }
 
-/** A value reaches to the next `key=`. */
+/** A value extends to the next `key=`. */
 export function parseGivenValues(
   text: string,
   inputs: readonly Input[],

@@ -12,7 +12,7 @@ import { listWaitingDeployments, stillWaits } from "./waiting.ts";
 export function pipelines(github: GitHub): Pipelines {
   const { protects, repositories, isSigned } = github;
   return {
-    result: (wanted, commit) => readCiResult(github, wanted, commit),
+    result: (condition, commit) => readCiResult(github, condition, commit),
     gate:
       protects === undefined
         ? null

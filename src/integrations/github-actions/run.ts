@@ -98,14 +98,14 @@ async function readAll(github: GitHub, args: ArgsOf<typeof params>) {
     : { ...head, repo, inputs, given, command, hint, isMarked: inputs.length < declared.length };
 }
 
-/** A branch comes before a tag of the same name. */
+/** A branch takes precedence over a tag of the same name. */
 async function resolveRef(
   repo: Repository,
   typed: string | undefined,
 ): Promise<Record<"name" | "ref" | "sha", string> | Refusal> {
-  const about = typed === undefined ? await repo.read("", "default branch") : null;
-  if (isRefusal(about)) return about;
-  const name = typed ?? textAt(about, "default_branch");
+  const details = typed === undefined ? await repo.read("", "default branch") : null;
+  if (isRefusal(details)) return details;
+  const name = typed ?? textAt(details, "default_branch");
   const at = async (ref: string) => {
     const sha = await resolveCommit(repo, ref);
     return isRefusal(sha) ? sha : { name, ref, sha };
@@ -121,6 +121,6 @@ async function readInputs(repo: Repository, workflow: string, sha: string): Prom
   if (isRefusal(inputs) || inputs.every(({ type }) => type !== "environment")) return inputs;
   const environments = await repo.list("/environments", "environments");
   if (isRefusal(environments)) return environments;
-  const choices = environments.map((one) => textAt(one, "name"));
+  const choices = environments.map((environment) => textAt(environment, "name"));
   return inputs.map((input) => (input.type === "environment" ? { ...input, choices } : input));
 }

@@ -84,7 +84,7 @@ export async function findRun(
   return isRefusal(run) ? run : { repo, run };
 }
 
-/** One page, the newest first. */
+/** Reads one page of runs, newest first. */
 export async function readRuns(
   repo: Repository,
   workflow: string | undefined,
@@ -100,7 +100,7 @@ export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob
   const jobs = await repo.list(`/actions/runs/${run.id}/attempts/${run.attempt}/jobs`, "jobs");
   if (isRefusal(jobs)) return jobs;
   return jobs.map((job) => {
-    const step = listAt(job, "steps").find((one) => hasFailed(parseState(one)));
+    const step = listAt(job, "steps").find((entry) => hasFailed(parseState(entry)));
     const failedStep =
       step === undefined
         ? null
@@ -109,7 +109,7 @@ export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob
   });
 }
 
-/** `ref` is whole, such as `refs/heads/main`: a tag and a branch may have the same name. */
+/** `ref` is fully qualified, such as `refs/heads/main`, because a tag and a branch may have the same name. */
 export async function resolveCommit(repo: Repository, ref: string): Promise<string | Refusal> {
   const [, kind, ...name] = ref.split("/");
   const what = `branch or tag “${name.join("/")}”`;

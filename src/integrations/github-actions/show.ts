@@ -87,17 +87,17 @@ const stamp = /^\uFEFF?(\d{4}-\d\d-\d\dT[\d:.]+Z) ?/;
 /** A job has one log, and clean-up follows the failed step. Steps have whole seconds, so the last error marks the exact end. */
 function endOfStep(log: string, endedAt: number): string {
   const all = log.trimEnd().split(/\r?\n/);
-  const later = all.findIndex((one) => Date.parse(stamp.exec(one)?.[1] ?? "") >= endedAt + 1_000);
+  const later = all.findIndex((line) => Date.parse(stamp.exec(line)?.[1] ?? "") >= endedAt + 1_000);
   const until = later === -1 ? all : all.slice(0, later);
-  const end = until.findLastIndex((one) => one.includes("##[error]")) + 1 || until.length;
+  const end = until.findLastIndex((line) => line.includes("##[error]")) + 1 || until.length;
   const searched = until
     .slice(0, end)
     .slice(-searchedLines)
-    .map((one) => one.slice(0, 2_000).replace(stamp, ""));
+    .map((line) => line.slice(0, 2_000).replace(stamp, ""));
   const lines = withoutLogSecrets(withoutColours(searched.join("\n"))).split("\n");
   const shown = [...earlierException(lines), ...lines.slice(-shownLines)];
   return visibleLines(
-    shown.map((one) => (one.length > maxLineLength ? `${one.slice(0, maxLineLength)}…` : one)).join("\n"),
+    shown.map((line) => (line.length > maxLineLength ? `${line.slice(0, maxLineLength)}…` : line)).join("\n"),
   );
 }
 
@@ -109,12 +109,15 @@ function earlierException(lines: readonly string[]): readonly string[] {
   return between < 0 ? [] : [lines[error.at] ?? "", ...(between === 0 ? [] : [`… (${counted(between, "line")})`])];
 }
 
-const word = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";
+const secretWord = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";
 
-/** `NAME: value` at the start of a line, `"name": value`, `NAME=value` and `--name value`. A value may hold spaces, so the rest of the line goes. */
-const named = new RegExp(`(^ *[\\w.-]{0,80}${word}: |${word}["']: ?|${word}=|--[\\w-]{0,40}${word} (?!-)).+`, "gim");
+/** Matches a leading `NAME: value`, `"name": value`, `NAME=value` and `--name value`, up to the end of the line. */
+const namedSecret = new RegExp(
+  `(^ *[\\w.-]{0,80}${secretWord}: |${secretWord}["']: ?|${secretWord}=|--[\\w-]{0,40}${secretWord} (?!-)).+`,
+  "gim",
+);
 
-/** A line of a key. GitHub masks the BEGIN line of every key as soon as one of its secrets has that line. */
+/** Matches a line of a private key. GitHub masks the BEGIN line of every key as soon as one of its secrets has that line. */
 const keyLine = /^ *(?=.{0,60}[A-Z])[A-Za-z0-9+/]{60,}={0,2}$/gm;
 
 /**
@@ -122,5 +125,5 @@ const keyLine = /^ *(?=.{0,60}[A-Z])[A-Za-z0-9+/]{60,}={0,2}$/gm;
  * environment and commands.
  */
 function withoutLogSecrets(log: string): string {
-  return redact(log).replace(named, "$1[redacted]").replace(keyLine, "[redacted]");
+  return redact(log).replace(namedSecret, "$1[redacted]").replace(keyLine, "[redacted]");
 }

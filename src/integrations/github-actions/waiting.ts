@@ -6,7 +6,7 @@ import { type GitHub, isSameName, type Repository } from "./client.ts";
 import { type FoundRun, startKey } from "./runs.ts";
 
 export function findUserId({ people }: GitHub, login: string): string | null {
-  return Object.entries(people).find(([known]) => isSameName(known, login))?.[1] ?? null;
+  return Object.entries(people).find(([configured]) => isSameName(configured, login))?.[1] ?? null;
 }
 
 export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<readonly WaitingDeployment[] | Refusal> {
@@ -21,7 +21,7 @@ export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<r
   const only = mayBeChained ? {} : { workflow: `${name}/${run.workflow}` };
   const waiting: WaitingDeployment[] = [];
   for (const environment of github.protects?.environments ?? []) {
-    if (!listAt(pending).some((one) => isSameName(textAt(one, "environment", "name"), environment))) continue;
+    if (!listAt(pending).some((entry) => isSameName(textAt(entry, "environment", "name"), environment))) continue;
     const id = await deploymentId({ repo, run }, environment);
     if (isRefusal(id)) return id;
     waiting.push({
@@ -40,10 +40,10 @@ export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<r
 
 export async function stillWaits(found: FoundRun, key: string | undefined): Promise<boolean | Refusal> {
   const waiting = await listWaitingDeployments(found);
-  return isRefusal(waiting) ? waiting : waiting.some((one) => one.key === key);
+  return isRefusal(waiting) ? waiting : waiting.some((deployment) => deployment.key === key);
 }
 
-/** The newest first. */
+/** Returns the statuses, newest first. */
 export async function readStatuses(repo: Repository, deployment: Json): Promise<readonly Json[] | Refusal> {
   const read = await repo.read(`/deployments/${numberAt(deployment, 0, "id")}/statuses`, "such deployment");
   return isRefusal(read) ? read : listAt(read);
@@ -53,7 +53,7 @@ export async function readStatuses(repo: Repository, deployment: Json): Promise<
 async function deploymentId({ repo, run }: FoundRun, environment: string): Promise<number | Refusal> {
   const deployments = await repo.read("/deployments", "deployments", { environment, sha: run.sha, per_page: "30" });
   if (isRefusal(deployments)) return deployments;
-  // The oldest first: the id then stays the same when more jobs start to wait.
+  // Take the oldest first, so that the id stays the same when more jobs start to wait.
   for (const deployment of listAt(deployments).toReversed()) {
     if (Date.parse(textAt(deployment, "created_at")) < run.createdAt) continue;
     const statuses = await readStatuses(repo, deployment);

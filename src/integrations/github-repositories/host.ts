@@ -29,7 +29,7 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
     async list(_commit, folder) {
       const found = await calls.read(`/git/trees/${folder.id}`);
       if (at(found, "truncated") !== false) throw new Refused(api.message(`a folder of ${name} is too large to list`));
-      return listAt(found, "tree").map((one) => findEntry(folder, one));
+      return listAt(found, "tree").map((entry) => findEntry(folder, entry));
     },
     blob: (id) => calls.base64(`/git/blobs/${id}`),
     archive: (commit) => calls.download(`/zipball/${commit}`),
@@ -40,7 +40,7 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
     },
     needsPullRequest: async (branch) => (await readProtection(calls, branch)).needsPullRequest,
     mergeObstacle: async (branch) => (await readProtection(calls, branch)).mergeObstacle,
-    commit: (wanted) => commit(calls, wanted),
+    commit: (input) => commit(calls, input),
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}`, value: () => true }),
   };
@@ -48,20 +48,20 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
 
 /** An App can read any public repository, and `permissions` does not describe its token. */
 async function isInstalled(connection: Connection, repository: Json): Promise<boolean> {
-  for await (const one of new Calls(connection, "/installation").each("/repositories", { key: "repositories" }))
-    if (at(one, "id") === at(repository, "id")) return true;
+  for await (const installed of new Calls(connection, "/installation").each("/repositories", { key: "repositories" }))
+    if (at(installed, "id") === at(repository, "id")) return true;
   return false;
 }
 
 /** Only the last call changes the repository. If the branch has moved, that call is not a fast-forward, and is refused. */
-async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
-  const { branch, parent, message } = wanted;
+async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = input;
   const store = async (path: string, body: Json): Promise<Json> => {
     const answer = await calls.write({
       method: "POST",
       path,
       body,
-      value: (made) => (textAt(made, "sha") ? made : null),
+      value: (created) => (textAt(created, "sha") ? created : null),
     });
     if (answer.kind === "done") return answer.value;
     throw new Refused(
@@ -69,7 +69,7 @@ async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<C
     );
   };
   const tree: Json[] = [];
-  for (const { path, mode, base64 } of wanted.files) {
+  for (const { path, mode, base64 } of input.files) {
     const blob = await store("/git/blobs", { content: base64, encoding: "base64" });
     tree.push({ path, mode, type: "blob", sha: textAt(blob, "sha") });
   }
@@ -77,12 +77,12 @@ async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<C
   // Without a base tree, the commit would delete every other file.
   if (before === "") throw calls.notUnderstood();
   const after = textAt(await store("/git/trees", { base_tree: before, tree }), "sha");
-  const made = toCommitInfo(await store("/git/commits", { message, tree: after, parents: [parent] }));
+  const created = toCommitInfo(await store("/git/commits", { message, tree: after, parents: [parent] }));
   return calls.write({
-    ...(wanted.isNewBranch
-      ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: made.id } }
-      : { method: "PATCH", path: `/git/refs/heads/${encodePath(branch)}`, body: { sha: made.id, force: false } }),
+    ...(input.isNewBranch
+      ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: created.id } }
+      : { method: "PATCH", path: `/git/refs/heads/${encodePath(branch)}`, body: { sha: created.id, force: false } }),
     moved: /^422 .*(not a fast.forward|already exists|does not exist|cannot be updated)/i,
-    value: (body) => (textAt(body, "object", "sha") === made.id ? ifValid(made) : null),
+    value: (body) => (textAt(body, "object", "sha") === created.id ? ifValid(created) : null),
   });
 }

@@ -14,7 +14,7 @@ const settings = s.object(
   { check: checkApp },
 );
 
-/** The token gets no more than these, and GitHub gives none if the App lacks one. */
+/** The token gets only these permissions. GitHub issues no token if the App lacks one of them. */
 const permissions = { contents: "write", pull_requests: "write", checks: "read", statuses: "read" };
 
 export const githubRepositories = defineSystem<GitServer, s.ValueOf<typeof settings>>({

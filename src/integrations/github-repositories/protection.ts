@@ -20,7 +20,7 @@ const harmless = ["creation", "deletion", "non_fast_forward", "required_linear_h
 /** Rulesets are listed whether or not the caller may bypass them. A classic rule's details need admin rights. */
 export async function readProtection(calls: Calls, branch: string): Promise<Protection> {
   const found = await calls.find(`/branches/${encodePath(branch)}`);
-  // Plans without protection answer 403 when they are asked for rules.
+  // On a GitHub plan without branch protection, asking for the rules gives a 403.
   const isProtected = found !== null && at(found, "protected") !== false;
   const rules = isProtected ? await calls.all(`/rules/branches/${encodePath(branch)}`) : [];
   const isClassic = isProtected && (at(found, "protection", "enabled") !== false || rules.length === 0);
@@ -32,12 +32,12 @@ export async function readProtection(calls: Calls, branch: string): Promise<Prot
   return {
     needsPullRequest: isClassic || types.some((type) => !harmless.includes(type)),
     checks: [
-      ...listAt(found, "protection", "required_status_checks", "contexts").map((one) => textAt(one)),
-      ...required.map((one) => textAt(one, "context")),
+      ...listAt(found, "protection", "required_status_checks", "contexts").map((check) => textAt(check)),
+      ...required.map((check) => textAt(check, "context")),
     ],
     hasMergeQueue: types.includes("merge_queue"),
     mergeObstacle:
-      rules.map(mergeObstacleIn).find((one) => one !== null) ??
+      rules.map(mergeObstacleIn).find((obstacle) => obstacle !== null) ??
       (isClassic
         ? "the branch has a classic protection rule, and only an admin can read whether it requires a review"
         : null),

@@ -47,7 +47,7 @@ export function pullRequests(calls: Calls): PullRequests {
     async merge({ number, head, base }) {
       const repository = await calls.read("");
       const { methods } = await readProtection(calls, base);
-      const method = methods.find((one) => at(repository, allowedBy[one] ?? "") !== false);
+      const method = methods.find((name) => at(repository, allowedBy[name] ?? "") !== false);
       if (method === undefined)
         return { kind: "refused", refusal: calls.api.message(`no merge method is allowed for ${base}`) };
       // A squash would otherwise take its message from the repository's settings.
@@ -76,7 +76,7 @@ export function pullRequests(calls: Calls): PullRequests {
   };
 }
 
-/** By `mergeable_state`, which is `blocked` also for a caller who may bypass the rules. */
+/** Maps `mergeable_state` to a blocker. GitHub reports `blocked` even to a caller who may bypass the rules. */
 const states: ReadonlyMap<string, Block> = new Map([
   ["clean", unblocked],
   ["has_hooks", unblocked],
@@ -94,8 +94,8 @@ const states: ReadonlyMap<string, Block> = new Map([
 ]);
 
 async function findBlocker(calls: Calls, pull: Json): Promise<Block> {
-  const known = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
-  if (known.blockedBy === "conflict") return known;
+  const byState = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
+  if (byState.blockedBy === "conflict") return byState;
   const protection = await readProtection(calls, textAt(pull, "base", "ref"));
   if (protection.hasMergeQueue)
     return { blockedBy: "failed", statusText: "the branch has a merge queue, which the bot does not use" };
@@ -107,7 +107,7 @@ async function findBlocker(calls: Calls, pull: Json): Promise<Block> {
     ...statuses.map((status) => toCheckResult(textAt(status, "context"), textAt(status, "state"))),
   ];
   const missing = protection.checks.filter((name) => !checks.some((check) => check.name === name));
-  return blockOfChecks(checks, missing) ?? known;
+  return blockOfChecks(checks, missing) ?? byState;
 }
 
 function toCheckResult(name: string, result: string): CheckResult {

@@ -41,8 +41,8 @@ export class Team {
       const refusal = this.#api.message(`${login} is no member of the organization ${this.#organization}`);
       return { kind: "refused", refusal };
     }
-    const ask = { method: "PUT", path: this.#membership(login), body: { role: "member" }, signal } as const;
-    const answer = await this.#api.send(ask);
+    const request = { method: "PUT", path: this.#membership(login), body: { role: "member" }, signal } as const;
+    const answer = await this.#api.send(request);
     if (answer.kind !== "answer") return answer;
     if (answer.status === 404) return { kind: "refused", refusal: this.#missing() };
     if (textAt(answer.body ?? undefined, "state") === "active") return { kind: "done" };

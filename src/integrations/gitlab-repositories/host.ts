@@ -44,7 +44,7 @@ export function gitlabHost(connection: Connection): Host {
     },
     needsPullRequest: (branch) => needsMergeRequest(calls, branch),
     mergeObstacle: (branch) => mergeObstacle(calls, branch),
-    commit: (wanted) => commit(calls, wanted),
+    commit: (input) => commit(calls, input),
     deleteBranch: (branch) => calls.write({ method: "DELETE", path: branchPath(branch), value: () => true }),
   };
 }
@@ -57,7 +57,7 @@ const accessLevelIn = (project: Json): number =>
 function toCommitInfo(commit: Json): CommitInfo {
   return {
     id: textAt(commit, "id"),
-    parents: listAt(commit, "parent_ids").map((one) => textAt(one)),
+    parents: listAt(commit, "parent_ids").map((id) => textAt(id)),
     message: textAt(commit, "message"),
     author: textAt(commit, "author_name"),
   };
@@ -82,7 +82,7 @@ async function mergeObstacle(calls: Calls, branch: string): Promise<string | nul
 async function needsReview(calls: Calls, branch: string): Promise<boolean> {
   const protections = await calls.all("/protected_branches");
   const covers = (value: Json) => matchesGlob(textAt(value, "name"), branch);
-  if (protections.some((one) => covers(one) && at(one, "code_owner_approval_required") === true)) return true;
+  if (protections.some((rule) => covers(rule) && at(rule, "code_owner_approval_required") === true)) return true;
   // The free edition has no approval rules.
   const rules = listAt(await calls.find("/approval_rules", { per_page: "100" }));
   return rules.some((rule) => {
@@ -91,20 +91,20 @@ async function needsReview(calls: Calls, branch: string): Promise<boolean> {
   });
 }
 
-async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
-  const { branch, parent, message } = wanted;
+async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = input;
   const actions: Json[] = [];
-  for (const { path, base64 } of wanted.files) {
+  for (const { path, base64 } of input.files) {
     const file = await calls.read(`/repository/files/${encodeURIComponent(path)}`, { ref: parent });
     const last = textAt(file, "last_commit_id");
-    // Without it, GitLab would overwrite whatever is there.
+    // Without `last_commit_id`, GitLab would overwrite whatever is there.
     if (last === "") throw calls.notUnderstood();
     actions.push({ action: "update", file_path: path, content: base64, encoding: "base64", last_commit_id: last });
   }
   return calls.write({
     method: "POST",
     path: "/repository/commits",
-    body: { branch, commit_message: message, actions, ...(wanted.isNewBranch && { start_sha: parent }) },
+    body: { branch, commit_message: message, actions, ...(input.isNewBranch && { start_sha: parent }) },
     moved: /^400 .*(has changed since|already exists|doesn't exist|Could not update|when you are on a branch)/,
     value: (body) => ifValid(toCommitInfo(body)),
   });

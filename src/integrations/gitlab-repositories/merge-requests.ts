@@ -31,12 +31,12 @@ export function mergeRequests(calls: Calls): PullRequests {
         path: "/merge_requests",
         body: { source_branch: branch, target_branch: base, title, description: body },
         moved: /^409/,
-        value: (made) => (numberAt(made, 0, "iid") > 0 ? pullOf(made) : null),
+        value: (created) => (numberAt(created, 0, "iid") > 0 ? pullOf(created) : null),
       }),
     async findPullRequest(branch) {
       const query = { source_branch: branch, state: "all", order_by: "created_at", sort: "desc" };
-      for await (const one of calls.each("/merge_requests", { query }))
-        if (at(one, "source_project_id") === at(one, "target_project_id")) return numberAt(one, 0, "iid");
+      for await (const request of calls.each("/merge_requests", { query }))
+        if (at(request, "source_project_id") === at(request, "target_project_id")) return numberAt(request, 0, "iid");
       return null;
     },
     async merge({ number, head }) {
@@ -60,10 +60,12 @@ export function mergeRequests(calls: Calls): PullRequests {
   };
 }
 
-/** By `detailed_merge_status`. Any other status, such as `not_approved`, waits for people. */
+/** Maps `detailed_merge_status` to a blocker. Any other status, such as `not_approved`, counts as waiting for a review. */
 const statuses: ReadonlyMap<string, Block> = new Map([
   ["mergeable", unblocked],
-  ...["unchecked", "checking", "preparing", "approvals_syncing", "not_open"].map((one) => [one, stillLooking] as const),
+  ...["unchecked", "checking", "preparing", "approvals_syncing", "not_open"].map(
+    (status) => [status, stillLooking] as const,
+  ),
   ["ci_must_pass", { blockedBy: "checks", statusText: "a pipeline must pass" }],
   ["ci_still_running", { blockedBy: "checks", statusText: "the pipeline has not finished" }],
   ["status_checks_must_pass", { blockedBy: "checks", statusText: "the external status checks must pass" }],
@@ -76,15 +78,17 @@ const statuses: ReadonlyMap<string, Block> = new Map([
 
 async function findBlocker(calls: Calls, request: Json): Promise<Block> {
   const status = textAt(request, "detailed_merge_status");
-  const known = statuses.get(status) ?? {
+  const byStatus = statuses.get(status) ?? {
     blockedBy: "review",
     statusText: `its status is “${status.replaceAll("_", " ")}”`,
   };
-  if (known.blockedBy === "conflict") return known;
+  if (byStatus.blockedBy === "conflict") return byStatus;
   if (at(await calls.read(""), "merge_trains_enabled") === true)
     return { blockedBy: "failed", statusText: "the project has merge trains, which the bot does not use" };
   const result = textAt(request, "head_pipeline", "status");
-  if (["", "success", "skipped"].includes(result)) return known;
+  if (["", "success", "skipped"].includes(result)) return byStatus;
   const name = `pipeline ${numberAt(request, 0, "head_pipeline", "id")}`;
-  return blockOfChecks([{ name, state: ["failed", "canceled"].includes(result) ? "failed" : "pending" }], []) ?? known;
+  return (
+    blockOfChecks([{ name, state: ["failed", "canceled"].includes(result) ? "failed" : "pending" }], []) ?? byStatus
+  );
 }

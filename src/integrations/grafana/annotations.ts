@@ -37,8 +37,8 @@ function buildTags(all: readonly string[]): readonly string[] {
   return tags;
 }
 
-/** Grafana shows it as HTML. */
+/** Escapes the text, because Grafana shows it as HTML. */
 function annotationText({ title, request, by }: ExecutedChange): string {
   const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
-  return `${title} (${request}). ${by}`.replaceAll(/[&<>"]/g, (one) => entities[one] ?? one);
+  return `${title} (${request}). ${by}`.replaceAll(/[&<>"]/g, (char) => entities[char] ?? char);
 }

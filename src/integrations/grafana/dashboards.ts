@@ -39,7 +39,9 @@ export const dashboards = system.read({
     if (isRefusal(found)) return found;
     const own = text === undefined ? grafana.about(place) : null;
     const all = [...(own === null ? [] : [own]), ...found.filter(({ uid }) => uid !== own?.uid)];
-    const linked = all.map((one): LinkedDashboard => ({ ...one, url: grafana.page(one, place, view) }));
+    const linked = all.map(
+      (dashboard): LinkedDashboard => ({ ...dashboard, url: grafana.page(dashboard, place, view) }),
+    );
     return { linked, view, about: text ?? named, hasMore: found.length >= maxSearchResults };
   },
   answer: ({ linked, view, about, hasMore }, _args, { title }) =>

@@ -21,12 +21,12 @@ const titles = {
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
 
 /** Picks the dashboard that shows this kind of scope: a pod, a workload or a namespace. */
-export function dashboardFor(known: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
+export function dashboardFor(dashboards: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
   if (namespace === null) return null;
   const sort = object === null ? "namespace" : object.kind === "Pod" ? "pod" : "workload";
   if (sort === "workload" && !workloadKinds.includes(object?.kind ?? "")) return null;
-  const own = sort === "workload" ? known.find(({ isForWorkloads }) => isForWorkloads) : undefined;
-  return own ?? known.find(({ title }) => title.endsWith(titles[sort])) ?? null;
+  const own = sort === "workload" ? dashboards.find(({ isForWorkloads }) => isForWorkloads) : undefined;
+  return own ?? dashboards.find(({ title }) => title.endsWith(titles[sort])) ?? null;
 }
 
 /** Grafana ignores variables that a dashboard does not have. */
@@ -36,7 +36,7 @@ export function pathTo(
   { matcher, clusters }: ClusterView,
 ): string {
   const query = new URLSearchParams({ from: String(fromMs), to: String(untilMs) });
-  // A cluster has its first alias there, or else its name.
+  // In Grafana, a cluster is known by its first alias, or else by its name.
   const [value] = clusters.length === 1 ? (matcher?.values ?? []) : [];
   if (value !== undefined) query.set(`var-${matcher?.label}`, value);
   if (namespace !== null) query.set("var-namespace", namespace);

@@ -47,19 +47,19 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
   title: "Grafana",
   settings,
   open: (api, { page, workloadDashboard, annotations: isMarked }) => {
-    let known: readonly Dashboard[] = [];
+    let cached: readonly Dashboard[] = [];
     return {
       search: (query) => search(api, query === "" ? {} : { query }),
       async look() {
         const [found, own] = await Promise.all([
           search(api, { tag: "kubernetes-mixin" }),
-          workloadDashboard === undefined ? [] : ownOne(api, workloadDashboard),
+          workloadDashboard === undefined ? [] : readDashboard(api, workloadDashboard),
         ]);
-        const refused = [found, own].find((one) => isRefusal(one));
-        known = isRefusal(found) || isRefusal(own) ? [] : [...own, ...found];
+        const refused = [found, own].find((result) => isRefusal(result));
+        cached = isRefusal(found) || isRefusal(own) ? [] : [...own, ...found];
         return refused ?? null;
       },
-      about: (place) => dashboardFor(known, place),
+      about: (place) => dashboardFor(cached, place),
       page: (dashboard, place, view) => api.page(pathTo(dashboard, place, view), page),
       view: emptyView,
       marks: isMarked ? annotations(api) : null,
@@ -77,7 +77,7 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
   marks: ({ marks }) => marks,
 });
 
-async function ownOne(api: JsonApi, uid: string): Promise<readonly Dashboard[] | Refusal> {
+async function readDashboard(api: JsonApi, uid: string): Promise<readonly Dashboard[] | Refusal> {
   const read = await api.read(`/api/dashboards/uid/${encodeURIComponent(uid)}`);
   if (isRefusal(read)) return read;
   if (read === null) return api.hasNo(`dashboard with the uid ${uid}`);
@@ -85,14 +85,14 @@ async function ownOne(api: JsonApi, uid: string): Promise<readonly Dashboard[] |
   return [{ uid, title, folder, isForWorkloads: true }];
 }
 
-async function search(api: JsonApi, which: Readonly<Record<string, string>>): Promise<readonly Dashboard[] | Refusal> {
-  const query = { type: "dash-db", limit: String(maxSearchResults), ...which };
+async function search(api: JsonApi, filter: Readonly<Record<string, string>>): Promise<readonly Dashboard[] | Refusal> {
+  const query = { type: "dash-db", limit: String(maxSearchResults), ...filter };
   const found = await api.read("/api/search", { query });
   if (isRefusal(found)) return found;
   if (!Array.isArray(found)) return api.unreachable("its answer is not understood");
-  return (found as readonly Json[]).map((one) => ({
-    uid: textAt(one, "uid"),
-    title: textAt(one, "title"),
-    folder: textAt(one, "folderTitle"),
+  return (found as readonly Json[]).map((hit) => ({
+    uid: textAt(hit, "uid"),
+    title: textAt(hit, "title"),
+    folder: textAt(hit, "folderTitle"),
   }));
 }

@@ -9,14 +9,14 @@ export const maxArchiveBytes = 20_000_000;
 const maxRedirects = 5;
 
 /** Only the configured host gets the credential, because archives are often in a storage service. */
-export async function download(api: JsonApi, address: URL, ask: FileRequest): Promise<FileAnswer | Refusal> {
+export async function download(api: JsonApi, address: URL, request: FileRequest): Promise<FileAnswer | Refusal> {
   let url = address;
   for (let step = 0; step <= maxRedirects; step += 1) {
     if (!isSafeFrom(api, url)) return api.unreachable("it names an address that does not begin with https");
     const isOwn = url.origin === api.base.origin;
-    const answer = await api.file(url, isOwn ? ask : { ...ask, as: "nobody" });
+    const answer = await api.file(url, isOwn ? request : { ...request, as: "nobody" });
     if (isRefusal(answer)) return answer;
-    // A challenge names a token service, which gets the credential.
+    // Another host's challenge is dropped, because the token service that it names would get the credential.
     if (answer.location === null) return isOwn ? answer : { ...answer, challenge: "" };
     const next = URL.parse(answer.location, url.href);
     if (next === null) break;

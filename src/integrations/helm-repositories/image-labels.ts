@@ -15,12 +15,12 @@ const accept = [
   "application/vnd.docker.distribution.manifest.v2+json",
 ].join(", ");
 
-/** Empty for an image of another registry, and where it can't be read. */
+/** Returns no labels if the image is in another registry or can't be read. */
 export async function imageLabels(
   api: JsonApi,
   { repository, version }: ImageVersion,
 ): Promise<Record<string, string>> {
-  // A workload's author chooses both, and they become parts of a URL.
+  // A workload's author chooses the repository and the version, and both become parts of a URL.
   const [, host, path] = /^([^/]+)((?:\/[a-z0-9][a-z0-9._-]*)+)$/.exec(repository) ?? [];
   if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
   const urlOf = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
@@ -35,7 +35,7 @@ export async function imageLabels(
   };
   const top = tryJson(got.answer.bytes.toString());
   // An index also lists attestations, under the platform "unknown".
-  const platform = listAt(top, "manifests").find((one) => textAt(one, "platform", "os") !== "unknown");
+  const platform = listAt(top, "manifests").find((entry) => textAt(entry, "platform", "os") !== "unknown");
   const manifest = platform === undefined ? top : await follow("manifests", platform);
   const config = await follow("blobs", mapAt(manifest, "config"));
   const all = { ...mapAt(config, "config", "Labels"), ...mapAt(manifest, "annotations"), ...mapAt(top, "annotations") };

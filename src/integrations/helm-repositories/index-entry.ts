@@ -22,7 +22,7 @@ export async function findEntry(
   const index = await parseYaml(text, chart, manifests);
   const entries = at(index, "entries");
   if (entries !== null && !isJsonObject(entries)) return "unreadable";
-  const entry = listAt(entries, chart.name).find((one) => textAt(one, "version") === chart.version);
+  const entry = listAt(entries, chart.name).find((item) => textAt(item, "version") === chart.version);
   if (entry === undefined) return null;
   const url = textAt(entry, "urls", 0);
   return url === "" ? "unreadable" : { url, digest: textAt(entry, "digest") };
@@ -37,7 +37,7 @@ async function parseYaml(text: string, chart: ChartVersion, manifests: Manifests
   return isRefusal(documents) ? undefined : documents[0]?.content;
 }
 
-/** An index with only the entries that mention the version. null unless `entries` is in block style. */
+/** Returns an index with only the entries that mention the version, or null unless `entries` is in block style. */
 function extractEntry(text: string, { name, version }: ChartVersion): string | null {
   const start = /^entries:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*?( +)[^\s#]/m.exec(text);
   if (start === null) return null;
@@ -51,8 +51,8 @@ function extractEntry(text: string, { name, version }: ChartVersion): string | n
   const [, dash] = /^\s*?\n( *- +)/.exec(block) ?? [];
   if (dash === undefined) return `entries:\n${key[0]}${block}`;
   const items = block.split(`\n${dash}`).slice(1);
-  const wanted = items.filter((item) => item.includes(version)).map((item) => neededKeys(item, dash.length));
-  return `entries:\n${key[0]}${wanted.map((item) => `\n${dash}${item}`).join("")}`;
+  const matching = items.filter((item) => item.includes(version)).map((item) => neededKeys(item, dash.length));
+  return `entries:\n${key[0]}${matching.map((item) => `\n${dash}${item}`).join("")}`;
 }
 
 /** Descriptions and annotations are most of an entry, and may hold anything. */

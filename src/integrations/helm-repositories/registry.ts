@@ -29,8 +29,8 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   const { answer, as, isHidden } = got;
   if (answer.status === 404 || isHidden) return null;
   if (answer.refusal !== null) return answer.refusal;
-  const [layer, ...others] = listAt(tryJson(answer.bytes.toString()), "layers").filter((one) =>
-    chartLayers.includes(textAt(one, "mediaType")),
+  const [layer, ...others] = listAt(tryJson(answer.bytes.toString()), "layers").filter((entry) =>
+    chartLayers.includes(textAt(entry, "mediaType")),
   );
   const listed = textAt(layer, "digest");
   if (others.length > 0 || !/^sha256:[0-9a-f]{64}$/.test(listed))

@@ -27,10 +27,10 @@ export const sectioned = { name: chartSystem, title: "Helm repository", settings
 export const system = defineSystem<Repository, Settings>({
   ...sectioned,
   configured: (config) =>
-    readServers(sectioned, config).map((one) => ({
-      ...one,
-      url: one.url.replace(/^oci:/, "https:"),
-      settings: one.settings as Settings,
+    readServers(sectioned, config).map((server) => ({
+      ...server,
+      url: server.url.replace(/^oci:/, "https:"),
+      settings: server.settings as Settings,
     })),
   headers: {},
   open,

@@ -2,7 +2,7 @@
 import { type CallOptions, type CallResult, type ClientCertificate, call } from "./get.ts";
 
 export interface Credential {
-  /** By lower-case name. They replace the call's own. */
+  /** The headers by lower-case name. They replace the call's own. */
   readonly headers: Readonly<Record<string, string>>;
   readonly clientCertificate?: ClientCertificate;
   /** Reports a 401. Returns whether the next credential may be another one. */
@@ -11,7 +11,7 @@ export interface Credential {
 
 export interface Authenticator {
   /** Never throws. `why` completes "it cannot be asked: …" and holds no secret. */
-  credentialFor(url: URL, calling: CallOptions): Promise<Credential | { readonly why: string }>;
+  credentialFor(url: URL, options: CallOptions): Promise<Credential | { readonly why: string }>;
   /** The latest tokens that it handed out, for redaction. */
   secrets(): readonly string[];
 }
@@ -26,14 +26,14 @@ export async function callWith(
   { isRead, ...given }: CallOptions & { readonly isRead: boolean },
 ): Promise<CallResult> {
   const signal = AbortSignal.any([AbortSignal.timeout(given.timeoutMs), ...(given.signal ? [given.signal] : [])]);
-  const calling = { ...given, signal };
+  const options = { ...given, signal };
   // A signature covers a space as %20, and not every server reads a plus sign as a space before it compares.
   const url = Object.assign(new URL(address), { search: address.search.replaceAll("+", "%20") });
   const send = async (mayRepeat: boolean): Promise<CallResult> => {
-    const got = signal.aborted ? late : await raceWithSignal(signal, authenticator.credentialFor(url, calling));
+    const got = signal.aborted ? late : await raceWithSignal(signal, authenticator.credentialFor(url, options));
     if ("why" in got) return { kind: "failed", why: got.why };
     const { headers, reject, ...certificate } = got;
-    const called = await call(url, { ...calling, ...certificate, headers: { ...calling.headers, ...headers } });
+    const called = await call(url, { ...options, ...certificate, headers: { ...options.headers, ...headers } });
     const mayDiffer = called.kind === "answer" && called.status === 401 && reject?.() === true;
     return mayDiffer && mayRepeat ? send(false) : called;
   };
@@ -44,8 +44,8 @@ export async function callWith(
 export function withAuthorization(authenticator: Authenticator | undefined, token: string | null): Authenticator {
   return {
     secrets: () => authenticator?.secrets() ?? [],
-    async credentialFor(url, calling) {
-      const got: Credential | { readonly why: string } = (await authenticator?.credentialFor(url, calling)) ?? {
+    async credentialFor(url, options) {
+      const got: Credential | { readonly why: string } = (await authenticator?.credentialFor(url, options)) ?? {
         headers: {},
       };
       if ("why" in got) return got;

@@ -8,9 +8,9 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
  */
 export function idFromClaim(
   person: Person,
-  how: { readonly system: string; readonly claim: string; readonly form: RegExp },
+  options: { readonly system: string; readonly claim: string; readonly form: RegExp },
 ): string | Refusal {
-  const { system, claim, form } = how;
+  const { system, claim, form } = options;
   const { link, name } = person;
   if (link === undefined)
     return refuse(

@@ -21,13 +21,13 @@ const messagePaths = [
 
 /** Returns "" if there is no message, or if the response is an HTML page. */
 export function serverErrorMessage(body: Json | null, text: string): string {
-  const words = isJsonObject(body)
-    ? (messagePaths.map((place) => textAt(body, ...place)).find((said) => said !== "") ?? fieldErrors(body))
+  const raw = isJsonObject(body)
+    ? (messagePaths.map((place) => textAt(body, ...place)).find((found) => found !== "") ?? fieldErrors(body))
     : typeof body === "string"
       ? body
       : text;
   // Redact before cutting: half a secret no longer matches its pattern.
-  const line = redact(words.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
+  const line = redact(raw.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
   if (line.startsWith("<")) return "";
   return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
 }
@@ -35,5 +35,5 @@ export function serverErrorMessage(body: Json | null, text: string): string {
 /** Jira has a list of sentences, and one more for each field. */
 function fieldErrors(body: Json): string {
   const fields = Object.keys(mapAt(body, "errors")).map((field) => `${field}: ${textAt(body, "errors", field)}`);
-  return [...listAt(body, "errorMessages").map((one) => textAt(one)), ...fields].join(" ");
+  return [...listAt(body, "errorMessages").map((message) => textAt(message)), ...fields].join(" ");
 }

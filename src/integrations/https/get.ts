@@ -51,8 +51,8 @@ export const redirected = "it answered with a redirect, which is not followed";
 export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why: string };
 
 /** Never throws. Without a proxy the name is resolved once, and the connection uses that address. */
-export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
-  const called = await call(url, { ...getting, method: "GET" });
+export async function get(url: URL, options: GetOptions): Promise<GetResult> {
+  const called = await call(url, { ...options, method: "GET" });
   return called.kind === "unanswered" ? failure(called.why) : called;
 }
 
@@ -61,16 +61,16 @@ export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
  * `failed`: the call certainly had no effect, because it was never sent or was turned away.
  * `unanswered`: it was sent, and its outcome is unknown.
  */
-export async function call(url: URL, calling: CallOptions): Promise<CallResult> {
-  const { method, body: sent, headers: given, signal } = calling;
-  const why = signal?.aborted === true ? "there was no time left to call it" : checkUrl(url, calling);
+export async function call(url: URL, options: CallOptions): Promise<CallResult> {
+  const { method, body: sent, headers: given, signal } = options;
+  const why = signal?.aborted === true ? "there was no time left to call it" : checkUrl(url, options);
   if (why !== null) return { kind: "failed", why };
-  const time = AbortSignal.timeout(calling.timeoutMs);
-  const over = signal === undefined ? time : AbortSignal.any([signal, time]);
+  const time = AbortSignal.timeout(options.timeoutMs);
+  const deadline = signal === undefined ? time : AbortSignal.any([signal, time]);
   let agent: Dispatcher | undefined;
   let wasConnected = false;
   try {
-    agent = await dispatcherFor(url, calling, over);
+    agent = await dispatcherFor(url, options, deadline);
     agent.once("connect", () => {
       wasConnected = true;
     });
@@ -79,16 +79,16 @@ export async function call(url: URL, calling: CallOptions): Promise<CallResult> 
       method,
       headers: { ...given },
       ...(sent === undefined ? {} : { body: sent }),
-      signal: over,
+      signal: deadline,
     });
     if (statusCode >= 300 && statusCode < 400) {
-      if (typeof headers.location === "string") calling.onRedirect?.(headers.location);
+      if (typeof headers.location === "string") options.onRedirect?.(headers.location);
       return failure(redirected);
     }
-    const read = await (calling.keepsEnd ? readTail : readBytes)(body, calling.maxBytes);
-    if (read === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
-    if (typeof read !== "string") calling.onBytes?.(read, headers);
-    const text = calling.onBytes !== undefined && statusCode < 300 ? "" : read.toString();
+    const read = await (options.keepsEnd ? readTail : readBytes)(body, options.maxBytes);
+    if (read === null) return { kind: "unanswered", why: `${tooLarge} ${options.maxBytes} bytes` };
+    if (typeof read !== "string") options.onBytes?.(read, headers);
+    const text = options.onBytes !== undefined && statusCode < 300 ? "" : read.toString();
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
     const isUnsent = !wasConnected || certificateRefused.test(errorCode(error));
@@ -102,14 +102,14 @@ function failure(why: string): Extract<GetResult, { kind: "failed" }> {
   return { kind: "failed", why };
 }
 
-async function dispatcherFor(url: URL, calling: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
-  const { ca, clientCertificate } = calling;
-  const allowed = addressRules(url, calling);
+async function dispatcherFor(url: URL, options: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
+  const { ca, clientCertificate } = options;
+  const allowed = addressRules(url, options);
   const proxy = proxyFor(url);
   return openDispatcher({
     proxy,
     ...(proxy === null ? {} : { tunnelTo: await resolveTunnelTarget(url, allowed, signal) }),
-    // The socket gets the signal too: undici heeds a request's own only after the handshake.
+    // The socket gets the signal too, because undici heeds a request's signal only after the handshake.
     connect: { signal, lookup: guardedLookup(allowed), ...(ca === undefined ? {} : { ca }), ...clientCertificate },
   });
 }
@@ -125,12 +125,12 @@ function addressRules(url: URL, { privateAddresses }: GetOptions): AddressRules 
 }
 
 /** A literal IP address skips the DNS lookup, so it is checked here. */
-function checkUrl(url: URL, getting: GetOptions): string | null {
-  if (url.protocol !== "https:" && !(url.protocol === "http:" && getting.privateAddresses))
+function checkUrl(url: URL, options: GetOptions): string | null {
+  if (url.protocol !== "https:" && !(url.protocol === "http:" && options.privateAddresses))
     return "its address does not begin with https";
   if (url.username !== "" || url.password !== "") return "its address holds a password";
   const host = urlHost(url);
-  return isIP(host) === 0 ? null : checkIpAddress(host, addressRules(url, getting));
+  return isIP(host) === 0 ? null : checkIpAddress(host, addressRules(url, options));
 }
 
 async function readBytes(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Buffer | null> {
@@ -159,7 +159,7 @@ async function readTail(body: AsyncIterable<Uint8Array>, maxBytes: number): Prom
   return isCut ? text.replace(/^[^\n]*\n?/, "") : text;
 }
 
-/** Reduced to its kind: an error's own message may hold the whole address. */
+/** Reports only the kind of error, because its own message may hold the whole address. */
 function formatFailure(error: unknown): string {
   if (!(error instanceof Error)) return "it did not answer";
   if (error instanceof AddressRefused || error instanceof ProxyError) return error.message;

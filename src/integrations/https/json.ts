@@ -80,13 +80,13 @@ export interface FileRequest {
 export interface FileAnswer {
   /** 302 for any redirect. */
   readonly status: number;
-  /** Not redacted: never show them. */
+  /** The bytes are not redacted, so never show them. */
   readonly bytes: Buffer;
   /** The target of a redirect. */
   readonly location: string | null;
   /** The header `WWW-Authenticate`, or "". */
   readonly challenge: string;
-  /** For a status from 400 up. */
+  /** Set for a status of 400 or more. */
   readonly refusal: Refusal | null;
 }
 
@@ -108,34 +108,35 @@ export class JsonApi {
   }
 
   /** A GET of any address, under this server's address rules. The caller decides who gets the credential. */
-  async file(url: URL, { as = "bot", timeoutMs = 60_000, ...ask }: FileRequest): Promise<FileAnswer | Refusal> {
+  async file(url: URL, { as = "bot", timeoutMs = 60_000, ...request }: FileRequest): Promise<FileAnswer | Refusal> {
     const { privateAddresses, ca, authenticator } = this.#settings;
     const token = typeof as === "object" ? as.token : null;
-    const seen: { bytes: Buffer; location: string | null; challenge: string } = {
+    const received: { bytes: Buffer; location: string | null; challenge: string } = {
       bytes: Buffer.alloc(0),
       location: null,
       challenge: "",
     };
-    const calling: CallOptions = {
+    const options: CallOptions = {
       method: "GET",
-      maxBytes: ask.maxBytes,
+      maxBytes: request.maxBytes,
       timeoutMs,
       privateAddresses,
-      headers: { ...(as === "bot" && this.#settings.headers), ...ask.headers },
+      headers: { ...(as === "bot" && this.#settings.headers), ...request.headers },
       // A server with a private CA may keep its files in a public storage service.
       ...(ca !== undefined && { ca: url.origin === this.base.origin ? ca : [ca, ...rootCertificates].join("\n") }),
-      onRedirect: (location) => Object.assign(seen, { location }),
-      onBytes: (bytes, headers) => Object.assign(seen, { bytes, challenge: String(headers["www-authenticate"] ?? "") }),
+      onRedirect: (location) => Object.assign(received, { location }),
+      onBytes: (bytes, headers) =>
+        Object.assign(received, { bytes, challenge: String(headers["www-authenticate"] ?? "") }),
     };
     const sender = typeof as === "object" ? withAuthorization(authenticator, token) : as === "bot" && authenticator;
-    const called = await (sender ? callWith(sender, url, { ...calling, isRead: true }) : call(url, calling));
-    if (seen.location !== null) return { ...seen, status: 302, refusal: null };
+    const called = await (sender ? callWith(sender, url, { ...options, isRead: true }) : call(url, options));
+    if (received.location !== null) return { ...received, status: 302, refusal: null };
     if (called.kind !== "answer") return this.unreachable(called.why);
-    if (called.status < 400) return { ...seen, status: called.status, refusal: null };
+    if (called.status < 400) return { ...received, status: called.status, refusal: null };
     const text = withoutSecrets(this.#redacted(called.text), token === null ? [] : [token]);
     // Only the configured server's own error text is shown, because a redirect may point anywhere.
     const message = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
-    return { ...seen, status: called.status, refusal: this.#refusalOf({ ...called, message }).refusal };
+    return { ...received, status: called.status, refusal: this.#refusalOf({ ...called, message }).refusal };
   }
 
   /** The URL of one of the system's web pages, for links; null if the configured path holds a secret. */
@@ -143,7 +144,7 @@ export class JsonApi {
     const { pathname } = new URL(base);
     // A `URL` escapes its path, and a secret is known as it was written.
     const paths = [pathname, base.replace(/^[^/]*\/\/[^/]*/, "")];
-    const isSecret = this.#settings.secrets?.some((secret) => paths.some((one) => one.includes(secret))) === true;
+    const isSecret = this.#settings.secrets?.some((secret) => paths.some((form) => form.includes(secret))) === true;
     return isSecret ? null : `${base.replace(/\/+$/, "")}${path}`;
   }
 
@@ -162,10 +163,10 @@ export class JsonApi {
     return new JsonApi({ ...this.#settings, headers: { ...this.#settings.headers, ...headers } });
   }
 
-  /** The last 4 MB of a text. One redirect is followed, under the same address rules and without any header or credential. */
+  /** Returns the last 4 MB of a text. One redirect is followed, under the same address rules and without headers or credentials. */
   async download(path: string): Promise<string | Refusal> {
     const { base, headers, privateAddresses, ca } = this.#settings;
-    const how = {
+    const options = {
       method: "GET",
       maxBytes,
       timeoutMs,
@@ -175,9 +176,9 @@ export class JsonApi {
     } as const;
     const url = new URL(`${base.replace(/\/+$/, "")}${path}`);
     const locations: string[] = [];
-    const first = await this.#call(url, { ...how, headers, isRead: true, onRedirect: (to) => locations.push(to) });
+    const first = await this.#call(url, { ...options, headers, isRead: true, onRedirect: (to) => locations.push(to) });
     const next = locations[0] === undefined ? null : URL.parse(locations[0], url.href);
-    const got = next?.protocol === url.protocol ? await call(next, { ...how, headers: {} }) : first;
+    const got = next?.protocol === url.protocol ? await call(next, { ...options, headers: {} }) : first;
     if (got.kind !== "answer") return this.unreachable(got.why);
     return got.status === 200 ? this.#redacted(got.text) : this.message(`it answered ${got.status}`);
   }
@@ -186,34 +187,34 @@ export class JsonApi {
    * Returns an answer for a status below 300 or 404. Other statuses become a refusal, or `unknown` for a write with
    * 5xx.
    */
-  async send(ask: JsonRequest): Promise<JsonAnswer> {
+  async send(request: JsonRequest): Promise<JsonAnswer> {
     const { base, system, privateAddresses, ca } = this.#settings;
-    const headers = { ...this.#settings.headers, ...ask.headers };
-    const isRead = ask.isRead ?? ask.method === "GET";
-    const url = new URL(ask.path === "" ? base : `${base.replace(/\/+$/, "")}${ask.path}`);
-    for (const [name, values] of Object.entries(ask.query ?? {}))
+    const headers = { ...this.#settings.headers, ...request.headers };
+    const isRead = request.isRead ?? request.method === "GET";
+    const url = new URL(request.path === "" ? base : `${base.replace(/\/+$/, "")}${request.path}`);
+    for (const [name, values] of Object.entries(request.query ?? {}))
       for (const value of [values].flat()) url.searchParams.append(name, value);
     const called = await this.#call(url, {
       isRead,
-      method: ask.method,
-      maxBytes: ask.maxBytes ?? maxBytes,
-      timeoutMs: ask.timeoutMs ?? timeoutMs,
+      method: request.method,
+      maxBytes: request.maxBytes ?? maxBytes,
+      timeoutMs: request.timeoutMs ?? timeoutMs,
       privateAddresses,
-      headers: ask.body === undefined ? headers : { "content-type": "application/json", ...headers },
+      headers: request.body === undefined ? headers : { "content-type": "application/json", ...headers },
       ...(ca === undefined ? {} : { ca }),
-      ...(ask.body === undefined ? {} : { body: JSON.stringify(ask.body) }),
-      ...(ask.signal === undefined ? {} : { signal: ask.signal }),
+      ...(request.body === undefined ? {} : { body: JSON.stringify(request.body) }),
+      ...(request.signal === undefined ? {} : { signal: request.signal }),
     });
-    if (called.kind === "failed") return this.#away(called.why);
+    if (called.kind === "failed") return this.#unreachableAnswer(called.why);
     if (called.kind === "unanswered")
-      return isRead ? this.#away(called.why) : { kind: "unknown", says: `${system}: ${called.why}` };
+      return isRead ? this.#unreachableAnswer(called.why) : { kind: "unknown", says: `${system}: ${called.why}` };
     const text = this.#redacted(called.text);
     const read = await readLargeJson(text, jsonLimits.outsideSystem);
     const body = read.kind === "json" ? read.value : null;
     const { status } = called;
     // For a write or an error, the status is enough. Plain text can contain any brackets.
     if (read.kind === "over-limit" && isRead && status < 300 && /^\s*[[{]/.test(text)) return this.#overLimit(read);
-    // A server that failed in the middle may have done it.
+    // A server that failed halfway may still have made the change.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
     if (status < 300 || status === 404) return { kind: "answer", status, body, text };
     return { kind: "refused", text, ...this.#refusalOf({ ...called, message: serverErrorMessage(body, text) }) };
@@ -222,9 +223,9 @@ export class JsonApi {
   /** A read whose answer must be a JSON object; null for 404. */
   async read(
     path: string,
-    ask: Pick<JsonRequest, "query" | "headers" | "signal"> = {},
+    request: Pick<JsonRequest, "query" | "headers" | "signal"> = {},
   ): Promise<Json | null | Refusal> {
-    const answer = await this.send({ method: "GET", path, ...ask });
+    const answer = await this.send({ method: "GET", path, ...request });
     if (answer.kind !== "answer")
       return answer.kind === "refused" ? answer.refusal : this.unreachable("it did not answer");
     if (answer.status === 404) return null;
@@ -259,19 +260,19 @@ export class JsonApi {
     return refuse("target-refuses", `${system} says no: ${why}.`, "Ask whoever runs it.");
   }
 
-  #call(url: URL, calling: CallOptions & { readonly isRead: boolean }): Promise<CallResult> {
+  #call(url: URL, options: CallOptions & { readonly isRead: boolean }): Promise<CallResult> {
     const { authenticator } = this.#settings;
-    return authenticator === undefined ? call(url, calling) : callWith(authenticator, url, calling);
+    return authenticator === undefined ? call(url, options) : callWith(authenticator, url, options);
   }
 
   #redacted(text: string): string {
     const { secrets = [], authenticator } = this.#settings;
-    // The longest first: one may contain another.
+    // Redact the longest first, because one secret may contain another.
     const all = [...secrets, ...(authenticator?.secrets() ?? [])].toSorted((a, b) => b.length - a.length);
     return withoutSecrets(text, all);
   }
 
-  #away(why: string): JsonAnswer {
+  #unreachableAnswer(why: string): JsonAnswer {
     return { kind: "refused", refusal: this.unreachable(why), why };
   }
 
@@ -282,19 +283,19 @@ export class JsonApi {
   }
 
   #refusalOf({ status, retryAfter, message }: { status: number; retryAfter: string; message: string }) {
-    const no = (why: string) => ({ refusal: this.message(why), why, status, says: message });
-    const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says: message });
+    const rejected = (why: string) => ({ refusal: this.message(why), why, status, says: message });
+    const unavailable = (why: string) => ({ refusal: this.unreachable(why), why, status, says: message });
     // Loki, Mimir, Cortex and Tempo give this error when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
     if (/\bno org id\b/.test(message)) {
-      const refused = no("it wants a tenant");
+      const refused = rejected("it wants a tenant");
       const hint = "The admin of the bot names it in the configuration, as tenant.";
       return { ...refused, refusal: { ...refused.refusal, hint } };
     }
-    if (status === 401) return no("it does not accept the bot's credential");
+    if (status === 401) return rejected("it does not accept the bot's credential");
     if (status === 429 || (status === 403 && retryAfter !== ""))
-      return away(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
-    if (status === 403) return no("the bot's credential has no right to do this");
-    return (status >= 500 ? away : no)(`it answered ${status}${message === "" ? "" : ` (${message})`}`);
+      return unavailable(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
+    if (status === 403) return rejected("the bot's credential has no right to do this");
+    return (status >= 500 ? unavailable : rejected)(`it answered ${status}${message === "" ? "" : ` (${message})`}`);
   }
 }
 

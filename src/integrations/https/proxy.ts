@@ -44,7 +44,7 @@ export interface DispatcherOptions extends Omit<Agent.Options, "connect" | "fact
     /** Destroys the connections, also those that are open or upgraded. */
     readonly signal?: AbortSignal;
   };
-  /** Takes the place of the environment's: a kubeconfig's `proxy-url`, or null for always direct. */
+  /** Overrides the environment's proxy: a kubeconfig's `proxy-url`, or null to always connect directly. */
   readonly proxy?: HttpProxy | null;
   /** What the proxy is asked to connect to, in place of the URL's host. */
   readonly tunnelTo?: string;

@@ -13,7 +13,9 @@ export function guardedLookup(allowed: AddressRules): LookupFunction {
   return (hostname: string, options: LookupOptions, done) => {
     dns.lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {
       const why =
-        error === null ? found.map((one) => checkIpAddress(one.address, allowed)).find((one) => one !== null) : null;
+        error === null
+          ? found.map((entry) => checkIpAddress(entry.address, allowed)).find((entry) => entry !== null)
+          : null;
       if (why !== undefined && why !== null) return done(new AddressRefused(why), "", 0);
       const [first] = found ?? [];
       if (error !== null || first === undefined) return done(error ?? new Error("nothing found"), "", 0);

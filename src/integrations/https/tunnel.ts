@@ -33,7 +33,7 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
   const fail = (why: string): void => reject(new ProxyError(`the proxy ${proxy.origin} of ${proxy.source} ${why}`));
   const url = new URL(proxy.origin);
   const authority = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
-  const asked = (url.protocol === "https:" ? requestTls : requestPlain)(url, {
+  const request = (url.protocol === "https:" ? requestTls : requestPlain)(url, {
     method: "CONNECT",
     path: authority,
     agent: false,
@@ -46,8 +46,8 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
     },
     ...(signal === undefined ? {} : { signal }),
   });
-  const timer = setTimeout(() => asked.destroy(new DOMException("", "AbortError")), timeoutMs);
-  asked.once("connect", ({ statusCode = 0 }, socket, head) => {
+  const timer = setTimeout(() => request.destroy(new DOMException("", "AbortError")), timeoutMs);
+  request.once("connect", ({ statusCode = 0 }, socket, head) => {
     if (statusCode < 200 || statusCode > 299) {
       socket.destroy();
       return fail(statusCode === 407 ? "wants another user or password (407)" : `refused to connect (${statusCode})`);
@@ -55,10 +55,10 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
     if (head.length > 0) socket.unshift(head);
     resolve(socket.setKeepAlive(true, 30_000).setNoDelay(true));
   });
-  asked.on("error", ({ name, code }: NodeJS.ErrnoException) =>
+  request.on("error", ({ name, code }: NodeJS.ErrnoException) =>
     fail(name === "AbortError" ? "did not connect in time" : `is unreachable (${code ?? name})`),
   );
-  asked.end();
+  request.end();
   return promise.finally(() => clearTimeout(timer));
 }
 

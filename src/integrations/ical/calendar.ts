@@ -7,15 +7,15 @@ import { readCalendar } from "./read.ts";
 
 export interface CalendarSettings {
   readonly name: string;
-  /** Attendee's address, or title → Slack's member id. */
+  /** Maps an attendee's address or an event's title to a Slack member id. */
   readonly people: ReadonlyMap<string, string>;
 }
 
-/** Short, because people are waiting during an on-call lookup. */
+/** The timeout is short, because people are waiting during an on-call lookup. */
 const timeoutMs = 5_000;
 
 export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource {
-  const people = new Map([...settings.people].map(([whom, userId]) => [key(whom), userId]));
+  const people = new Map([...settings.people].map(([label, userId]) => [key(label), userId]));
   let warnings: readonly string[] = [];
   return {
     warnings: () => warnings,
@@ -27,7 +27,7 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
       const read = await readCalendar(answer.text, { from, until });
       if (read.kind === "failed") return refuseUnknownSchedule(settings, read.why);
       warnings = read.warnings;
-      return read.occurrences.flatMap((one) => eventShifts(one, people));
+      return read.occurrences.flatMap((event) => eventShifts(event, people));
     },
   };
 }
@@ -37,9 +37,9 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
  */
 function eventShifts(event: Occurrence, people: ReadonlyMap<string, string>): readonly Shift[] {
   const time = { from: event.from, until: event.until };
-  const shifts = [...event.attendees, event.title].flatMap((whom): Shift[] => {
-    const userId = people.get(key(whom));
-    return userId === undefined ? [] : [{ userId, label: whom, ...time }];
+  const shifts = [...event.attendees, event.title].flatMap((label): Shift[] => {
+    const userId = people.get(key(label));
+    return userId === undefined ? [] : [{ userId, label, ...time }];
   });
   if (shifts.length === 0) return [{ userId: null, label: `${event.title}${unknownReason(event.title)}`, ...time }];
   return [...new Map(shifts.map((shift) => [shift.userId, shift])).values()];
@@ -50,8 +50,8 @@ function unknownReason(title: string): string {
   return title.includes("\uFFFD") ? " (this calendar is not in UTF-8: export it so)" : "";
 }
 
-function key(whom: string): string {
-  return whom.trim().toLowerCase();
+function key(label: string): string {
+  return label.trim().toLowerCase();
 }
 
 function refuseUnknownSchedule({ name }: CalendarSettings, why: string): Refusal {

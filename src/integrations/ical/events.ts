@@ -34,20 +34,24 @@ export function parseEvents(text: string, wanted: TimeRange): CalendarEvents {
   const components = calendar.getAllSubcomponents("vevent");
   const changed = components.filter((component) => component.hasProperty("recurrence-id"));
   const masters = components.filter((component) => !component.hasProperty("recurrence-id"));
-  const uids = new Set(masters.map((one) => one.getFirstPropertyValue("uid")));
+  const uids = new Set(masters.map((component) => component.getFirstPropertyValue("uid")));
   const budget = { left: maxRepetitions };
-  const found = masters.flatMap((one) => {
-    const uid = one.getFirstPropertyValue("uid");
+  const found = masters.flatMap((component) => {
+    const uid = component.getFirstPropertyValue("uid");
     const exceptions = changed.filter((other) => other.getFirstPropertyValue("uid") === uid);
-    return expandRecurrence(new ICAL.Event(one, { exceptions, strictExceptions: true }), { wanted, zone, budget });
+    return expandRecurrence(new ICAL.Event(component, { exceptions, strictExceptions: true }), {
+      wanted,
+      zone,
+      budget,
+    });
   });
   // A calendar may hold one changed repetition without the event that repeats.
-  const alone = changed.filter((one) => !uids.has(one.getFirstPropertyValue("uid")));
-  const single = alone.flatMap((one) => {
-    const event = new ICAL.Event(one);
+  const alone = changed.filter((component) => !uids.has(component.getFirstPropertyValue("uid")));
+  const single = alone.flatMap((component) => {
+    const event = new ICAL.Event(component);
     return occurrence(event, event.startDate, event.endDate, zone);
   });
-  const occurrences = [...found, ...single].filter((one) => one.from < wanted.until && one.until > wanted.from);
+  const occurrences = [...found, ...single].filter((event) => event.from < wanted.until && event.until > wanted.from);
   return { occurrences, warnings };
 }
 
@@ -87,9 +91,9 @@ function expandRecurrence(event: ICAL.Event, { wanted, zone, budget }: ExpandCon
 function occurrence(event: ICAL.Event, start: ICAL.Time, end: ICAL.Time, zone: string): readonly Occurrence[] {
   if (String(event.component.getFirstPropertyValue("status") ?? "").toUpperCase() === "CANCELLED") return [];
   const attendees = event.attendees
-    .filter((one) => String(one.getParameter("partstat") ?? "").toUpperCase() !== "DECLINED")
-    .map((one) =>
-      String(one.getFirstValue() ?? "")
+    .filter((attendee) => String(attendee.getParameter("partstat") ?? "").toUpperCase() !== "DECLINED")
+    .map((attendee) =>
+      String(attendee.getFirstValue() ?? "")
         .replace(/^mailto:/i, "")
         .toLowerCase(),
     );

@@ -38,7 +38,7 @@ export function defineZones(calendar: ICAL.Component, text: string): CalendarZon
   const own = String(calendar.getFirstPropertyValue("x-wr-timezone") ?? "");
   const usual = zoneOfCalendar(own) ?? "UTC";
   const properties = calendar.getAllSubcomponents("vevent").flatMap((event) => event.getAllProperties());
-  const named = new Set(properties.map((one) => String(one.getParameter("tzid") ?? "")));
+  const named = new Set(properties.map((property) => String(property.getParameter("tzid") ?? "")));
   const undefinedZones = [...named].filter((name) => name !== "" && !calendar.getTimeZoneByID(name));
   ICAL.TimezoneService.reset();
   for (const name of undefinedZones) ICAL.TimezoneService.register(new IanaZone(name, zoneOfCalendar(name) ?? usual));

@@ -22,8 +22,8 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   settings,
   open: (api, { page }) => createTraceSearch(createTraceSystem(api, page)),
   examine: async (port) => {
-    const known = await port.services();
-    return isRefusal(known) ? known : null;
+    const services = await port.services();
+    return isRefusal(services) ? services : null;
   },
   traces: (port) => port,
 });
@@ -39,8 +39,8 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
         ? listAt(read, "services").map(String)
         : api.unreachable("its answer is not understood");
     },
-    async search(wanted) {
-      const read = await api.read("/api/v3/traces", { query: buildQuery(wanted) });
+    async search(search) {
+      const read = await api.read("/api/v3/traces", { query: buildQuery(search) });
       if (isRefusal(read)) return read;
       // A 404 means that it found no trace.
       if (read === null) return { found: [], warnings: [] };
@@ -51,11 +51,11 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
   };
 }
 
-function buildQuery(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, fromMs, untilMs, minMs, isFailed, max } = wanted;
+function buildQuery(search: WantedTraces): Readonly<Record<string, string>> {
+  const { service, operation, fromMs, untilMs, minMs, isFailed, max } = search;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),
-    ...wanted.attributes,
+    ...search.attributes,
   };
   return {
     "query.service_name": service,

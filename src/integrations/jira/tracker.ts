@@ -60,7 +60,7 @@ async function usableType(api: JsonApi, settings: TrackerSettings): Promise<stri
   const types = await mustRead(api, path, `project ${project}`, { maxResults: "200" });
   if (isRefusal(types)) return types;
   const id = textAt(
-    listAt(types, edition.types).find((one) => [at(one, "name"), at(one, "id")].includes(issueType)),
+    listAt(types, edition.types).find((type) => [at(type, "name"), at(type, "id")].includes(issueType)),
     "id",
   );
   if (id === "") return api.hasNo(`issue type ${issueType} in ${project}`);
@@ -80,10 +80,12 @@ async function usableType(api: JsonApi, settings: TrackerSettings): Promise<stri
   ];
   const missing = listAt(meta, edition.fields)
     .filter(
-      (one) =>
-        at(one, "required") === true && at(one, "hasDefaultValue") !== true && !filled.includes(textAt(one, "fieldId")),
+      (field) =>
+        at(field, "required") === true &&
+        at(field, "hasDefaultValue") !== true &&
+        !filled.includes(textAt(field, "fieldId")),
     )
-    .map((one) => `${textAt(one, "name")} (${textAt(one, "fieldId")})`);
+    .map((field) => `${textAt(field, "name")} (${textAt(field, "fieldId")})`);
   return missing.length === 0
     ? id
     : api.message(`${project} requires ${missing.join(", ")} in incidents.tracker.fields`);
@@ -94,7 +96,7 @@ function toAdf({ lines, marker }: TicketDraft): Json {
   return { type: "doc", version: 1, content };
 }
 
-/** A space breaks the two things that a noformat block might not hold: its own end, and a mention. */
+/** An inserted space defuses the two things that could escape a noformat block: its end tag, and a mention. */
 function toWikiMarkup({ lines, marker }: TicketDraft): Json {
   const text = lines.join("\n").replaceAll(/\{(?=noformat)|\[(?=~)/gi, "$& ");
   return `{noformat}\n${text}\n{noformat}\n${marker}`;

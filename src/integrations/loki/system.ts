@@ -62,16 +62,16 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
       if (isRefusal(answer)) return answer;
       const lines = parseResult(answer, "streams")?.flatMap((stream) => streamLines(stream, found));
       if (lines === undefined) return api.unreachable("its answer is not understood");
-      // Sorted only within each stream.
+      // Loki sorts lines only within each stream.
       const newest = lines.toSorted((a, b) => (a.at === b.at ? 0 : a.at > b.at ? -1 : 1)).slice(0, max);
-      return kept(
+      return withWarnings(
         answer,
         newest.map(({ line }) => line),
       );
     },
     async perMinute(searchQuery, found) {
-      const by = originFields(searchQuery, found);
-      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${buildQuery(searchQuery, found)} [1m] offset 1ms))`;
+      const groupBy = originFields(searchQuery, found);
+      const query = `sum${groupBy.length === 0 ? "" : ` by (${groupBy}) `}(count_over_time(${buildQuery(searchQuery, found)} [1m] offset 1ms))`;
       const answer = await range(query, { ...rangeParams(searchQuery), step: "60" });
       if (isRefusal(answer)) return answer;
       const groups = parseResult(answer, "matrix")?.map((series) => ({
@@ -80,7 +80,7 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
           .map(parseCount)
           .filter(([atMs]) => atMs > searchQuery.fromMs - minuteMs && atMs < searchQuery.untilMs),
       }));
-      return groups === undefined ? api.unreachable("its answer is not understood") : kept(answer, groups);
+      return groups === undefined ? api.unreachable("its answer is not understood") : withWarnings(answer, groups);
     },
     // Loki's patterns cover whole streams and ignore the search text.
     patterns: async () => null,
@@ -112,14 +112,14 @@ function streamLines(
   fields: Fields,
 ): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
   const label = (name: string): string => textAt(stream, "stream", name);
-  const whose = { ...readOrigin(label, fields), pod: label(fields.pod) };
+  const origin = { ...readOrigin(label, fields), pod: label(fields.pod) };
   return listAt(stream, "values").map((value) => {
     const at = BigInt(textAt(value, 0));
-    return { at, line: { ...whose, atMs: Number(at / 1_000_000n), text: textAt(value, 1) } };
+    return { at, line: { ...origin, atMs: Number(at / 1_000_000n), text: textAt(value, 1) } };
   });
 }
 
-function kept<Of>(answer: Json, found: Of): LogSearchResult<Of> {
+function withWarnings<Of>(answer: Json, found: Of): LogSearchResult<Of> {
   return { found, warnings: listAt(answer, "warnings").map(String) };
 }
 

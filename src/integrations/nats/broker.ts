@@ -27,10 +27,10 @@ export function openNats(address: BrokerAddress): Broker {
     if (!isClosed || underWay > 0) return;
     const open = current;
     current = null;
-    await open?.then((one) => one.close()).catch(() => undefined);
+    await open?.then((opened) => opened.close()).catch(() => undefined);
   }
 
-  async function on<T>(work: (session: Session) => Promise<T>): Promise<T> {
+  async function withSession<T>(work: (session: Session) => Promise<T>): Promise<T> {
     underWay += 1;
     try {
       return await work(await session());
@@ -43,15 +43,15 @@ export function openNats(address: BrokerAddress): Broker {
   }
 
   return {
-    makeStream: (...args) => on((one) => one.makeStream(...args)),
-    publish: (...args) => on((one) => one.publish(...args)),
-    consume: (...args) => on((one) => one.consume(...args)),
-    request: async (...args) => clean(await on((one) => one.request(...args))),
-    respond: (...args) => on((one) => one.respond(...args)),
-    makeBucket: (...args) => on((one) => one.makeBucket(...args)),
-    get: (...args) => on((one) => one.get(...args)),
-    set: (...args) => on((one) => one.set(...args)),
-    values: (...args) => on((one) => one.values(...args)),
+    makeStream: (...args) => withSession((opened) => opened.makeStream(...args)),
+    publish: (...args) => withSession((opened) => opened.publish(...args)),
+    consume: (...args) => withSession((opened) => opened.consume(...args)),
+    request: async (...args) => clean(await withSession((opened) => opened.request(...args))),
+    respond: (...args) => withSession((opened) => opened.respond(...args)),
+    makeBucket: (...args) => withSession((opened) => opened.makeBucket(...args)),
+    get: (...args) => withSession((opened) => opened.get(...args)),
+    set: (...args) => withSession((opened) => opened.set(...args)),
+    values: (...args) => withSession((opened) => opened.values(...args)),
     close() {
       isClosed = true;
       return release();

@@ -22,7 +22,7 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
   };
   const credential = user === undefined ? (token === undefined ? {} : { token }) : { user, pass: token ?? "" };
   return connect({
-    // Only addresses that were checked: no second look-up, and none that the server suggests.
+    // Use only the addresses that were checked, with no second lookup and none that the server suggests.
     servers: addresses.map((address) => `${isIPv6(address) ? `[${address}]` : address}:${parsed.port || 4222}`),
     ignoreClusterUpdates: true,
     reconnect: false,
@@ -51,7 +51,7 @@ async function allowedAddresses(
 ): Promise<readonly string[]> {
   const found = await lookup(host, { all: true }).catch(() => []);
   if (found.length === 0) throw new BrokerFailure("unreachable", "its name does not resolve");
-  const why = found.map(({ address }) => checkIpAddress(address, allowed)).find((one) => one !== null);
+  const why = found.map(({ address }) => checkIpAddress(address, allowed)).find((problem) => problem !== null);
   if (why !== undefined) throw new BrokerFailure("unreachable", why.replace("with http", "with nats"));
   return found.map(({ address }) => address);
 }

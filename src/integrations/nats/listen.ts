@@ -17,7 +17,7 @@ export async function consume(
   take: (text: string) => Promise<void>,
 ): Promise<void> {
   const { consumers } = await js.jetstreamManager(false);
-  // One unacknowledged message at most keeps the order, also among replicas.
+  // Allowing only one unacknowledged message keeps the order, even among replicas.
   const config = { durable_name: shared, ack_policy: AckPolicy.Explicit, max_ack_pending: 1, ack_wait: nanos(10_000) };
   await consumers.add(stream, config);
   const messages = await (await js.consumers.get(stream, shared)).consume({ abort_on_missing_resource: true });

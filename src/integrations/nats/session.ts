@@ -41,7 +41,7 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
     respond: (subject, answer, signal) => respond({ connection, js, signal }, subject, answer).catch(rethrow),
     request: (subject, text) =>
       connection.request(subject, text, { timeout: deadlineMs }).then((reply) => reply.string(), rethrow),
-    // Reads go to the leader: a replica's may be behind.
+    // Reads go to the leader, because a replica may be behind.
     makeBucket: (bucket) => call(async () => void (await buckets.create(bucket, { history: 1, allow_direct: false }))),
     get: (bucket, key) =>
       call(async () => {
@@ -62,7 +62,7 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
           else found.delete(entry.key);
           left = entry.delta ?? 0;
         }
-        // The client ends the list without a word when it loses the connection.
+        // The client ends the list silently when it loses the connection.
         if (left > 0 || connection.isClosed()) throw new BrokerFailure("unanswered", "the list was cut off");
         return [...found.values()];
       }),
@@ -88,16 +88,17 @@ const hasCode = (error: unknown, ...some: readonly number[]): boolean =>
 
 function toBrokerFailure(error: unknown): BrokerFailure {
   if (error instanceof BrokerFailure) return error;
-  const said = errorMessage(error);
-  if (/permissions violation/i.test(said)) return new BrokerFailure("refused", `the user lacks a permission (${said})`);
-  if (/maximum (messages|bytes) exceeded/.test(said)) return new BrokerFailure("refused", "the stream is full");
-  if (/max_payload/.test(said)) return new BrokerFailure("refused", "the message is too large");
+  const message = errorMessage(error);
+  if (/permissions violation/i.test(message))
+    return new BrokerFailure("refused", `the user lacks a permission (${message})`);
+  if (/maximum (messages|bytes) exceeded/.test(message)) return new BrokerFailure("refused", "the stream is full");
+  if (/max_payload/.test(message)) return new BrokerFailure("refused", "the message is too large");
   // The client reports this for every subject that no stream accepts.
-  if (/jetstream is not enabled/i.test(said))
+  if (/jetstream is not enabled/i.test(message))
     return new BrokerFailure("refused", "no stream takes the subject, or JetStream is off");
-  if (/no responders/i.test(said)) return new BrokerFailure("nobody-listens", "nobody listens on its subject");
-  if (error instanceof JetStreamApiError && !hasCode(error, ...undecided)) return new BrokerFailure("refused", said);
-  return new BrokerFailure("unanswered", `no answer (${said})`);
+  if (/no responders/i.test(message)) return new BrokerFailure("nobody-listens", "nobody listens on its subject");
+  if (error instanceof JetStreamApiError && !hasCode(error, ...undecided)) return new BrokerFailure("refused", message);
+  return new BrokerFailure("unanswered", `no answer (${message})`);
 }
 
 /** Runs `work` with a timeout, also for calls on which the client would wait forever. */

@@ -38,7 +38,7 @@ export const applyResource = system.change({
   examples: ["resource apply", "resource apply -w sandbox"],
   params: { manifest: document("YAML or JSON of one resource"), workspace: workspaceParam },
   documentForm: manifestForm("Apply a resource"),
-  async observe(on, args, _asking, manifests) {
+  async observe(on, args, _context, manifests) {
     const read = await readManifest<Written>(manifests, args.manifest, form);
     if (isRefusal(read)) return read;
     const { name, resource, workspace = args.workspace } = read.content;

@@ -31,7 +31,7 @@ export const applyOperator = system.change({
   examples: ["operator apply"],
   params: { manifest: document("YAML or JSON of one operator") },
   documentForm: manifestForm("Register an operator"),
-  async observe(on, args, _asking, manifests) {
+  async observe(on, args, _context, manifests) {
     const read = await readOperator(manifests, args.manifest);
     if (isRefusal(read)) return read;
     const registry = await readRegistry(on);
@@ -85,10 +85,10 @@ export const deleteOperator = system.change({
     if (isRefusal(operator)) return operator;
     const listed = await listResources(on, [operator], null);
     const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(resourceId)));
-    const silent = listed.map(({ rows }) => rows).find(isRefusal);
+    const unanswered = listed.map(({ rows }) => rows).find(isRefusal);
     const before =
       checkCanDelete(registry, name, ids) ??
-      (silent && notAsked(name, silent)) ??
+      (unanswered && refuseUnanswered(name, unanswered)) ??
       (await readWithSchemas(on, operator));
     return isRefusal(before) ? before : { before };
   },
@@ -104,7 +104,7 @@ export const deleteOperator = system.change({
   }),
 });
 
-function notAsked(name: string, { code, message }: Refusal): Refusal {
+function refuseUnanswered(name: string, { code, message }: Refusal): Refusal {
   const hint = `Start it, then type \`/ops operator delete ${name}\``;
   return refuse(code, `${message} It may have dependents, so it can't be deleted.`, hint);
 }

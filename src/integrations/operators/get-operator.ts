@@ -46,7 +46,7 @@ export const getOperator = system.read({
       operator.name,
       operator.version,
       operator.types.map(({ name }) => name).join(","),
-      silenceNotes(listed, operator).length === 0 ? "active" : "unreachable",
+      unreachableNotes(listed, operator).length === 0 ? "active" : "unreachable",
       `${listDependents(registry, operator.name).length}`,
       oneLine(operator.owner, 40),
     ]);
@@ -55,17 +55,17 @@ export const getOperator = system.read({
       { verdict: ["STATUS"], isProblem: ([, , , status]) => status !== "active" },
     );
     if (one === null) return message(counted(rows.length, "operator"), [table]);
-    const about = [oneLine(one.description, 500), `Workspaces: ${one.workspaces.join(", ") || "all"}.`];
+    const details = [oneLine(one.description, 500), `Workspaces: ${one.workspaces.join(", ") || "all"}.`];
     return message(`Operator ${one.name}`, [
       table,
-      ...silenceNotes(listed, one).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
-      { kind: "text", text: [about.filter((line) => line !== "").join("\n")] },
+      ...unreachableNotes(listed, one).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
+      { kind: "text", text: [details.filter((line) => line !== "").join("\n")] },
       ...types.flatMap(typeParts),
     ]);
   },
 });
 
-function silenceNotes(listed: readonly ListedResource[], operator: RegisteredOperator): readonly string[] {
+function unreachableNotes(listed: readonly ListedResource[], operator: RegisteredOperator): readonly string[] {
   return [
     ...new Set(
       listed.flatMap(({ server, rows }) => (server.operator === operator && isRefusal(rows) ? [rows.message] : [])),
@@ -74,7 +74,7 @@ function silenceNotes(listed: readonly ListedResource[], operator: RegisteredOpe
 }
 
 function typeParts({ operator, type, fields }: Server & { readonly fields: readonly Field[] }): readonly Part[] {
-  // A message holds one table, and the operator's own row has taken it.
+  // A message can hold only one table, and that shows the operator's own row.
   const lines = fields.map(({ key, isRequired, schema }) => ({
     label: `${key}${isRequired ? " (required)" : ""}`,
     value: [oneLine(textAt(schema, "description"), 80) || "–"],

@@ -20,7 +20,7 @@ const layout: TableLayout = {
   isProblem: ([, , , , status, runtime]) => status !== "active" || runtime === "failed",
 };
 
-interface All {
+interface ResourceList {
   readonly registry: Registry;
   readonly listed: readonly ListedResource[];
 }
@@ -35,7 +35,7 @@ export const getResource = system.read({
     name: optionalParsedWord({ usage: "NAME", summary: "one resource, with its spec and its run" }, readName),
     workspace: workspaceParam,
   },
-  async observe(on, { name, workspace = defaultWorkspace }): Promise<FoundResource | All | Refusal> {
+  async observe(on, { name, workspace = defaultWorkspace }): Promise<FoundResource | ResourceList | Refusal> {
     if (name !== undefined) return findResource(on, { name, workspace });
     const registry = await readRegistry(on);
     return isRefusal(registry)
@@ -46,15 +46,15 @@ export const getResource = system.read({
     "state" in facts ? details(facts, on.name) : table(facts, workspace),
 });
 
-function table({ registry, listed }: All, workspace: string): Message {
+function table({ registry, listed }: ResourceList, workspace: string): Message {
   const owners = new Map<string, string>();
   const ownerOf = (owner: string) => owners.get(owner) ?? owners.set(owner, oneLine(owner, 40)).get(owner) ?? "";
   const rows: string[][] = [];
   const seen = new Set<string>();
-  const silent = new Map<string, string>();
+  const unanswered = new Map<string, string>();
   for (const { server, rows: answered } of listed) {
     const type = `${server.operator.name}/${server.type.name}`;
-    if (isRefusal(answered)) silent.set(type, answered.message);
+    if (isRefusal(answered)) unanswered.set(type, answered.message);
     for (const row of isRefusal(answered) ? [] : answered) {
       rows.push([row.name, row.version, type, workspace, row.status, row.runtime, ownerOf(row.owner)]);
       seen.add(row.name);
@@ -66,11 +66,11 @@ function table({ registry, listed }: All, workspace: string): Message {
     const name = id.slice(prefix.length);
     if (!id.startsWith(prefix) || seen.has(name)) continue;
     const type = registry.claims[id]?.slice(0, 2).join("/") ?? "";
-    rows.push([name, "", type, workspace, silent.has(type) ? "unknown" : "missing", "unknown", ""]);
+    rows.push([name, "", type, workspace, unanswered.has(type) ? "unknown" : "missing", "unknown", ""]);
   }
   rows.sort((a, b) => ((a[0] ?? "") < (b[0] ?? "") ? -1 : 1));
   const summary = `${counted(rows.length, "resource")} in the workspace ${workspace}`;
-  const reasons = [...new Set(silent.values())];
+  const reasons = [...new Set(unanswered.values())];
   const warnings = [
     ...reasons.slice(0, 5),
     ...(reasons.length > 5 ? [`${counted(reasons.length - 5, "more operator")} did not answer.`] : []),

@@ -13,7 +13,7 @@ import { system } from "./system.ts";
 const formatResource = ({ state, operator }: FoundResource): string =>
   `the resource ${resourceId(state)} of ${operator.name}`;
 
-async function runnable(on: Connected, place: Place): Promise<FoundResource | Refusal> {
+async function findRunnable(on: Connected, place: Place): Promise<FoundResource | Refusal> {
   const found = await findResource(on, place);
   if (isRefusal(found)) return found;
   if (found.state.resource === null) return notThere(found);
@@ -32,7 +32,7 @@ export const rerunResource = system.change({
   examples: ["resource rerun nightly-orders", "resource rerun nightly-orders -w public"],
   params: placeParams,
   async observe(on, args) {
-    const found = await runnable(on, resourcePlace(args));
+    const found = await findRunnable(on, resourcePlace(args));
     if (isRefusal(found)) return found;
     const hint = `The schema has changed. Correct the spec: \`/ops ${commandOn("edit", found.state)}\``;
     return (await specRefusal(on, found, { spec: found.state.resource?.spec ?? {}, hint })) ?? found;
@@ -50,7 +50,7 @@ export const stopResource = system.change({
   summary: "Stop the run of a resource",
   examples: ["resource stop backfill"],
   params: placeParams,
-  observe: (on, args) => runnable(on, resourcePlace(args)),
+  observe: (on, args) => findRunnable(on, resourcePlace(args)),
   decide(found) {
     const { state } = found;
     const { name, workspace } = state;
@@ -62,7 +62,7 @@ export const stopResource = system.change({
       );
     const invocation = { verb: "resource rerun", args: { name, workspace } };
     return (
-      stillStarts(found) ?? {
+      checkStartConfirmed(found) ?? {
         ...onResource(found, "stop"),
         title: `Stop ${formatResource(found)}`,
         undo: { kind: "command", invocation, says: "run it again from its beginning" },
@@ -87,7 +87,7 @@ export const deleteResource = system.change({
     const stops = isRunning(found) && !force;
     const note = force ? "Its run is not stopped, and the operator no longer follows it." : "Its run is stopped first.";
     return (
-      (force ? null : stillStarts(found)) ?? {
+      (force ? null : checkStartConfirmed(found)) ?? {
         ...draft,
         title: `Delete ${formatResource(found)}`,
         counts: { operation: "delete" },
@@ -104,8 +104,8 @@ export const deleteResource = system.change({
   },
 });
 
-/** A start without a clear outcome leaves nothing by which the run could be stopped. */
-function stillStarts({ state }: FoundResource): Refusal | null {
+/** While a start is not confirmed, there is nothing that identifies the run, so it can't be stopped. */
+function checkStartConfirmed({ state }: FoundResource): Refusal | null {
   if (state.status === "deleted" || state.run?.runtime !== "pending" || state.doubt === "") return null;
   const hint = `Try again in a minute. Its state: \`/ops ${commandOn("get", state)}\``;
   return refuse("too-early", `The start of ${resourceId(state)} is not confirmed yet, so it can't be stopped.`, hint);

@@ -32,9 +32,10 @@ export function flattenOperator(
 /** The inverse of `flattenOperator`. */
 function fromLines(lines: JsonObject) {
   const entries = Object.entries(lines);
-  const those = (word: string) => entries.filter(([key]) => key.startsWith(word)).map(([key]) => mapAt(lines, key));
-  const operator = { ...Object.fromEntries(entries.filter(([key]) => !key.includes(" "))), types: those("type ") };
-  return { operator: operator as unknown as RegisteredOperator, schemas: those("schema ") };
+  const withPrefix = (word: string) =>
+    entries.filter(([key]) => key.startsWith(word)).map(([key]) => mapAt(lines, key));
+  const operator = { ...Object.fromEntries(entries.filter(([key]) => !key.includes(" "))), types: withPrefix("type ") };
+  return { operator: operator as unknown as RegisteredOperator, schemas: withPrefix("schema ") };
 }
 
 /** Returns a digest of the registration that ignores the order of its types. */

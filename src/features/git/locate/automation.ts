@@ -15,13 +15,15 @@ export function automationOfApp({ object }: AppInCluster, goal: Goal): string | 
   const list = textAt(object, "metadata", "annotations", "argocd-image-updater.argoproj.io/image-list");
   const names = list.split(",").map((entry) => parseImage(entry.trim().replace(/^[\w.-]+=/, "")).name);
   const { name } = parseImage(String(goal.current));
-  return goal.kind === "image" && names.some((one) => endsImage(name, one) || endsImage(one, name)) ? updater : null;
+  return goal.kind === "image" && names.some((listed) => endsImage(name, listed) || endsImage(listed, name))
+    ? updater
+    : null;
 }
 
 export function findAutomation({ input, document, path, assignments }: Candidate, goal: Goal): string | null {
   if (goal.kind === "image" && basename(input.path).startsWith(".argocd-source-")) return updater;
   const nodes = [path, ...assignments.map((assignment) => assignment.path)].flatMap(
-    (one) => nodeAt(document, ...one) ?? [],
+    (nodePath) => nodeAt(document, ...nodePath) ?? [],
   );
   const isMarked = nodes.some(
     ({ kind, end }) => kind === "scalar" && input.text.slice(end, lineEnd(input.text, end)).includes("$imagepolicy"),

@@ -1,4 +1,4 @@
-// Says which of an app's files are bases. It asks the repository, because the bot may not know every environment.
+// Finds which of an app's files are bases. It searches the repository, because the bot may not know every environment.
 import { basename, dirname, join } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
@@ -39,7 +39,7 @@ async function includedByOthers(directory: string, ours: readonly string[]): Pro
   const entriesOf = async (path: string) => {
     const text = (await readInTree(directory, path))?.toString("utf8") ?? "";
     const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
-    return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((one) => one !== dirname(path));
+    return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((entry) => entry !== dirname(path));
   };
   const others = (await listFiles(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
   const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());

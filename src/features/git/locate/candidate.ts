@@ -1,4 +1,4 @@
-// Defines a candidate, which is one edit that may give a field its wanted value, and where it may stand.
+// Defines a candidate, which is one edit that may give a field its wanted value, and the files that it can be made in.
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
@@ -14,11 +14,11 @@ import type { Search } from "./wanted.ts";
 export interface Input extends Source {
   readonly role: RenderInput["role"];
   readonly isParents: boolean;
-  /** A base that other environments may use, also some that the bot does not know. */
+  /** Whether it is a base that other environments may use, including ones that the bot does not know. */
   readonly isBase: boolean;
   /** For a subchart's defaults: the key below which other values override them. */
   readonly subchart?: string;
-  /** Of a chart's defaults: the paths among the values that its templates read. */
+  /** For a chart's defaults: the paths of the values that its templates read. */
   readonly valuesRead?: readonly (readonly string[])[];
 }
 
@@ -40,7 +40,7 @@ export function soughtText({ kind, current, item, path }: Goal): string {
   return kind === "replicas" ? "replica" : tag.replace(/^v/, "") || digest || text;
 }
 
-/** A place for this container comes before one for any. */
+/** A place that names this container takes precedence over a place for any container. */
 export function placesFor({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
   const fitting = places.filter(({ value }) => value === goal.kind);
   const named = fitting.filter(

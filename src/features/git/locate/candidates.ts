@@ -24,16 +24,16 @@ export function findCandidates(inputs: readonly Input[], goal: Goal, search: Sea
   const kustomizations = inputs
     .filter(({ role, isParents }) => role === "kustomization" && !isParents)
     .flatMap(findObjects);
-  const specs = definitions.flatMap((one): readonly Written[] => {
-    const node = nodeAt(one.node, "spec");
-    return node === undefined ? [] : [{ ...one, node, prefix: [...one.prefix, "spec"] }];
+  const specs = definitions.flatMap((definition): readonly Written[] => {
+    const node = nodeAt(definition.node, "spec");
+    return node === undefined ? [] : [{ ...definition, node, prefix: [...definition.prefix, "spec"] }];
   });
-  const generated = kustomizations.flatMap((one) => generatorLiterals(one, goal));
+  const generated = kustomizations.flatMap((written) => generatorLiterals(written, goal));
   // A patch would hide every later edit of the app's own generator.
   const patches = generated.some(({ tier }) => tier !== "base") ? [] : patchCandidates(inputs, kustomizations, goal);
   return [
     ...generated,
-    ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
+    ...[...specs, ...kustomizations].flatMap((written) => imageEntries(written, goal)),
     ...helmCandidates(inputs, definitions, goal),
     ...inPlaceCandidates(withParentsBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : [...kustomizeOverrides(kustomizations, goal), ...patches]),
@@ -48,10 +48,12 @@ export function candidatesAtPlace(
 ): readonly Candidate[] {
   const inFile = all.filter(({ input }) => input.path === place.file);
   if (place.path === null) return inFile;
-  const wanted = place.path.replaceAll(/\[([^\]]*)\]/g, ".$1").replace(/^\./, "");
+  const placePath = place.path.replaceAll(/\[([^\]]*)\]/g, ".$1").replace(/^\./, "");
   const isThere = ({ document, path }: Pick<Candidate, "document" | "path">) =>
-    path.join(".") === wanted || dottedPath(document, path) === wanted;
-  const found = inFile.filter((one) => isThere(one) || one.assignments.some(({ path }) => isThere({ ...one, path })));
+    path.join(".") === placePath || dottedPath(document, path) === placePath;
+  const found = inFile.filter(
+    (other) => isThere(other) || other.assignments.some(({ path }) => isThere({ ...other, path })),
+  );
   const { value: scalar } = goal;
   if (found.length > 0 || !isScalar(scalar)) return found;
   // The scalar need not look like the value: a template may build the value from it.

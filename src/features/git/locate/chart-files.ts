@@ -1,4 +1,4 @@
-// Tells apart the files in a chart's folder that Helm loads but no template can use, such as other apps' values.
+// Identifies the files in a chart's folder that Helm loads but no template can use, such as other apps' values.
 import { join, relative } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
@@ -11,10 +11,10 @@ type UnusedTest = (app: RenderedApp, inputs: readonly RenderInput[], file: strin
 
 /** A template reaches other files only through `.Files`. Values can hold templates too, and an archive can hold anything. */
 export function unusedTest(directory: string): UnusedTest {
-  const known = new Map<string, Promise<boolean>>();
+  const cache = new Map<string, Promise<boolean>>();
   const once = (path: string, ask: (path: string) => Promise<boolean>): Promise<boolean> => {
-    const answer = known.get(path) ?? ask(path);
-    known.set(path, answer);
+    const answer = cache.get(path) ?? ask(path);
+    cache.set(path, answer);
     return answer;
   };
   const isPlainFile = async (path: string) =>

@@ -19,18 +19,18 @@ export interface Chosen extends Proved {
 interface Choice {
   readonly goal: Goal;
   readonly candidates: readonly Candidate[];
-  /** With the edits for the earlier fields. */
+  /** The trial so far, with the edits for the earlier fields. */
   readonly trial: Trial;
   /** The configuration names the place of this field. */
   readonly isAtPlace: boolean;
-  /** For the refusal, if no candidate is proved. */
+  /** Added to the refusal if no candidate is proved. */
   readonly note: string;
 }
 
 export async function chooseEdit(renders: Renders, choice: Choice): Promise<Chosen | Refusal> {
   const { search } = renders;
   const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
-  const result = await choose(candidates, (one) => attempt(renders, choice, one), isRival);
+  const result = await choose(candidates, (candidate) => attempt(renders, choice, candidate), isRival);
   if (isRefusal(result)) return result;
   if (result.kind === "several") return severalPlaces(search, choice.goal, result.both);
   return result.kind === "none" ? noPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
@@ -52,13 +52,13 @@ function attempt(renders: Renders, choice: Choice, candidate: Candidate): Attemp
   };
 }
 
-/** An override would not be reverted, but it would turn the automation off without a word. */
+/** An override would not be reverted, but it would silently turn the automation off. */
 function checkAutomation(search: Search, candidate: Candidate, { goal, candidates }: Choice): Refusal | null {
   const isOverride = candidate.tier === "override" || candidate.tier === "guess";
   const overridden = isOverride ? candidates.filter(({ tier }) => tier === "base") : [];
-  for (const one of [candidate, ...overridden]) {
-    const by = findAutomation(one, goal);
-    if (by !== null) return refuseAutomated(search, goal, by, one);
+  for (const checked of [candidate, ...overridden]) {
+    const automation = findAutomation(checked, goal);
+    if (automation !== null) return refuseAutomated(search, goal, automation, checked);
   }
   return null;
 }

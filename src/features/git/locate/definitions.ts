@@ -14,17 +14,17 @@ const findAppParts = ({ object, related }: AppInCluster): readonly KubeObject[] 
 export const isPartOf = (app: AppInCluster, object: KubeObject): boolean =>
   findAppParts(app).some((part) => isNamed(object, objectIdentity(part)));
 
-/** The objects that such an app would deploy after a change are not rendered. */
+/** Whether the object is part of an app's definition. What such an app would deploy after a change is not rendered. */
 export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): boolean =>
   /^(Application|ApplicationSet|Kustomization|HelmRelease)$/.test(textAt(object, "kind")) ||
   known.some((app) => isPartOf(app, object));
 
-/** The app as its parent's files define it, which the cluster may not have yet. null if they don't. */
+/** Returns the app as its parent's files define it, which the cluster may not have yet, or null if they don't define it. */
 export async function appInGit({ search, before }: Renders): Promise<AppInCluster | null> {
   return search.parent === null ? null : definitionsIn(await before(search.parent))(search.app);
 }
 
-/** The same definition is the same value, so that it is rendered once. */
+/** Memoised, so that the same definition is the same object and is rendered only once. */
 const definitionsIn = memoizeWeak((parent: Rendered) => memoizeWeak((app: AppInCluster) => definedBy(parent, app)));
 
 export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
@@ -48,6 +48,6 @@ export const changesOnlySettings = (old: AppInCluster, now: AppInCluster): boole
 
 /** Whether the definition, or a ConfigMap of it, seems to hold the value. */
 export function isInDefinition({ object, related }: AppInCluster, goal: Goal): boolean {
-  const text = JSON.stringify([at(object, "spec"), ...related.map((one) => at(one, "data"))]);
+  const text = JSON.stringify([at(object, "spec"), ...related.map((part) => at(part, "data"))]);
   return text.toLowerCase().includes(soughtText(goal).toLowerCase());
 }

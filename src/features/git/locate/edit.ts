@@ -53,21 +53,21 @@ export function splicesFor(text: string, root: YamlNode | undefined, all: readon
   );
 }
 
-/** A map or a list that is there is changed member by member, so that the others keep their comments and quotes. */
+/** An existing map or list is changed member by member, so that the other members keep their comments and quotes. */
 function differingParts(node: YamlNode | undefined, value: Json | undefined): readonly Assignment[] {
-  const wanted = membersIn(value);
+  const members = membersIn(value);
   if (
     node === undefined ||
     node.kind === "scalar" ||
-    wanted.length === 0 ||
+    members.length === 0 ||
     isJsonObject(value) !== (node.kind === "map")
   )
     return [{ path: [], value }];
   const old = membersIn(toJson(node));
-  const next = wanted.map(([, item]) => item);
+  const next = members.map(([, item]) => item);
   const surplus = old.filter(([, item]) => !(isDeepStrictEqual(item, next[0]) && next.shift() !== undefined));
   if (node.kind === "list" && next.length === 0) return surplus.map(([step]) => ({ path: [step], value: undefined }));
-  const [before, after] = [new Map(old), new Map(wanted)];
+  const [before, after] = [new Map(old), new Map(members)];
   return [...new Set([...before.keys(), ...after.keys()])]
     .filter((step) => !isDeepStrictEqual(before.get(step), after.get(step)))
     .flatMap((step) => below([step], differingParts(childOf(node, step), after.get(step))));
@@ -80,7 +80,7 @@ function edit(node: Collection, all: readonly Assignment[], given: Layout): Spli
   const missing = all.filter(({ path, value }) => value !== undefined && childOf(node, path[0] ?? "") === undefined);
   const gone = new Set<Member>();
   const parts = byFirstStep(all).map(([step, inside]): Splices => {
-    const member = members.find((one) => one.node === childOf(node, step));
+    const member = members.find((entry) => entry.node === childOf(node, step));
     if (member === undefined) return [];
     if (!isRemoved(member.node, inside, node)) return editMember(node, member, inside, layout);
     const { node: child, start } = member;
@@ -104,7 +104,7 @@ function edit(node: Collection, all: readonly Assignment[], given: Layout): Spli
   ];
 }
 
-/** What is left empty goes too. `key: {}` and `key: []` were most likely there before anything was added, so they stay. */
+/** A block that is left empty is removed too. A flow `key: {}` or `key: []` stays: it was most likely there from the start. */
 function isRemoved(node: YamlNode, all: readonly Assignment[], parent: Collection): boolean {
   if (all.some(({ value }) => value !== undefined)) return false;
   if (all.some(({ path }) => path.length === 0)) return true;
@@ -152,7 +152,7 @@ function rewrite(parent: Collection, { start, end }: Member, all: readonly Assig
   const [from, to, column] = [start + (head ?? "").length, lineEnd(text, end), columnAt(text, start)];
   const [first = "", ...lines] = valueLines(all, parent.kind === "list", layoutAfter(end, column, layout));
   const written = first + text.slice(end, to) + linesAfter(end, lines, column, layout).text;
-  const [old = [], now = []] = [text.slice(from, to), written].map((one) => one.split(/(?=\r\n|(?<!\r)\n)/));
+  const [old = [], now = []] = [text.slice(from, to), written].map((version) => version.split(/(?=\r\n|(?<!\r)\n)/));
   let offset = from;
   while (old.length > 0 && old[0] === now[0]) {
     offset += old.shift()?.length ?? 0;

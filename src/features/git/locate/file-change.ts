@@ -15,7 +15,7 @@ const maxLineLength = 240;
 /** How much of a long line is shown before the change. */
 const leadLength = 40;
 
-/** `after`: the documents of the edited text. `hidden`: values that are secret by where the app renders them. */
+/** `after` holds the edited text's documents. `hidden` holds values that are secret because of where the app renders them. */
 export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden: readonly string[]): FileChange {
   const { before, splices, text } = file;
   const secrets = { before: secretSpans(before.documents, hidden), after: secretSpans(after, hidden) };
@@ -26,7 +26,7 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden:
     const stays =
       removed.length > 0 &&
       before.text.slice(removed[0]?.start, removed[0]?.end) === text.slice(added[0]?.start, added[0]?.end);
-    // The first lines of a file are removed up to the start of one.
+    // When a file's first lines are removed, the hunk ends at the start of a line.
     const endsAtStart = hunk.after.start === hunk.after.end && hunk.after.start === lineStart(text, hunk.after.start);
     if (endsAtStart && hunk.before.end === lineStart(before.text, hunk.before.end) && hunk.before.start <= 1)
       return removed

@@ -1,4 +1,4 @@
-// Lists the sets of Helm values that an app has, the one that wins first, and says which are the app's own.
+// Lists an app's sets of Helm values, highest precedence first, and says which are the app's own.
 import { basename, dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
@@ -16,7 +16,7 @@ import { isWithin } from "./readers.ts";
 interface WrittenLayer extends Layer {
   readonly input: Input;
   readonly document: YamlNode | undefined;
-  /** From paths among the values to paths in the document. */
+  /** Maps paths in the values to paths in the document. */
   readonly place: (all: readonly Assignment[]) => readonly Assignment[];
 }
 
@@ -28,9 +28,9 @@ export function helmCandidates(
 ): readonly Candidate[] {
   const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
   return valuesCandidates(buildLayers(inputs, definitions), read, goal).map(
-    ({ layer, assignments, tier, fit, ...one }) => {
+    ({ layer, assignments, tier, fit, ...rest }) => {
       const { input, document, place } = layer;
-      const path = place([{ path: one.path, value: "" }]).at(-1)?.path ?? [];
+      const path = place([{ path: rest.path, value: "" }]).at(-1)?.path ?? [];
       const isAlias = tier === "written" && isAliasAt(document, path);
       return { input, document, path, assignments: place(assignments), tier: isAlias ? "alias" : tier, fit };
     },
@@ -39,7 +39,7 @@ export function helmCandidates(
 
 function buildLayers(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
-  const inline = definitions.flatMap((one) => inlineLayers(one, files));
+  const inline = definitions.flatMap((definition) => inlineLayers(definition, files));
   const own = ownFiles(files, inline);
   const inFiles = files.map((input): WrittenLayer => {
     const [document] = input.documents;

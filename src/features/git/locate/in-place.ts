@@ -26,13 +26,13 @@ export function findObjects(input: Input): readonly Written[] {
   );
 }
 
-/** The objects that may become the one of this kind and name. An overlay can add a prefix or a suffix to a name. */
+/** Finds the objects that may be rendered with this kind and name. An overlay can add a prefix or a suffix to a name. */
 export function namesakes(all: readonly Written[], kind: string, name: string): readonly Written[] {
   const nameOf = ({ node }: Written) => nodeText(node, "metadata", "name");
   return all.filter(
-    (one) =>
-      nodeText(one.node, "kind") === kind &&
-      (name.includes(nameOf(one)) || one.input.role === "patch" || nameOf(one).includes("${")),
+    (written) =>
+      nodeText(written.node, "kind") === kind &&
+      (name.includes(nameOf(written)) || written.input.role === "patch" || nameOf(written).includes("${")),
   );
 }
 
@@ -47,10 +47,10 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
   const isObject = ({ input, node }: Written) =>
     input.role !== "kustomization" && nodeText(node, "metadata", "name") !== "";
   const isOwnValues = ({ input }: Written) => !input.isParents && isValues(input);
-  const settings = all.filter((one) => !isObject(one) && !isOwnValues(one));
+  const settings = all.filter((written) => !isObject(written) && !isOwnValues(written));
   return [
     ...workloads.flatMap((workload) => inWorkload(workload, goal)),
-    ...[...definitions, ...settings].flatMap((one) => byValue(one, goal)),
+    ...[...definitions, ...settings].flatMap((written) => byValue(written, goal)),
   ];
 }
 
@@ -72,7 +72,7 @@ function inWorkload({ input, document, prefix, node }: Written, goal: Goal): rea
   const fit = nodeText(node, "metadata", "name") === goal.names[0] ? 20 : 18;
   const here: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
   if (ownTier !== "alias") return [here];
-  return [...byValue({ input, document, prefix, node }, goal).filter((one) => one.tier !== "alias"), here];
+  return [...byValue({ input, document, prefix, node }, goal).filter((other) => other.tier !== "alias"), here];
 }
 
 function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {

@@ -18,7 +18,7 @@ import type { AppInCluster, Search } from "./wanted.ts";
 
 type Listed = RenderInput & Pick<Input, "subchart">;
 
-/** Narrowest first. None if the renderer can't list them. */
+/** Returns the files, narrowest first, or none if the renderer can't list them. */
 export async function readInputs(
   renders: Renders,
   app: AppInCluster,
@@ -32,7 +32,9 @@ export async function readInputs(
   if (isRefusal(listed)) return isParents && listed.code === "cannot-render" ? [] : listed;
   const subcharts = isParents ? [] : await subchartDefaults(search, listed);
   if (isRefusal(subcharts)) return subcharts;
-  const known = listed.filter(({ path, role }) => role !== "folder" && !subcharts.some((one) => one.path === path));
+  const known = listed.filter(
+    ({ path, role }) => role !== "folder" && !subcharts.some((subchart) => subchart.path === path),
+  );
   const configured = placesFor(search, goal).map(({ file }) => file);
   const further = configured.filter(
     (file) => reads(listed, file) && ![...known, ...subcharts].some(({ path }) => path === file),
@@ -93,11 +95,13 @@ async function subchartDefaults(search: Search, listed: readonly RenderInput[]):
   if (folder === undefined || chart === null || isRefusal(chart)) return isRefusal(chart) ? chart : [];
   const dependencies = nodeItems(chart.documents[0], "dependencies");
   const vendored = await readdir(join(search.trees[0].directory, folder, "charts")).catch(() => []);
-  const undeclared = vendored.toSorted().filter((name) => !dependencies.some((one) => nodeText(one, "name") === name));
-  const declared = dependencies.map((one) => {
-    const [name, url] = [nodeText(one, "name"), nodeText(one, "repository")];
+  const undeclared = vendored
+    .toSorted()
+    .filter((name) => !dependencies.some((dependency) => nodeText(dependency, "name") === name));
+  const declared = dependencies.map((dependency) => {
+    const [name, url] = [nodeText(dependency, "name"), nodeText(dependency, "repository")];
     const isOutside = url.startsWith("file://") && !vendored.some((found) => found === name);
-    return [isOutside ? url.slice("file://".length) : `charts/${name}`, nodeText(one, "alias") || name] as const;
+    return [isOutside ? url.slice("file://".length) : `charts/${name}`, nodeText(dependency, "alias") || name] as const;
   });
   const all = [...declared, ...undeclared.map((name) => [`charts/${name}`, name] as const)];
   return all.map(([path, subchart]) => ({ path: join(folder, path, "values.yaml"), role: "defaults", subchart }));

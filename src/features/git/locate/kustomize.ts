@@ -35,7 +35,7 @@ function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignme
 
 /** The app's outermost kustomization, and those whose folder is named after the workload. */
 export const ownKustomizations = (all: readonly Written[], goal: Goal): readonly Written[] =>
-  all.filter((one, index) => !one.input.isBase && (index === 0 || folderFit(one, goal) > 0));
+  all.filter((overlay, index) => !overlay.input.isBase && (index === 0 || folderFit(overlay, goal) > 0));
 
 function folderFit({ input }: Written, goal: Goal): number {
   const folders = dirname(input.path).split("/");
@@ -50,19 +50,19 @@ export function nameWithin({ node }: Written, { names: [name = ""] }: Goal): str
     : name;
 }
 
-/** A new entry for an image or a count. */
+/** Proposes a new `images` or `replicas` entry. */
 export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goal): readonly Candidate[] {
   if (goal.kind === "other") return [];
-  return ownKustomizations(kustomizations, goal).flatMap((one): readonly Candidate[] => {
-    const { input, document, node } = one;
-    if (imageEntries(one, goal).length > 0) return [];
+  return ownKustomizations(kustomizations, goal).flatMap((overlay): readonly Candidate[] => {
+    const { input, document, node } = overlay;
+    if (imageEntries(overlay, goal).length > 0) return [];
     const list = goal.kind === "image" ? "images" : "replicas";
     const entries = nodeItems(node, list);
-    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithin(one, goal);
+    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithin(overlay, goal);
     if (goal.kind === "replicas" && entries.some((entry) => nodeText(entry, "name") === name)) return [];
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
     const assignments = below([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
-    return [{ input, document, path: [list], assignments, tier: "override", fit: folderFit(one, goal) }];
+    return [{ input, document, path: [list], assignments, tier: "override", fit: folderFit(overlay, goal) }];
   });
 }
 
@@ -72,7 +72,7 @@ export function generatorLiterals({ input, document, node }: Written, goal: Goal
   if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];
   return nodeItems(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {
     const literals = nodeItems(generator, "literals");
-    const found = literals.findIndex((one) => nodeText(one).startsWith(`${key}=`));
+    const found = literals.findIndex((literal) => nodeText(literal).startsWith(`${key}=`));
     const name = nodeText(generator, "name");
     if (!goal.names[0]?.includes(name)) return [];
     const path = ["configMapGenerator", index, "literals", found === -1 ? literals.length : found];

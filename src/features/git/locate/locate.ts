@@ -28,7 +28,7 @@ export interface OpenSearch {
   locate(fields: readonly WantedField[]): Promise<Located | Refusal>;
 }
 
-/** Its calls share their renders. */
+/** The calls of the returned search share their renders. */
 export function openSearch(search: Omit<Search, "fields">): OpenSearch {
   const renders = openRenders({ ...search, fields: [] });
   return {
@@ -52,7 +52,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     if (hasValue(workload, field)) continue;
     const goal = toGoal(field, workload);
     isConfigured ||= placesFor(search, goal).length > 0;
-    const fields = search.fields.filter((one, other) => other <= index || hasValue(workload, one));
+    const fields = search.fields.filter((other, position) => position <= index || hasValue(workload, other));
     const chosen = await changeField(renders, goal, { edits: last?.edits ?? new Map(), fields, isConfigured });
     if (isRefusal(chosen)) return chosen;
     last = chosen;
@@ -79,7 +79,7 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
   };
   const workload = await workloadOf(search.app);
   if (isRefusal(workload)) return workload;
-  // The parent's files may be ahead of the app's definition in the cluster, also by a value that they add.
+  // The parent's files may be ahead of the app's definition in the cluster, for example with a value that they add.
   const mayBeAhead = (field: WantedField) => {
     const goal = toGoal(field, workload);
     const isMissing = goal.kind === "other" && goal.current === undefined;
@@ -97,10 +97,12 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   if (automation !== null) return refuseAutomated(search, goal, automation, null);
   if (goal.kind === "replicas" && goal.current === undefined && (await hasAutoscaler(renders)))
     return refuseAutoscaled(search);
-  const read = await Promise.all([parent ?? [], app].flat().map((one) => readInputs(renders, one, goal, trial.edits)));
+  const read = await Promise.all(
+    [parent ?? [], app].flat().map((reader) => readInputs(renders, reader, goal, trial.edits)),
+  );
   const unread = read.find(isRefusal);
   if (unread !== undefined) return unread;
-  const inputs = read.flatMap((one) => (isRefusal(one) ? [] : one));
+  const inputs = read.flatMap((result) => (isRefusal(result) ? [] : result));
   const found = findCandidates(inputs, goal, search);
   const places = placesFor(search, goal);
   const isAtPlace = places.length > 0;

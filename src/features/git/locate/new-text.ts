@@ -29,7 +29,7 @@ export function detectLayout(text: string): Layout {
 
 export const withoutBlocks = (layout: Layout): Layout => ({ ...layout, takesBlock: () => false });
 
-/** For lines that follow the line of `offset`. A block would take in a deeper comment, and needs a last line end. */
+/** The layout for lines after the line of `offset`. A block scalar would swallow a deeper comment, and needs a final newline. */
 export function layoutAfter(offset: number, column: number, layout: Layout): Layout {
   const rest = layout.text.slice(lineEnd(layout.text, offset));
   if ((/^[\r\n]*( *)/.exec(rest)?.[1]?.length ?? 0) > column) return withoutBlocks(layout);
@@ -45,14 +45,14 @@ export function linesAfter(offset: number, lines: readonly string[], column: num
 }
 
 export const blockLines = (all: readonly Assignment[], layout: Layout): readonly string[] =>
-  byFirstStep(spelledOut(all)).flatMap(([step, below]) => {
+  byFirstStep(leafAssignments(all)).flatMap(([step, below]) => {
     const [first, ...lines] = valueLines(below, typeof step === "number", layout);
     return [`${typeof step === "number" ? "-" : `${scalarText(step, "plain")}:`}${first}`, ...lines];
   });
 
 /** What follows a key's colon or an item's dash: the rest of that line, and the lines below it. */
 export function valueLines(given: readonly Assignment[], isItem: boolean, layout: Layout): readonly string[] {
-  const all = spelledOut(given);
+  const all = leafAssignments(given);
   const value = all.find(({ path }) => path.length === 0)?.value;
   if (typeof value === "string" && layout.takesBlock(value)) {
     const lines = value.replace(/\n$/, "").split("\n");
@@ -66,7 +66,7 @@ export function valueLines(given: readonly Assignment[], isItem: boolean, layout
 
 /** Formats it as JSON, which is valid in a JSON file and in YAML's flow style. */
 export function flowText(given: readonly Assignment[]): string {
-  const all = spelledOut(given);
+  const all = leafAssignments(given);
   const value = all.find(({ path }) => path.length === 0)?.value;
   if (value !== undefined) return wholeText(value, "double");
   const parts = byFirstStep(all).map(([step, below]) =>
@@ -87,10 +87,10 @@ export const membersIn = (value: Json | undefined): readonly (readonly [Path[num
       : Object.entries(value);
 
 /** One assignment for each scalar and each empty map or list. Removals are left out. */
-const spelledOut = (all: readonly Assignment[]): readonly Assignment[] =>
+const leafAssignments = (all: readonly Assignment[]): readonly Assignment[] =>
   all.flatMap(({ path, value }) => {
     const members = membersIn(value).map(([step, item]) => ({ path: [...path, step], value: item }));
-    return members.length > 0 ? spelledOut(members) : value === undefined ? [] : [{ path, value }];
+    return members.length > 0 ? leafAssignments(members) : value === undefined ? [] : [{ path, value }];
   });
 
 export function byFirstStep(all: readonly Assignment[]): readonly (readonly [Path[number], readonly Assignment[]])[] {
@@ -100,7 +100,7 @@ export function byFirstStep(all: readonly Assignment[]): readonly (readonly [Pat
   ]);
 }
 
-/** After a byte order mark, if the text has one. */
+/** The first line starts after the byte order mark, if the text has one. */
 export const lineStart = (text: string, offset: number): number =>
   (offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1) || (text.startsWith("\uFEFF") && offset > 0 ? 1 : 0);
 

@@ -11,7 +11,7 @@ import { nameWithin, ownKustomizations } from "./kustomize.ts";
 import { blockLines, detectLayout, withoutBlocks } from "./new-text.ts";
 import { nodeAt, nodeItems, toJson } from "./nodes.ts";
 
-/** Any patch that is proved will do, so no two of these are equally narrow. */
+/** Any patch that is proved is acceptable, so each candidate gets a different rank and none is ambiguous. */
 export function patchCandidates(
   inputs: readonly Input[],
   kustomizations: readonly Written[],
@@ -21,14 +21,14 @@ export function patchCandidates(
   const files = inputs.filter(({ role, isBase, isParents }) => role === "patch" && !isBase && !isParents);
   const inline = kustomizations.filter(({ input }) => !input.isBase).flatMap(inlinePatches);
   const attempts = [
-    ...[...inline.toReversed(), ...files.flatMap(findObjects)].flatMap((one) =>
-      changesOfPatch(one, goal).map((assignment) => ({ ...one, assignment })),
+    ...[...inline.toReversed(), ...files.flatMap(findObjects)].flatMap((patch) =>
+      changesOfPatch(patch, goal).map((assignment) => ({ ...patch, assignment })),
     ),
-    ...ownKustomizations(kustomizations, goal).flatMap((one) =>
-      newPatches(one, goal).map((assignment) => ({ ...one, assignment })),
+    ...ownKustomizations(kustomizations, goal).flatMap((overlay) =>
+      newPatches(overlay, goal).map((assignment) => ({ ...overlay, assignment })),
     ),
   ];
-  // A scalar that is there is better changed where it is written.
+  // An existing scalar is better changed where it is written.
   const tier = changesScalar(goal) ? "guess" : "override";
   return attempts.map(({ input, document, assignment }, index) => {
     return { input, document, path: assignment.path, assignments: [assignment], tier, fit: -index };
@@ -43,7 +43,7 @@ const inlinePatches = (kustomization: Written): readonly Written[] =>
 
 function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignment[] {
   const patch = toJson(node);
-  // An inline patch that has nothing left to do goes with its target.
+  // An inline patch that would be left empty is removed together with its target.
   const remove = (path: Path, isLast: boolean): Assignment => ({
     path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
     value: undefined,
@@ -71,16 +71,16 @@ function withEmptiedParents(patch: Json, path: Path): Path {
   return parent.length > 0 && others.length === 0 ? withEmptiedParents(patch, parent) : path;
 }
 
-/** What a strategic merge patch needs for the field. None if the path has an index, which such a patch can't name. */
+/** Returns what a strategic merge patch needs for the field, or nothing if the path has an index, which it can't express. */
 function mergeInto(patch: Json, { path, value }: Goal): readonly Assignment[] {
   if (path.some((step) => typeof step === "number")) return [];
   const last = path.at(-1);
-  const wanted = value ?? (typeof last === "object" ? { name: last.name, $patch: "delete" } : null);
-  return [addition(patch, path, wanted)];
+  const newValue = value ?? (typeof last === "object" ? { name: last.name, $patch: "delete" } : null);
+  return [addition(patch, path, newValue)];
 }
 
 /** Assigns the first step that `object` lacks, with all that follows it. */
-function addition(object: Json, steps: readonly FieldStep[], wanted: Json): Assignment & { readonly value: Json } {
+function addition(object: Json, steps: readonly FieldStep[], newValue: Json): Assignment & { readonly value: Json } {
   const missing = steps.findIndex(
     (_, index) => (valueIn(object, { path: steps.slice(0, index + 1) }) ?? null) === null,
   );
@@ -89,25 +89,26 @@ function addition(object: Json, steps: readonly FieldStep[], wanted: Json): Assi
     typeof step === "object" ? { name: step.name, ...mapAt(inner) } : inner;
   const nested = steps
     .slice(known.length)
-    .reduceRight((inner, step) => (typeof step === "string" ? { [step]: inner } : [named(step, inner)]), wanted);
+    .reduceRight((inner, step) => (typeof step === "string" ? { [step]: inner } : [named(step, inner)]), newValue);
   const path = pathIn(object, known).map((step, _, all) =>
     step === -1 ? listAt(object, ...all.slice(0, -1)).length : step,
   );
   return { path, value: named(known.at(-1), nested) };
 }
 
-/** The operations of a JSON patch that name the field, themselves or in the test before them. */
+/** Finds the operations of a JSON patch that name the field, either directly or in the test before them. */
 function operationsOn(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
   const name = stepName(goal.path.at(-1) ?? "");
-  const names = (one: Json | undefined) =>
-    listLeaves(one).some(
+  const namesField = (operation: Json | undefined) =>
+    listLeaves(operation).some(
       ({ value, labels }) => labels.includes(name) || String(value).split("/").at(-1) === escaped(name),
     );
   const changing = [...patch.keys()].filter((index) => textAt(patch[index], "op") !== "test");
   return changing
     .filter(
       (index) =>
-        !changesScalar(goal) && (names(patch[index]) || (!changing.includes(index - 1) && names(patch[index - 1]))),
+        !changesScalar(goal) &&
+        (namesField(patch[index]) || (!changing.includes(index - 1) && namesField(patch[index - 1]))),
     )
     .map((index) => ({ index, isLast: changing.length === 1 }));
 }
@@ -117,7 +118,10 @@ function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
   const { object } = goal;
   const [kind, name] = [textAt(object, "kind"), nameWithin(kustomization, goal)];
   const header = Object.entries({ apiVersion: textAt(object, "apiVersion"), kind, metadata: { name } });
-  const merging = mergeInto({}, goal).map((one) => [...header.map(([key, value]) => ({ path: [key], value })), one]);
+  const merging = mergeInto({}, goal).map((change) => [
+    ...header.map(([key, value]) => ({ path: [key], value })),
+    change,
+  ]);
   const layout = withoutBlocks(detectLayout(kustomization.input.text));
   return [...merging, [{ path: [], value: operationsFor(goal) }]].map((patch) => ({
     path: ["patches", nodeItems(kustomization.node, "patches").length],
@@ -128,7 +132,7 @@ function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
 const escaped = (step: Path[number]): string => String(step).replaceAll("~", "~0").replaceAll("/", "~1");
 const pointer = (path: Path): string => path.map((step) => `/${escaped(step)}`).join("");
 
-/** With a test for each named item, so that the build fails if a base moves it. */
+/** Adds a `test` operation for each named item, so that the build fails if a base moves it. */
 function operationsFor({ object, path: steps, value, current }: Goal): readonly Json[] {
   const indexed = pathIn(object, steps);
   const tests = steps.flatMap((step, index) =>

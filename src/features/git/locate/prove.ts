@@ -52,8 +52,8 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
       return doesMore(`changes another app's definition in ${formatTitle(other)}`);
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
-  const ofParent = changed.filter((one) => one.app === parent);
-  return { ...own, renders: [...ofParent, ...own.renders, ...changed.slice(ofParent.length)] };
+  const parentRenders = changed.filter((render) => render.app === parent);
+  return { ...own, renders: [...parentRenders, ...own.renders, ...changed.slice(parentRenders.length)] };
 }
 
 /** `parent` is given if it reads an edited file. The app is then rendered from the definition that the parent gives. */
@@ -73,7 +73,8 @@ async function proveOwn(renders: Renders, trial: Trial, parent: AppInCluster | u
   const { extras, comparison, workload } = own;
   if (extras[0] !== undefined && !trial.isConfigured)
     return doesMore(`also changes ${app.title === null ? "another field" : describe(extras[0])}`);
-  if (extras.some((one) => definesApp(one.after, search.others))) return doesMore("changes another app's definition");
+  if (extras.some((extra) => definesApp(extra.after, search.others)))
+    return doesMore("changes another app's definition");
   return { kind: "proved", renders: [{ app, ...comparison }], workload };
 }
 

@@ -29,7 +29,7 @@ export function appFolders(app: RenderedApp): readonly string[] {
     .map((source) => cleanPath(textAt(source, "path")));
 }
 
-/** Every word of the definition that looks like a path, from the root and from the app's folders. It ends before a variable. */
+/** Lists all that looks like a path in the definition, from the root and from the app's folders. A path ends before a variable. */
 export function pathsNamedBy(app: RenderedApp): readonly string[] {
   const words = JSON.stringify(at(app.object, "spec") ?? null).match(/[\w$./@+{}-]+/g) ?? [];
   const paths = words.filter((word) => /\w.*\/|\/.*\w|\.(ya?ml|json)$/.test(word) && !word.startsWith("//"));

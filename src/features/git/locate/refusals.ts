@@ -50,13 +50,13 @@ export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected<
 }
 
 export function severalPlaces(search: Search, goal: Goal, both: readonly Candidate[]): Refusal {
-  const places = both.map((one) => placeName(one, search)).join(", and ");
+  const places = both.map((candidate) => placeName(candidate, search)).join(", and ");
   return refuse("no-place-in-git", `Two places in Git can set ${fieldName(goal, search)}: ${places}.`, hintFor(goal));
 }
 
-export function refuseAutomated(search: Search, goal: Goal, by: string, candidate: Candidate | null): Refusal {
+export function refuseAutomated(search: Search, goal: Goal, automation: string, candidate: Candidate | null): Refusal {
   const where = candidate === null ? "" : ` in ${placeName(candidate, search)}`;
-  const message = `${by} sets ${fieldName(goal, search)}${where}. A commit would work against it.`;
+  const message = `${automation} sets ${fieldName(goal, search)}${where}. A commit would work against it.`;
   return refuse(
     "owner-reverts",
     message,

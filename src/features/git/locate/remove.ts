@@ -30,7 +30,7 @@ const cut = (offset: number, end: number): Splice => ({ offset, length: end - of
 export const beginsLine = (text: string, offset: number): boolean =>
   text.slice(lineStart(text, offset), offset).trim() === "";
 
-/** With the line end before them, so that an added line and its removal cancel out. */
+/** Also removes the line end before the lines, so that adding a line and removing it cancel out. */
 export function removeLines(text: string, start: number, end: number): Splice {
   const first = lineStart(text, start);
   return cut(text[first - 1] === "\n" ? lineEnd(text, first - 1) : first, lineEnd(text, end));
@@ -40,8 +40,8 @@ export function removeFromBlock(text: string, all: readonly Member[], gone: read
   const [first] = all;
   const lines = (some: readonly Member[]) => some.map(({ start, end }) => removeLines(text, start, end));
   if (first === undefined || !gone.includes(first) || beginsLine(text, first.start)) return lines(gone);
-  // It shares its line with a dash, so the next one moves up, unless a comment stands between them.
-  const next = all.findIndex((one) => !gone.includes(one));
+  // The first member shares its line with a dash, so the next member moves up, unless a comment is between them.
+  const next = all.findIndex((member) => !gone.includes(member));
   const [kept, before] = [all[next], all.slice(0, next)];
   const isCommented = before.some(({ end }, index) =>
     text.slice(lineEnd(text, end), all[index + 1]?.start).includes("#"),
@@ -50,20 +50,22 @@ export function removeFromBlock(text: string, all: readonly Member[], gone: read
   return [cut(first.start, kept.start), ...lines(gone.slice(next))];
 }
 
-/** Each goes with one comma: the one before it, or the one after it if nothing stays before it. */
+/** Each member is removed with one comma: the one before it, or the one after it if nothing stays before it. */
 export function removeFromFlow(text: string, all: readonly Member[], gone: readonly Member[]): readonly Splice[] {
-  return gone.flatMap((one) => {
-    const index = all.indexOf(one);
+  return gone.flatMap((member) => {
+    const index = all.indexOf(member);
     const isLeading = all.slice(0, index).every((other) => gone.includes(other));
-    const [from, to] = isLeading ? [one.end, all[index + 1]?.start] : [all[index - 1]?.end ?? one.start, one.start];
+    const [from, to] = isLeading
+      ? [member.end, all[index + 1]?.start]
+      : [all[index - 1]?.end ?? member.start, member.start];
     if (to !== undefined && !text.slice(from, to).includes("#"))
-      return [cut(Math.min(from, one.start), Math.max(to, one.end))];
+      return [cut(Math.min(from, member.start), Math.max(to, member.end))];
     const comma = /^(?:\s|#.*\n)*,/.exec(text.slice(from, to))?.[0].length;
-    return [cut(one.start, one.end), ...(comma === undefined ? [] : [cut(from + comma - 1, from + comma)])];
+    return [cut(member.start, member.end), ...(comma === undefined ? [] : [cut(from + comma - 1, from + comma)])];
   });
 }
 
-/** The first lines of a file have no line end before them, so they go with the one after them. */
+/** The first lines of a file have no line end before them, so the line end after them is removed instead. */
 export function withoutLeadingBlank(text: string, splices: readonly Splice[]): readonly Splice[] {
   const start = lineStart(text, 1);
   let end = start;

@@ -1,4 +1,4 @@
-// Runs the renderer for one search, and makes no render twice by accident.
+// Runs the renderer for one search, and caches the renders.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { RenderInput, RenderJob } from "../../../core/ports/rendering.ts";

@@ -22,7 +22,7 @@ export interface EditedFile {
   readonly text: string;
 }
 
-/** By path. */
+/** The edited files by path. */
 export type Edits = ReadonlyMap<string, EditedFile>;
 
 const maxFileBytes = 5 * 2 ** 20;
@@ -39,7 +39,7 @@ export async function readInTree(directory: string, path: string): Promise<Buffe
   return found?.isFile() && found.size <= maxFileBytes ? readFile(join(directory, path)) : null;
 }
 
-/** Parsing costs most, so a file with none of `needles` gives null, as does one that is no YAML. */
+/** Returns null for a file that is not YAML, or that contains none of `needles`, since parsing is the slowest step. */
 export async function readSource(
   search: Search,
   path: string,
@@ -68,7 +68,7 @@ export function withEdit(edits: Edits, source: Source, splices: readonly Splice[
   return new Map(edits).set(source.path, { before, splices: all, text: applySplices(before.text, all) });
 }
 
-/** Adds a splice of the edited text to the splices of the original. Those that it touches become one with it. */
+/** Adds a splice of the edited text to the splices of the original, and merges it with those that it touches. */
 function composeSplices(earlier: readonly Splice[], next: Splice): readonly Splice[] {
   let shift = 0;
   const placed = earlier.map((splice) => {
@@ -77,8 +77,8 @@ function composeSplices(earlier: readonly Splice[], next: Splice): readonly Spli
     return { splice, start, end: start + splice.text.length, shiftAfter: shift };
   });
   const end = next.offset + next.length;
-  const left = placed.filter((one) => one.end < next.offset);
-  const right = placed.filter((one) => one.start > end);
+  const left = placed.filter((range) => range.end < next.offset);
+  const right = placed.filter((range) => range.start > end);
   const touched = placed.slice(left.length, placed.length - right.length);
   const [first, last] = [touched[0], touched.at(-1)];
   const head = first?.splice.text.slice(0, Math.max(next.offset - first.start, 0)) ?? "";

@@ -1,4 +1,4 @@
-// Types for the search for the place in a repository at which a workload's fields are written.
+// Defines the types for the search for the place in a repository at which a workload's fields are written.
 
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";

@@ -20,7 +20,7 @@ export interface App extends AppInCluster {
   readonly isSuspended?: true;
 }
 
-/** null: no app that the person may read lists the object. */
+/** Returns null if no app that the person may read lists the object. */
 export async function readOwner(cluster: Cluster, { object, ref }: Live): Promise<App | null | Refusal> {
   for (const claim of ownerClaims(object, ref)) {
     const owner = await provenOwner(cluster, claim, ref);
@@ -39,8 +39,8 @@ async function readClusterFacts(cluster: Cluster): Promise<App["cluster"] | Refu
   const [kinds, { reachable, version, message }] = await Promise.all([cluster.kinds(), cluster.health()]);
   if (isRefusal(kinds)) return kinds;
   if (!reachable) return refuse("cluster-unreachable", message, "Try again in a moment.");
-  const served = kinds.flatMap(({ group, version: of, kind }) => {
-    const api = group === "" ? of : `${group}/${of}`;
+  const served = kinds.flatMap(({ group, version: apiVersion, kind }) => {
+    const api = group === "" ? apiVersion : `${group}/${apiVersion}`;
     return [api, `${api}/${kind}`];
   });
   return { name: cluster.info.name, version, apiVersions: [...new Set(served)].sort() };
@@ -57,20 +57,20 @@ async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> 
 
 async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readonly KubeObject[]): Promise<Related> {
   const names = [...listAt(app, "spec", "valuesFrom"), ...listAt(app, "spec", "postBuild", "substituteFrom")]
-    .filter((one) => textAt(one, "kind") === "ConfigMap")
-    .map((one) => textAt(one, "name"))
+    .filter((entry) => textAt(entry, "kind") === "ConfigMap")
+    .map((entry) => textAt(entry, "name"))
     .filter(isName);
   const kind = names.length === 0 ? null : await cluster.kindOfManifest("v1", "ConfigMap");
   if (kind === null || isRefusal(kind)) return { related: sources };
   const where = { cluster: cluster.info.name, kind, namespace: textAt(app, "metadata", "namespace") };
   const found = await Promise.all(names.map((name) => cluster.read({ ...where, name })));
   return {
-    related: [...sources, ...found.filter((one): one is KubeObject => one !== null && !isRefusal(one))],
+    related: [...sources, ...found.filter((map): map is KubeObject => map !== null && !isRefusal(map))],
     absent: names.filter((_, index) => found[index] === null),
   };
 }
 
-/** With the bot's rights, since a commit also reaches the apps that the person can't see. */
+/** Reads with the bot's rights, since a commit also reaches the apps that the person can't see. */
 export async function readFollowers(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
   const asBot = clusters.as({ kind: "bot" });
   const found = await Promise.all(
@@ -83,7 +83,7 @@ export async function readFollowers(clusters: Clusters, branch: Branch): Promise
       }),
   );
   const refusal = found.find(isRefusal);
-  if (refusal === undefined) return found.flatMap((one) => (isRefusal(one) ? [] : one));
+  if (refusal === undefined) return found.flatMap((result) => (isRefusal(result) ? [] : result));
   const message = `The bot can't tell which other apps read ${branch.repository.settings.name}: ${refusal.message}`;
   const rights = "The bot's admin must apply the output of `countersign rbac` again.";
   return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rights }) };
@@ -103,13 +103,15 @@ async function findFollowers(
   const lists = await Promise.all([gitRepositories, ...Object.values(appKinds)].map(list));
   const refusal = lists.find(isRefusal);
   if (refusal !== undefined) return refusal;
-  const [sources = [], ...apps] = lists.map((one) => (isRefusal(one) ? [] : one));
+  const [sources = [], ...apps] = lists.map((result) => (isRefusal(result) ? [] : result));
   const byName = new Map(sources.map(({ object }) => [formatFluxName(toFluxName(object)), object]));
   const following = apps.flat().flatMap((app) => {
     const named = isArgo(app.object) ? null : sourceName(app.object);
     const source = named === null ? undefined : byName.get(formatFluxName(named));
-    const one = { ...app, related: source === undefined ? [] : [source] };
-    return followedBy(one, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision)) ? [one] : [];
+    const follower = { ...app, related: source === undefined ? [] : [source] };
+    return followedBy(follower, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision))
+      ? [follower]
+      : [];
   });
   const cluster = following.length === 0 ? null : await readClusterFacts(bot);
   if (cluster === null || isRefusal(cluster)) return cluster ?? [];
@@ -119,9 +121,9 @@ async function findFollowers(
     const ref = group[0]?.ref;
     const access = { verb: "get", group: ref?.kind.group ?? "", resource: ref?.kind.resource ?? "" };
     const isReadable = (await person.mayRead({ ...access, namespace: ref?.namespace ?? null })) === true;
-    for (const one of group) {
-      const related = await withConfigMaps(person, one.object, one.related);
-      all.push({ ...one, ...related, cluster, title: isReadable ? appTitle(one.object) : null });
+    for (const app of group) {
+      const related = await withConfigMaps(person, app.object, app.related);
+      all.push({ ...app, ...related, cluster, title: isReadable ? appTitle(app.object) : null });
     }
   }
   return all;

@@ -34,8 +34,11 @@ export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned):
       `${appTitle(first.object)} would end the suspension of ${app.ref.name} within seconds.`,
       `Type \`/ops ${suspendCommand(first, hourMs)}\` and then repeat your command.`,
     );
-  const how = await readSuspension(cluster, app);
-  const patch = patchChange(app, mapAt(how.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), how.during)));
+  const method = await readSuspension(cluster, app);
+  const patch = patchChange(
+    app,
+    mapAt(method.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), method.during)),
+  );
   const call = { ...patch.call, contentType: mergePatch };
   const after = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
   if (isRefusal(after)) return after;
@@ -56,7 +59,7 @@ export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned):
       ...draft,
       title: `${input.draft.title} now, and then in Git`,
       changes,
-      end: { ...how, afterMs, before: at(app.object, ...how.field) ?? null },
+      end: { ...method, afterMs, before: at(app.object, ...method.field) ?? null },
       highlights: [...(draft.highlights ?? []), ends],
       alsoDecidedAs: [
         draft.alsoDecidedAs ?? [],

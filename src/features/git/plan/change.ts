@@ -28,7 +28,7 @@ export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" |
   readonly startsFromGit: boolean;
 }
 
-/** More than people read before they approve. */
+/** People would not read more objects than this before they approve. */
 const maxObjects = 100;
 
 export interface Found extends Pick<Located, "files"> {
@@ -42,10 +42,10 @@ export const isSyncedByBot = ({ object, isSuspended }: App): boolean =>
 
 export async function buildCommitChange(
   deps: Deps,
-  wanted: Wanted,
+  input: Wanted,
   found: Found,
 ): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
-  const { clusters, direct, parent, digestKey } = wanted;
+  const { clusters, direct, parent, digestKey } = input;
   const { files, renders, branch, trees } = found;
   const [objects, waiting, commits]: [PreviewedChange[], PreviewedChange[], CommitChange["waiting"]["commits"][]] = [
     [],
@@ -57,8 +57,8 @@ export async function buildCommitChange(
     const obstacle = checkShowable(app);
     if (obstacle !== null) return obstacle;
     // The app's own object only carries the values from its parent, and the file's diff shows those.
-    const changed = render.changed.filter(({ after }) => app !== parent || !isAppObject(wanted.app, after));
-    const own = await previewChanges(clusters, render, changed, wanted.startsFromGit ? changeFromGit : liveChange);
+    const changed = render.changed.filter(({ after }) => app !== parent || !isAppObject(input.app, after));
+    const own = await previewChanges(clusters, render, changed, input.startsFromGit ? changeFromGit : liveChange);
     if (isRefusal(own)) return own;
     objects.push(...own);
     const more = isSyncedByBot(app) ? await findWaitingChanges(app, { renderer: deps.renderer, trees, branch }) : null;
@@ -89,7 +89,7 @@ export async function buildCommitChange(
     })),
     // The verb's call says which right the same change takes in the cluster.
     objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((object) => object !== typed)],
-    waiting: { commits: [...new Map(commits.flat().map((one) => [one.id, one])).values()], objects: waiting },
+    waiting: { commits: [...new Map(commits.flat().map((commit) => [commit.id, commit])).values()], objects: waiting },
     rendered: hashRenderedParts(renders, digestKey),
   };
 }
@@ -116,14 +116,17 @@ async function previewChanges(
   if (cluster === null || changed.length === 0) return [];
   if (changed.length > maxObjects)
     return refuse("over-limit", `${app.title} would change over ${maxObjects} objects.`, "Sync the app first.");
-  const found = await mapConcurrently(changed, 8, (one) => preview(cluster, one));
+  const found = await mapConcurrently(changed, 8, (change) => preview(cluster, change));
   const refusal = found.find(isRefusal);
   if (refusal !== undefined) return refusal;
   const secrets = [...all, ...changed.flatMap(({ before, after }) => [before ?? {}, after])].filter(isSecret);
   return found
-    .filter((one): one is PreviewedChange => !isRefusal(one) && fieldDifferences(one.before, one.after).length > 0)
-    .map((one) => {
-      const [before = null, after = null] = cluster.hide([one.before, one.after, ...secrets]);
-      return { ...one, shown: { before, after } };
+    .filter(
+      (change): change is PreviewedChange =>
+        !isRefusal(change) && fieldDifferences(change.before, change.after).length > 0,
+    )
+    .map((change) => {
+      const [before = null, after = null] = cluster.hide([change.before, change.after, ...secrets]);
+      return { ...change, shown: { before, after } };
     });
 }

@@ -51,7 +51,7 @@ export async function checkRendered(
   return null;
 }
 
-/** Renders a second time, to leave out the random fields, only if the first render does not do. */
+/** Renders a second time, to leave out the random fields, only if the first render fails `isEnough`. */
 async function stableRender(
   { renderer }: Deps,
   job: RenderJob,

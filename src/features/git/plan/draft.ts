@@ -18,7 +18,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
   const [typed, ...others] = change.objects;
   const committed = asCommitted(draft, typed, change.delivery);
   const waiting = change.waiting.objects.filter(
-    ({ object }) => !change.objects.some((one) => fullName(one.object) === fullName(object)),
+    ({ object }) => !change.objects.some((other) => fullName(other.object) === fullName(object)),
   );
   const more = [...others, ...waiting];
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
@@ -39,7 +39,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
   };
 }
 
-/** With the way in its title, and without the warnings that hold only for a direct change. */
+/** Adds the delivery to the draft's title, and drops the warnings that apply only to a direct change. */
 export function asCommitted(draft: Draft, typed: PreviewedChange | undefined, delivery: Delivery): Draft {
   const isOfTyped = (name: string | undefined) => typed !== undefined && name === fullName(typed.object);
   return {

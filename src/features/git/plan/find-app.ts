@@ -24,7 +24,7 @@ export interface Deployed {
 }
 
 export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Promise<Deployed | Refusal | null> {
-  const repositories = deps.systems.repositories().filter((one) => reaches(one, edits.object.cluster));
+  const repositories = deps.systems.repositories().filter((repository) => reaches(repository, edits.object.cluster));
   const cluster = clusters.get(edits.object.cluster);
   if (cluster === null || repositories.length === 0) return null;
   const live = await readLive(clusters, edits.object);
@@ -38,14 +38,15 @@ export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Prom
   // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
   const isHeld = ({ ref }: App) =>
     held.some(({ object }) => object.uid === ref.uid && fullName(object) === fullName(ref));
-  const marked = (one: App): App => (isSuspended(one.object) || isHeld(one) ? { ...one, isSuspended: true } : one);
+  const marked = (candidate: App): App =>
+    isSuspended(candidate.object) || isHeld(candidate) ? { ...candidate, isSuspended: true } : candidate;
   const app = marked(owner);
   // A sync of the parent would end the app's suspension.
   const parent = above !== null && app.isSuspended ? marked(above) : above;
   // The values of a HelmRelease are in the files of the app above it.
   const order = app.object.kind === "HelmRelease" ? [parent, app] : [app, parent];
-  const [source] = order.flatMap((one) =>
-    one ? followedBy(one, repositories).map((of) => ({ ...of, app: one })) : [],
+  const [source] = order.flatMap((candidate) =>
+    candidate ? followedBy(candidate, repositories).map((followed) => ({ ...followed, app: candidate })) : [],
   );
   return source === undefined ? null : { cluster, live, app, parent, source };
 }
@@ -56,8 +57,8 @@ function ignoresEdits({ object: app }: App, { object, fields }: Edits): boolean 
     (rule) =>
       ["*", object.kind.kind].includes(textAt(rule, "kind")) &&
       ["", object.name].includes(textAt(rule, "name")) &&
-      [...listAt(rule, "jsonPointers"), ...listAt(rule, "jqPathExpressions")].some((one) =>
-        /^[./]spec[./]replicas$/.test(textAt(one)),
+      [...listAt(rule, "jsonPointers"), ...listAt(rule, "jqPathExpressions")].some((path) =>
+        /^[./]spec[./]replicas$/.test(textAt(path)),
       ),
   );
   return ignoresReplicas && fields.some(({ path }) => startsWith(path, replicasPath));

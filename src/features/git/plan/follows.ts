@@ -10,7 +10,7 @@ import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 export interface Followed {
   readonly repository: GitRepository;
   readonly revision: string;
-  /** Among the app's sources. */
+  /** The index among the app's sources. */
   readonly index: number;
 }
 
@@ -20,7 +20,7 @@ export function followedBy(app: RenderedApp, repositories: readonly GitRepositor
     .map((source, index) => ({ ...source, index }))
     .toSorted((a, b) => Number(b.hasValues) - Number(a.hasValues))
     .flatMap(({ url, revision, index }) => {
-      const repository = repositories.find((one) => one.matches(url));
+      const repository = repositories.find((candidate) => candidate.matches(url));
       return repository === undefined ? [] : [{ repository, revision, index }];
     });
 }
@@ -30,20 +30,20 @@ function listSources({
   related,
 }: RenderedApp): readonly { url: string; revision: string; hasValues: boolean }[] {
   if (isArgo(object))
-    return argoSources(object.spec).map((one) => ({
-      url: textAt(one, "repoURL"),
-      revision: textAt(one, "targetRevision"),
-      hasValues: textAt(one, "ref") !== "",
+    return argoSources(object.spec).map((source) => ({
+      url: textAt(source, "repoURL"),
+      revision: textAt(source, "targetRevision"),
+      hasValues: textAt(source, "ref") !== "",
     }));
   return related
     .filter(({ kind }) => kind === "GitRepository")
-    .map((one) => ({ url: textAt(one, "spec", "url"), revision: fluxRevision(one), hasValues: false }));
+    .map((source) => ({ url: textAt(source, "spec", "url"), revision: fluxRevision(source), hasValues: false }));
 }
 
-/** In the order of precedence of Flux's source-controller. */
+/** Checks the keys in the same order of precedence as Flux's source-controller. */
 function fluxRevision(source: JsonObject): string {
   const ref = mapAt(source, "spec", "ref");
-  const key = ["commit", "name", "semver", "tag", "branch"].find((one) => at(ref, one) !== undefined);
+  const key = ["commit", "name", "semver", "tag", "branch"].find((name) => at(ref, name) !== undefined);
   if (key === undefined) return "master";
   return key === "semver" || key === "tag" ? `refs/tags/${textAt(ref, key)}` : textAt(ref, key);
 }

@@ -1,4 +1,4 @@
-// Keeps the bot's token from lending a right: a commit that nobody approved needs the person's own right in the cluster.
+// Checks that a person has the right in the cluster for a commit that nobody approved, so that the bot's token gives no more.
 
 import { committedObjects, findCommit } from "../../../core/records/git.ts";
 import { activeBreakGlassUse, type Request } from "../../../core/records/request.ts";

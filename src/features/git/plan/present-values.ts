@@ -34,7 +34,7 @@ export async function decideFromGit(input: OwnerInput, live: Live, declared: Dec
   return differs && startsFromGit(input) ? input.decideFrom(declared) : direct;
 }
 
-/** From the cluster's values to Git's. */
+/** Returns the edits that lead from the cluster's values to Git's. */
 const podDifferences = (live: Live, { object }: Declared): readonly Edit[] =>
   editsByManifest(valueAt(live.object, podSpecPath), valueAt(object, podSpecPath), podSpecPath);
 
@@ -45,7 +45,7 @@ export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
 
 const maxNamed = 3;
 
-/** Lines for the card. None where Git and the cluster agree. */
+/** Returns lines for the card, or none if Git and the cluster agree. */
 export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }: Declared): readonly string[] {
   const fields = decided.draft.edits?.fields ?? [];
   const differing = fields.filter(({ path, before }) => !isSameValue(path, before, valueAt(live.object, path)));
@@ -62,7 +62,7 @@ export function formatKeptInGit({ draft }: DryRunDraft, live: Live, declared: De
   if (draft.restores === undefined) return [];
   const edited = (draft.edits?.fields ?? []).map(({ path }) => path);
   const kept = invertEdits(podDifferences(live, declared)).filter(
-    ({ path }) => !edited.some((one) => startsWith(path, one) || startsWith(one, path)),
+    ({ path }) => !edited.some((other) => startsWith(path, other) || startsWith(other, path)),
   );
   const heading = "The pods will not get exactly this revision, because Git keeps other changes";
   return kept.length === 0 ? [] : [visible(`${heading}: ${formatFields(kept, live)}.`)];

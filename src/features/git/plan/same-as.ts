@@ -15,7 +15,7 @@ interface Reach {
   readonly syncs: readonly PreviewedChange[];
   /** The configuration names the place. Only then can the commit change more than follows from the typed command. */
   readonly isAtPlace: boolean;
-  /** Of the typed workload, where its change starts from another number. A rule's bounds hold for both steps. */
+  /** The typed workload's replicas in Git, if its change starts from another number. A rule's bounds apply to both steps. */
   readonly replicasInGit?: number | undefined;
 }
 
@@ -27,14 +27,14 @@ export function equivalentCommands(
   const placesOf = (change: PreviewedChange) =>
     placesOfChange(change, clusters.get(change.object.cluster)?.info.environment ?? "");
   const applied = [...objects.filter((object) => isAtPlace && !isOnlyRelease(object)), ...waiting.objects].map(
-    (one) => {
-      const { cluster, namespace } = one.object;
-      return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(one) };
+    (change) => {
+      const { cluster, namespace } = change.object;
+      return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(change) };
     },
   );
-  const synced = syncs.flatMap((one) => [
-    { verb: "sync", args: { target: exactName(one.object) }, places: placesOf(one) },
-    { verb: "apply", args: { cluster: one.object.cluster }, places: placesOf(one) },
+  const synced = syncs.flatMap((sync) => [
+    { verb: "sync", args: { target: exactName(sync.object) }, places: placesOf(sync) },
+    { verb: "apply", args: { cluster: sync.object.cluster }, places: placesOf(sync) },
   ]);
   const scaled = objects.slice(0, 1).flatMap((typed) => {
     if (replicasInGit === undefined) return [];

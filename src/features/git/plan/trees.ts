@@ -18,10 +18,10 @@ export async function withTrees<T>(
 ): Promise<T | Refusal> {
   const { repository } = branch;
   const further = followedBy(app, repositories).filter(
-    (one) =>
-      one.repository.settings.name !== repository.settings.name ||
-      one.repository.system !== repository.system ||
-      !isOnBranch(branch, one.revision),
+    (source) =>
+      source.repository.settings.name !== repository.settings.name ||
+      source.repository.system !== repository.system ||
+      !isOnBranch(branch, source.revision),
   );
   return repository.withTree(branch.commit, (directory) => {
     const first = openTree(repository, directory, (revision) => isOnBranch(branch, revision));
@@ -39,7 +39,7 @@ async function withFurther<T>(
   if (isRefusal(head)) return head;
   if (head === null) return withFurther(rest, use);
   return repository.withTree(head.commit, (directory) =>
-    withFurther(rest, (trees) => use([openTree(repository, directory, (one) => one === revision), ...trees])),
+    withFurther(rest, (trees) => use([openTree(repository, directory, (other) => other === revision), ...trees])),
   );
 }
 

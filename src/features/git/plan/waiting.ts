@@ -48,9 +48,9 @@ export async function findWaitingChanges(
   // A chart may generate a new password in each render. That is not a waiting change.
   const again = await render(first.directory);
   if (isRefusal(again)) return again;
-  const unstable = new Map(changesBetween(again, now).map((one) => [objectKey(one.after), changedPaths(one)]));
-  const changes = suspects.filter((one) =>
-    changedPaths(one).some((path) => !unstable.get(objectKey(one.after))?.includes(path)),
+  const unstable = new Map(changesBetween(again, now).map((change) => [objectKey(change.after), changedPaths(change)]));
+  const changes = suspects.filter((change) =>
+    changedPaths(change).some((path) => !unstable.get(objectKey(change.after))?.includes(path)),
   );
   if (changes.length === 0) return nothing;
   const listed = await repository.commitsBetween(synced, branch.commit);
@@ -73,11 +73,11 @@ const objectKey = (object: KubeObject): string =>
 const changedPaths = ({ before, after }: RenderedChange): readonly string[] =>
   fieldDifferences(before, after).map(({ path }) => path);
 
-/** Without the removed objects: the bot's sync prunes nothing. */
+/** Leaves out removed objects, because the bot's sync prunes nothing. */
 function changesBetween(old: readonly KubeObject[], now: readonly KubeObject[]): readonly RenderedChange[] {
-  const known = new Map(old.map((one) => [objectKey(one), one]));
+  const oldByKey = new Map(old.map((object) => [objectKey(object), object]));
   return now
-    .map((after) => ({ before: known.get(objectKey(after)) ?? null, after }))
+    .map((after) => ({ before: oldByKey.get(objectKey(after)) ?? null, after }))
     .filter(({ before, after }) => canonicalJson(before) !== canonicalJson(after));
 }
 

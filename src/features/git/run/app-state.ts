@@ -11,7 +11,7 @@ import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";
 export interface AppState {
   /** `behind`: it does not have the commit, and no sync runs. */
   readonly kind: "synced" | "syncing" | "behind" | "failed";
-  /** The controller's words. */
+  /** The controller's message. */
   readonly why: string;
 }
 
@@ -75,7 +75,7 @@ export async function fluxState(app: JsonObject, { source, isChanged, contains }
   return { kind: state === "syncing" ? "syncing" : "behind", why: findSyncBlocker(app) };
 }
 
-/** From `main@sha1:COMMIT`, the older `main/COMMIT`, or a chart's `1.2.3+COMMIT.2` with twelve digits. */
+/** Parses `main@sha1:COMMIT`, the older `main/COMMIT`, or a chart's `1.2.3+COMMIT.2`, whose commit has twelve digits. */
 export const parseCommit = (revision: string): string =>
   /[:/]([0-9a-f]{40,64})$/.exec(revision)?.[1] ?? /\+([0-9a-f]{12})(?:\.\d+)?$/.exec(revision)?.[1] ?? "";
 

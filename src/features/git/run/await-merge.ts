@@ -46,7 +46,7 @@ export async function awaitMerge(execution: ExecutionContext, run: Run, signal: 
 async function pollPullRequest(execution: ExecutionContext, run: Run, request: Request): Promise<PollResult> {
   const progress = commitProgress(request);
   const { number = 0, mergeBy = 0 } = progress.pullRequest ?? {};
-  // Before the read, so that no merge can land after a read that counts as final.
+  // This is checked before the read, so that no merge can land after a read that counts as final.
   const isMerging = isUnsettled(run, progress);
   const pull = await run.repository.pullRequest(number);
   if (!isRefusal(pull) && isMerged(pull)) {
@@ -78,7 +78,7 @@ async function pollPullRequest(execution: ExecutionContext, run: Run, request: R
   return { kind: isCheap ? "waits" : "tried", message: `The merge waits: ${refusal.message}` };
 }
 
-/** null: nothing on the host keeps it from being merged. */
+/** Returns null if nothing on the host keeps the pull request from being merged. */
 function findMergeBlocker(
   { change }: Run,
   request: Request,

@@ -32,11 +32,11 @@ interface SyncContext {
   readonly readApp: ReadApp;
   /** What this process has rendered as approved: the commit, and the spec of each app that it syncs. */
   readonly rendered: Set<string>;
-  /** The apps that it does not wait for. */
+  /** The suspended apps, which are not waited for. */
   readonly suspended: Set<CommittedApp>;
 }
 
-/** `aborted` says what it waits for. */
+/** While it is waiting, the result is `aborted`, and its message says for what. */
 type PollResult = GoalOutcome | null;
 
 /** Returns null once all is synced. */
@@ -131,7 +131,7 @@ async function syncIfAllowed(context: SyncContext, request: Request, app: SeenAp
   const stopped = await checkNotStopped(run, request);
   if (stopped !== null) return stopped;
   const spec = `${fullName(app.ref)} ${canonicalJson(app.object.spec ?? null)}`;
-  // After a render, the next look reads the app again.
+  // After a render, the next poll reads the app again.
   if (!rendered.has(spec)) return checkOnce(context, request, spec);
   refreshIdentities(deps, request);
   const execution = await actAs(context.acting, request);
@@ -152,6 +152,6 @@ async function checkOnce(
 
 function stoppedBy({ run, commit }: SyncContext, refusal: Refusal): GoalOutcome {
   if (mayPass(refusal)) return waitingOutcome(`The sync waits: ${refusal.message}`);
-  const stands = `Commit ${shortId(commit.id)} is in ${run.change.branch}, but the bot stops here.`;
-  return { kind: "failed", message: `${stands} ${refusal.message} ${refusal.hint}` };
+  const summary = `Commit ${shortId(commit.id)} is in ${run.change.branch}, but the bot stops here.`;
+  return { kind: "failed", message: `${summary} ${refusal.message} ${refusal.hint}` };
 }

@@ -47,7 +47,7 @@ const refusedResult = (refusal: Refusal): CallResult<never> => ({
   message: `${refusal.message} ${refusal.hint}`,
 });
 
-/** null: nothing has landed, and nothing can land any more. */
+/** Returns null if nothing has landed, and nothing can land any more. */
 async function lookUp<T>(
   run: Run,
   { mustLeave }: CommitStep,

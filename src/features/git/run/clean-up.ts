@@ -79,7 +79,7 @@ async function finish(run: Run, entry: Entry): Promise<Result> {
   return isRefusal(recorded) ? recorded : "done";
 }
 
-/** null: the host has done it. */
+/** Returns null if the host carried out the call. */
 function toResult(answer: HostAnswer<null>): Result | null {
   if (answer.kind === "done") return null;
   if (answer.kind === "refused") return answer.refusal;

@@ -1,4 +1,4 @@
-// The job that closes the pull request of a request that has ended, and tells people if it can't, or comes too late.
+// Closes the pull request of a request that has ended, and tells people if that fails or is too late.
 
 import { message, person } from "../../../core/messages/message.ts";
 import type { Job, Tx } from "../../../core/ports/store.ts";
@@ -17,7 +17,7 @@ const pollMs = 1_000;
 /** After this long, the requester is told that the pull request is still open. */
 const expectedWithinMs = 2 * minuteMs;
 
-/** It comes again until the host shows the pull request as closed or merged, and the branch is gone. */
+/** The job repeats until the host shows the pull request as closed or merged, and the branch is gone. */
 export async function closePullRequest(
   { deps }: CommandDeps,
   job: Job,
@@ -52,7 +52,7 @@ async function recordLateMerge(run: Run, pull: MergedPullRequest): Promise<void>
   });
 }
 
-/** Once for each key, in the card's thread. A step of a runbook has no card. */
+/** Posts once for each key, in the card's thread. A step of a runbook has no card. */
 async function notify(tx: Tx, request: Request, key: string, text: string): Promise<null> {
   await tx.outbox.put({
     key: `pull-request:${request.id}:${key}`,

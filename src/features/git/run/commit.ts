@@ -39,12 +39,12 @@ export async function makeCommit(
   const renew = () => transition(deps, request.id, { kind: "heartbeat", ...step.holder, leaseMs });
   const alive = await renew();
   if (isRefusal(alive)) return { kind: "lost", message: alive.message };
-  const over = new AbortController();
+  const controller = new AbortController();
   const beating = (async () => {
     for (
-      await deps.clock.wait(leaseMs / 3, over.signal);
-      !over.signal.aborted;
-      await deps.clock.wait(leaseMs / 3, over.signal)
+      await deps.clock.wait(leaseMs / 3, controller.signal);
+      !controller.signal.aborted;
+      await deps.clock.wait(leaseMs / 3, controller.signal)
     )
       await renew().catch(() => deps.log.warn("the lease of a commit was not renewed", { request: request.id }));
   })();
@@ -53,7 +53,7 @@ export async function makeCommit(
     if (pushed !== null && (pushed.kind !== "stepped" || run.change.delivery === "commit")) return pushed;
     return await openPullRequest(run, step);
   } finally {
-    over.abort();
+    controller.abort();
     await beating;
   }
 }

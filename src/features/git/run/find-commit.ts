@@ -8,7 +8,7 @@ import { hashOf } from "./approved.ts";
 import { requestTrailer } from "./message.ts";
 import { branchName, type Run, shortId } from "./run.ts";
 
-/** `since`: the head on which it was sent. null: the branch surely does not have it now. */
+/** `since` is the head on which the commit was sent. Returns null only if the branch certainly does not have it. */
 export async function findCommit(run: Run, since: string): Promise<CommitInfo | null | Refusal> {
   const { change, repository, id } = run;
   const head = await repository.head(change.delivery === "commit" ? change.branch : branchName(run));
@@ -24,7 +24,7 @@ export async function findCommit(run: Run, since: string): Promise<CommitInfo | 
   return refuse("over-limit", message, `Search its log for ${id}.`);
 }
 
-/** Compares whole trees: the bot would merge whatever else a commit has that it takes for its own. */
+/** Compares whole trees, because the bot would merge any other change in a commit that it mistakes for its own. */
 async function makesOnlyTheChange({ change, repository }: Run, commit: CommitInfo): Promise<boolean | Refusal> {
   const [parent, other] = commit.parents;
   if (parent === undefined || other !== undefined) return false;

@@ -14,7 +14,7 @@ import { requireCluster } from "../../../kubernetes/live/live.ts";
 const goalObjects = (goal: Goal): readonly ObjectRef[] =>
   goal.kind === "commit" ? goal.afterwards.flatMap(goalObjects) : "object" in goal ? [goal.object] : [];
 
-/** Looks at the typed workload, and at those that the goals name. null: all have the planned values. */
+/** Checks the typed workload and those that the goals name. Returns null if all have the planned values. */
 export async function formatDifference(
   { deps, clusters }: ExecutionContext,
   { plan }: Request,

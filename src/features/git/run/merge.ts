@@ -64,7 +64,7 @@ async function prepareMerge(
   };
 }
 
-/** A host binds only the pull request's head. So the rest is read last, after the slow checks. */
+/** A host's merge call checks only the pull request's head. So everything else is read last, after the slow checks. */
 async function checkBranches({ repository, change }: Run, pull: PullRequest, planned: string): Promise<Refusal | null> {
   const added = await repository.commitsBetween(planned, pull.head);
   if (isRefusal(added)) return added;
@@ -81,7 +81,7 @@ async function checkBranches({ repository, change }: Run, pull: PullRequest, pla
   return isSame ? null : refuse("busy", "The branch or the pull request changed just now.", "The bot checks it again.");
 }
 
-/** The same locks that a commit takes, so nothing of the bot's reaches the branch between the checks and the merge. */
+/** Takes the same locks as a commit, so that the bot writes nothing to the branch between the checks and the merge. */
 async function lockBranch(run: Run): Promise<Refusal | null> {
   const locked = await record(run, {
     async also(tx, { id, plan }) {
@@ -95,7 +95,7 @@ async function lockBranch(run: Run): Promise<Refusal | null> {
   return isLost(locked) ? { ...locked, code: "busy" } : locked;
 }
 
-/** Keeps the lock while a merge may still land, and then returns false. Once the request has ended, the lock is its job's. */
+/** Keeps the lock and returns false while a merge may still land. After the request ends, its clean-up job owns the lock. */
 export function freeBranch(run: Subject): Promise<boolean> {
   return run.deps.store.transact(async (tx) => {
     const request = await tx.requests.get(run.id);

@@ -21,8 +21,8 @@ export function readMerged(run: Run, request: Request, pull: MergedPullRequest):
   const isInBranch = base === run.change.branch;
   const isAsApproved = isInBranch && head === commit?.id;
   const who = isAsApproved && typeof sentAt === "number" ? "The bot" : "Somebody else";
-  const how = head === commit?.id ? "" : ", with commits that nobody approved here";
-  const message = `${who} merged pull request #${number} into ${visible(base)} as ${shortId(id)}${how}.`;
+  const caveat = head === commit?.id ? "" : ", with commits that nobody approved here";
+  const message = `${who} merged pull request #${number} into ${visible(base)} as ${shortId(id)}${caveat}.`;
   const event = { code: "pull-request.merged", says: message } as const;
   if (!isInBranch) return { message, isAsApproved, entry: { event, progress: { sentAt: null } } };
   // After downtime, the sync's timeout does not start again.

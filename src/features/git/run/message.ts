@@ -1,4 +1,4 @@
-// Words a commit and its pull request, so that people's text in them triggers nothing on the host or in CI.
+// Builds the text of a commit and its pull request, so that people's text in them triggers nothing on the host or in CI.
 
 import type { RequestId } from "../../../core/ids.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
@@ -40,9 +40,9 @@ function formatCommitText(title: string, lines: readonly string[]): CommitText {
   return { title, message: [title, "", ...lines, ""].join("\n"), body: ["```", ...lines, "```"].join("\n") };
 }
 
-/** Signs of `[skip ci]`, `***NO_CI***`, mentions, references, HTML and code fences. */
+/** The special characters of `[skip ci]`, `***NO_CI***`, mentions, references, HTML and code fences. */
 const signs = /[[\]*@#<>&`]|[!%$~](?=[\w"])/g;
-/** From a printable ASCII character to its full-width form, which reads the same and means nothing to a host. */
+/** The offset from a printable ASCII character to its full-width form, which reads the same but triggers nothing on a host. */
 const fullWidthOffset = 0xfee0;
 /** These words close an issue that follows as an address, `GH-1` or a Jira key. */
 const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?\s*(?:issues?\s+)?\S*\d)/gi;

@@ -30,7 +30,7 @@ export type ReadApp = (ref: ObjectRef) => Promise<SeenApp | Refusal>;
 /** `clusters` are the requester's. The host's answers are kept, since an app is read again and again. */
 export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp {
   const { repository, change, id: token } = run;
-  const known = new Map([[commit, true]]);
+  const cache = new Map([[commit, true]]);
   let defaultBranch: string | undefined;
   return async (ref) => {
     const main = defaultBranch === undefined ? await repository.head("") : { branch: defaultBranch };
@@ -50,11 +50,11 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
     const unanswered: Refusal[] = [];
     const contains: Contains = async (revision) => {
       if (!/^[0-9a-f]{7,64}$/.test(revision)) return false;
-      const missing = known.has(revision) ? null : await repository.commitsBetween(revision, commit);
-      if (!isRefusal(missing)) known.set(revision, known.get(revision) ?? missing?.commits.length === 0);
+      const missing = cache.has(revision) ? null : await repository.commitsBetween(revision, commit);
+      if (!isRefusal(missing)) cache.set(revision, cache.get(revision) ?? missing?.commits.length === 0);
       // A revision that the host does not have, as after a forced push, is not after the commit.
       else if (missing.code === "target-unreachable") unanswered.push(missing);
-      return known.get(revision) === true;
+      return cache.get(revision) === true;
     };
     const state = await (isArgo(object)
       ? argoState(object, { follows, contains, token })
@@ -72,7 +72,9 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
 /** Values in a ConfigMap change without a new generation of the app. */
 function isChangedByParent({ apps, objects }: CommitChange, app: JsonObject): boolean {
   const label = (key: string) => textAt(app, "metadata", "labels", `${appKinds.kustomization.group}/${key}`);
-  const hasParent = apps.some(({ app: one }) => one.name === label("name") && one.namespace === label("namespace"));
-  const values = listAt(app, "spec", "valuesFrom").map((one) => textAt(one, "name"));
+  const hasParent = apps.some(
+    ({ app: planned }) => planned.name === label("name") && planned.namespace === label("namespace"),
+  );
+  const values = listAt(app, "spec", "valuesFrom").map((entry) => textAt(entry, "name"));
   return hasParent && !objects.some(({ object }) => object.kind.kind === "ConfigMap" && values.includes(object.name));
 }

@@ -25,15 +25,15 @@ export interface Entry {
   readonly event?: {
     readonly code: AuditCode;
     readonly says: string;
-    /** The repository, unless it is named. */
+    /** Defaults to the repository. */
     readonly object?: string;
     /** Set for a call that failed. */
     readonly known?: "not-written" | "unknown";
   };
-  /** The new state of the plan's change. It says what the event says. */
+  /** The new state of the plan's step. The step gets the event's text. */
   readonly step?: StepRecord["state"];
   readonly progress?: CommitProgress;
-  /** For the card. */
+  /** The text for the card. */
   readonly says?: string;
   readonly afterChange?: AfterChange;
   readonly as?: Person;
@@ -90,7 +90,7 @@ function withEntry({ index, change }: Subject, request: Request & { execution: E
       state === undefined
         ? steps
         : [
-            ...steps.filter((one) => one.index !== index),
+            ...steps.filter((other) => other.index !== index),
             { ...step, state, resourceVersion: null, auditId: null },
           ].sort((a, b) => a.index - b.index),
   };

@@ -16,7 +16,7 @@ export interface Subject {
   readonly change: CommitChange;
   /** The change's index in its plan. */
   readonly index: number;
-  /** null: the request has ended, and a job cleans up. */
+  /** null once the request has ended and a job cleans up. */
   readonly holder: Holder | null;
 }
 

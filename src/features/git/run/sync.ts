@@ -21,7 +21,7 @@ import { type Entry, record } from "./record.ts";
 import { commitProgress, type Run, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 
-/** Only with the rights of the typed verb, and once. Without it the controller finds the commit at its next poll. */
+/** Asks once, and only with the rights of the typed verb. Otherwise the controller finds the commit at its next poll. */
 export async function askToRefresh({ clusters }: ExecutionContext, run: Run, app: SeenApp): Promise<void> {
   const cluster = clusters.get(app.ref.cluster);
   const isRelease = app.object.kind === "HelmRelease";
@@ -62,7 +62,7 @@ export async function syncToCommit(execution: ExecutionContext, run: Run, app: S
   const revisions = appRevisions(app, landed?.id ?? "");
   if (isRefusal(revisions)) return revisions;
   const operation = buildOperation(app.object, revisions, { token: run.id, userId: requester.account.userId });
-  const others = syncs.filter((one) => fullName(one.app) !== fullName(app.ref));
+  const others = syncs.filter((other) => fullName(other.app) !== fullName(app.ref));
   const sync: AppSync = { app: app.ref, operation, after: lastOperationDigest(app.object), isAnswered: false };
   const sent = await sendPatch(run, cluster, {
     target: app,
@@ -79,9 +79,9 @@ export async function syncToCommit(execution: ExecutionContext, run: Run, app: S
 function appRevisions({ object, ref, follows }: SeenApp, commit: string): readonly string[] | Refusal {
   const last = listAt(object, "status", "history").at(-1);
   const revisions = argoSources(object.spec).map((source, index) => {
-    const [wanted, before] = [textAt(source, "targetRevision"), argoSources(last)[index]];
+    const [target, before] = [textAt(source, "targetRevision"), argoSources(last)[index]];
     if (follows[index] === true) return commit;
-    if ((source.chart === undefined ? /^[0-9a-f]{40,64}$/ : /^v?\d+\.\d+\.\d+[\w.+-]*$/).test(wanted)) return wanted;
+    if ((source.chart === undefined ? /^[0-9a-f]{40,64}$/ : /^v?\d+\.\d+\.\d+[\w.+-]*$/).test(target)) return target;
     const isSame = ["repoURL", "chart", "targetRevision"].every((key) => textAt(before, key) === textAt(source, key));
     return (isSame && formatRevision(last).split(",")[index]) || "";
   });
@@ -104,7 +104,7 @@ function buildPatchCall({ target, body }: Patch) {
   return withoutLastOperation({ ...change, call: { ...change.call, contentType: mergePatch } });
 }
 
-/** `stale`: nothing was written, and it can be tried again. */
+/** Returns `stale` if nothing was written and the call can be tried again. */
 async function sendPatch(
   run: Run,
   cluster: Cluster,

@@ -64,9 +64,9 @@ async function checkSyncsNothingElse(clusters: Clusters, { apps, objects }: Comm
   for (const { app: ref } of apps.filter(({ isSyncedByBot }) => isSyncedByBot)) {
     const app = await readLive(clusters, ref);
     if (isRefusal(app)) return app;
-    const other = listAt(app.object, "status", "resources").find((one) => {
-      const key = ["kind", "namespace", "name"].map((field) => textAt(one, field)).join(" ");
-      const isApplied = textAt(one, "status") === "OutOfSync" && at(one, "requiresPruning") !== true;
+    const other = listAt(app.object, "status", "resources").find((resource) => {
+      const key = ["kind", "namespace", "name"].map((field) => textAt(resource, field)).join(" ");
+      const isApplied = textAt(resource, "status") === "OutOfSync" && at(resource, "requiresPruning") !== true;
       return isApplied && ![...own, ...defined].includes(key);
     });
     if (other === undefined) continue;

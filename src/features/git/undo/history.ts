@@ -6,7 +6,7 @@ import type { CommitInfo, GitRepository } from "../../../core/ports/git.ts";
 import type { CommitChange, FileChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 
-/** Each one costs several calls to the host. */
+/** Each commit costs several calls to the host. */
 const maxCommits = 50;
 /** A file with more changed lines counts as rewritten. */
 const maxEditLength = 2_000;
@@ -41,7 +41,7 @@ const changedBy = (commit: string, { path }: FileChange): Refusal =>
     hint,
   );
 
-/** What the branch's head has been since, oldest first. The commits of a merged branch may be older than `landed`. */
+/** Lists the branch's heads since `landed`, oldest first. The commits of a merged branch may be older than `landed`. */
 async function commitsSince(
   repository: GitRepository,
   branch: string,
@@ -54,9 +54,9 @@ async function commitsSince(
   if (isRefusal(listed)) return listed;
   const byId = new Map<string | undefined, CommitInfo>(listed?.commits.map((commit) => [commit.id, commit]));
   const ids: string[] = [];
-  for (let one = byId.get(head?.commit); one && ids.length < maxCommits; one = byId.get(one.parents[0])) {
-    ids.unshift(one.id);
-    if (one.parents[0] === landed) return ids;
+  for (let next = byId.get(head?.commit); next && ids.length < maxCommits; next = byId.get(next.parents[0])) {
+    ids.unshift(next.id);
+    if (next.parents[0] === landed) return ids;
   }
   const why = `${branch} was rewritten, or has over ${maxCommits} new commits`;
   return refuse("stale-object", `The bot can't tell what has changed in Git since: ${why}.`, hint);
@@ -73,7 +73,7 @@ function touchesSplices({ splices }: FileChange, written: string, later: string)
     shift += text.length - length;
     const [first, last] = [lineAt(start), lineAt(start + Math.max(0, text.length - 1))];
     return patch.hunks.some(({ oldStart, oldLines }) =>
-      // Lines that are only added stand before `oldStart`. They matter within the splice, or where it removed some.
+      // Lines that are only added come before `oldStart`. They matter within the splice, or where the splice removed lines.
       oldLines === 0
         ? text === ""
           ? oldStart === first || oldStart === first + 1

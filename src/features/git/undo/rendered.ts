@@ -11,9 +11,9 @@ interface Render {
 }
 
 export function hashRenderedParts(renders: readonly Render[], key: string): RenderedParts {
-  const changed = renders.flatMap((one) => one.changed);
-  const [before, after] = [changed.map((one) => one.before), changed.map((one) => one.after)];
-  const hooks = renders.flatMap(({ all }) => all.filter((one) => runsInSync(one) && !after.includes(one)));
+  const changed = renders.flatMap((render) => render.changed);
+  const [before, after] = [changed.map((pair) => pair.before), changed.map((pair) => pair.after)];
+  const hooks = renders.flatMap(({ all }) => all.filter((object) => runsInSync(object) && !after.includes(object)));
   return {
     before: fingerprintOf(before, key),
     after: fingerprintOf(after, key),

@@ -17,7 +17,7 @@ export function withoutAddedItems(live: Json, old: Json | undefined, next: Json 
   if (!Array.isArray(live) || !mergedLists.includes(field) || listAt(next).length === 0) return live;
   return listAt(live).flatMap((item) => {
     const [was, is] = [old, next].map((list) =>
-      listAt(list).find((one) => textAt(one, "name") === textAt(item, "name")),
+      listAt(list).find((other) => textAt(other, "name") === textAt(item, "name")),
     );
     return was === undefined && is === undefined ? [] : [withoutAddedItems(item, was, is)];
   });

@@ -25,13 +25,13 @@ export function chartRisks(current: ReleaseContent, next: RenderedRelease): read
   const isOlder = (to[place] ?? 0) < (from[place] ?? 0);
   // Before 1.0.0, a minor version may break anything.
   const isMajor = place === 0 || (place === 1 && from[0] === 0);
-  const how = isOlder ? ", an older version" : isMajor ? ", a new major version" : "";
+  const remark = isOlder ? ", an older version" : isMajor ? ", a new major version" : "";
   const app =
     next.appVersion === current.appVersion
       ? ""
       : ` The app goes from ${current.appVersion || "no version"} to ${next.appVersion || "no version"}.`;
-  const message = `The chart goes from ${current.version} to ${next.version}${how}.${app}`;
-  return [{ kind: "chart-change", level: how === "" ? "medium" : "high", says: message, object: "" }];
+  const message = `The chart goes from ${current.version} to ${next.version}${remark}.${app}`;
+  return [{ kind: "chart-change", level: remark === "" ? "medium" : "high", says: message, object: "" }];
 }
 
 export function chartHighlights({ hasOtherCrds, renewsChecksums }: RenderedRelease): readonly string[] {

@@ -32,8 +32,10 @@ export async function touchedBy(found: FoundRelease, sides: Sides): Promise<read
       if (isRefusal(object)) return object;
       pairs.set(fullName(object), { ...pairs.get(fullName(object)), object, [side]: content });
     }
-  const all = await mapConcurrently([...pairs.values()], 8, (pair) => touched(found, pair, sides.next.isServerSide));
-  return all.find(isRefusal) ?? all.filter((one): one is TouchedObject => one !== null);
+  const all = await mapConcurrently([...pairs.values()], 8, (pair) =>
+    previewObject(found, pair, sides.next.isServerSide),
+  );
+  return all.find(isRefusal) ?? all.filter((result): result is TouchedObject => result !== null);
 }
 
 export async function toObjectRef(
@@ -46,7 +48,7 @@ export async function toObjectRef(
   return { cluster: cluster.info.name, kind, namespace, name: textAt(content, "metadata", "name"), uid: "" };
 }
 
-async function touched(
+async function previewObject(
   { cluster }: FoundRelease,
   { object, old, next }: Pair,
   isServerSide: boolean,
@@ -82,19 +84,19 @@ function withReplicas(change: PreviewedChange, stay: boolean): PreviewedChange {
     typeof at(before, "spec", "replicas") === "number" && (at(after, "spec", "replicas") ?? null) === null;
   if (before === null || after === null || !isDropped) return change;
   if (!oneByDefault.includes(`${object.kind.kind}.${object.kind.group}`)) return change;
-  const having = (one: KubeObject, count: { readonly replicas?: number }): KubeObject => {
-    const { replicas: _, ...spec } = mapAt(one, "spec");
-    return { ...one, spec: { ...spec, ...count } };
+  const withCount = (manifest: KubeObject, count: { readonly replicas?: number }): KubeObject => {
+    const { replicas: _, ...spec } = mapAt(manifest, "spec");
+    return { ...manifest, spec: { ...spec, ...count } };
   };
   return stay
-    ? { ...change, before: having(before, {}), after: having(after, {}) }
-    : { ...change, after: having(after, { replicas: 1 }) };
+    ? { ...change, before: withCount(before, {}), after: withCount(after, {}) }
+    : { ...change, after: withCount(after, { replicas: 1 }) };
 }
 
 /** Server-side apply removes a field only if no other manager has it. */
 function sharesReplicas(live: KubeObject): boolean {
   return listAt(live, "metadata", "managedFields").some(
-    (one) => textAt(one, "manager") !== "helm" && at(one, "fieldsV1", "f:spec", "f:replicas") !== undefined,
+    (entry) => textAt(entry, "manager") !== "helm" && at(entry, "fieldsV1", "f:spec", "f:replicas") !== undefined,
   );
 }
 
@@ -105,7 +107,7 @@ function declaredPart(live: Json | undefined, declared: Json): Json | undefined 
   if (Array.isArray(declared) && Array.isArray(live))
     return listAt(live).map((item, index) => {
       const name = textAt(item, "name");
-      const namesakes = listAt(declared).filter((one) => textAt(one, "name") === name);
+      const namesakes = listAt(declared).filter((entry) => textAt(entry, "name") === name);
       const twin = namesakes.length > 1 || name === "" ? at(declared, index) : namesakes[0];
       return declaredPart(item, twin ?? item) ?? item;
     });
@@ -120,7 +122,7 @@ function declaredPart(live: Json | undefined, declared: Json): Json | undefined 
   );
 }
 
-/** The server leaves these out. */
+/** The server leaves out empty values. */
 const isEmpty = (value: Json): boolean => (typeof value === "object" ? Object.keys(value ?? {}).length === 0 : !value);
 
 export function previewChange(object: ObjectRef, before: KubeObject | null, after: KubeObject | null): PreviewedChange {

@@ -16,12 +16,12 @@ export function checkNotPending(found: FoundRelease): Refusal | null {
   const since = `${new Date(createdAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return refuse(
     "target-locked",
-    `${title} is ${status} at revision ${revision}, from ${since}. ${whoLeft(newest)}`,
+    `${title} is ${status} at revision ${revision}, from ${since}. ${describeWriter(newest)}`,
     `If that run has died, repair it in a terminal: helm ${repair} -n ${namespace}. To check again: \`/ops helm status ${words}\``,
   );
 }
 
-function whoLeft({ request, requester, manager }: RevisionHead): string {
+function describeWriter({ request, requester, manager }: RevisionHead): string {
   if (request !== "") return `Its Secret names request ${request} of ${requester}.`;
   const program = manager === "" ? "" : `The program “${manager}” wrote it. `;
   return `${program}Helm records no user; the cluster's audit log does.`;
@@ -32,7 +32,7 @@ export function checkNotOwnedByFlux(
   { title, cluster, newest }: FoundRelease,
   { objects }: ReleaseContent,
 ): Refusal | null {
-  const labels = objects.map(labelsOf).find((one) => "helm.toolkit.fluxcd.io/name" in one);
+  const labels = objects.map(labelsOf).find((candidate) => "helm.toolkit.fluxcd.io/name" in candidate);
   if (labels === undefined) return null;
   const name = labels["helm.toolkit.fluxcd.io/name"];
   const namespace = labels["helm.toolkit.fluxcd.io/namespace"] ?? newest.namespace;

@@ -17,7 +17,7 @@ import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, releaseSecretRef } from "./release.ts";
 import { placesTouched, sameAs } from "./same-as.ts";
 
-/** A chart may hold any kind, so the admin lists them. Secrets are among them only if the admin says so. */
+/** A chart may hold any kind, so the admin lists the allowed kinds. Secrets are allowed only if they are listed. */
 export const helmAccess: readonly AccessRule[] = [
   { listed: true, verbs: ["get", "list", "watch", "create", "update", "patch", "delete"] },
 ];
@@ -40,21 +40,21 @@ export function checkDeployed({ newest, title, words }: FoundRelease): Refusal |
   return refuse("unsupported-strategy", message, `Roll it back first: \`/ops helm rollback ${words}\``);
 }
 
-interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "assignments" | "numberTypes" | "chart"> {
+interface ReleaseSpec extends Pick<ReleaseChange, "action" | "base" | "set" | "assignments" | "numberTypes" | "chart"> {
   readonly next: ReleaseContent;
   readonly title: string;
 }
 
-export async function planRelease(found: ChangeableRelease, wanted: Wanted): Promise<Draft | Refusal> {
-  const { action, next, title } = wanted;
+export async function planRelease(found: ChangeableRelease, spec: ReleaseSpec): Promise<Draft | Refusal> {
+  const { action, next, title } = spec;
   const all = action === "test" ? [] : await touchedBy(found, { old: found.current, next });
   if (isRefusal(all)) return all;
-  const hooks = await releaseHooks(found, wanted);
+  const hooks = await releaseHooks(found, spec);
   if (isRefusal(hooks)) return hooks;
-  const change = releaseChange(found, wanted, { all, hooks });
+  const change = releaseChange(found, spec, { all, hooks });
   const secret = await releaseSecretRef(found.cluster, { ...change, revision: revisionAfter(change) });
   if (isRefusal(secret)) return secret;
-  const objects = all.map((one) => one.change);
+  const objects = all.map((touched) => touched.change);
   const lacking = await checkRights(found, { secret, objects, hooks });
   if (lacking !== null) return lacking;
   const rollouts = objects.flatMap(({ object, after }) =>
@@ -80,7 +80,7 @@ const rollsOut = ({ kind }: ObjectRef): boolean =>
 
 type Hooks = ReleaseChange["hooks"];
 
-async function releaseHooks(found: FoundRelease, { action, next }: Wanted): Promise<Hooks | Refusal> {
+async function releaseHooks(found: FoundRelease, { action, next }: ReleaseSpec): Promise<Hooks | Refusal> {
   const hooks: Hooks[number][] = [];
   for (const hook of next.hooks) {
     const events = hook.events.filter((event) => [action, `pre-${action}`, `post-${action}`].includes(event));
@@ -94,33 +94,33 @@ async function releaseHooks(found: FoundRelease, { action, next }: Wanted): Prom
 
 function releaseChange(
   { cluster: { info }, newest, helm }: FoundRelease,
-  { next, title: _, ...wanted }: Wanted,
+  { next, title: _, ...spec }: ReleaseSpec,
   { all, hooks }: { readonly all: readonly TouchedObject[]; readonly hooks: Hooks },
 ): ReleaseChange {
   const { name, namespace, revision, uid } = newest;
   const { name: cluster, environment } = info;
   const changed = all.filter(({ change }) => fieldDifferences(change.before, change.after).length > 0);
-  const ofHooks = hooks.map((change) => ({ change, liveLabels: null }));
-  const places = [...all, ...ofHooks].flatMap((one) => placesTouched(one, environment));
+  const hookObjects = hooks.map((change) => ({ change, liveLabels: null }));
+  const places = [...all, ...hookObjects].flatMap((touched) => placesTouched(touched, environment));
   // The revision is stored in the release's namespace, wherever its objects are.
   const own = { cluster, environment, namespace, kind: "secret", name, labels: {} };
-  const withShown = <C extends PreviewedChange>(one: C): C => ({
-    ...one,
-    shown: { before: one.before && helm.show(one.before), after: one.after && helm.show(one.after) },
+  const withShown = <C extends PreviewedChange>(change: C): C => ({
+    ...change,
+    shown: { before: change.before && helm.show(change.before), after: change.after && helm.show(change.after) },
   });
   return {
     kind: "release",
     cluster,
     namespace,
     name,
-    ...wanted,
+    ...spec,
     from: { revision, uid },
     fingerprint: next.fingerprint,
     objects: changed.map(({ change }) => withShown(change)),
     hooks: hooks.map(withShown),
-    unchanged: all.filter((one) => !changed.includes(one)).map(({ change }) => change.object),
+    unchanged: all.filter((touched) => !changed.includes(touched)).map(({ change }) => change.object),
     places: places.some((place) => place.namespace === namespace) ? places : [...places, own],
-    sameAs: sameAs(wanted.action, [...changed, ...ofHooks], environment),
+    sameAs: sameAs(spec.action, [...changed, ...hookObjects], environment),
   };
 }
 

@@ -60,16 +60,16 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
   );
 }
 
-/** Without a number: the last earlier revision that was deployed. */
+/** Without a number, returns the last earlier revision that was deployed. */
 export function findRevision(
   { history, title, words }: FoundRelease,
-  wanted: number | undefined,
+  number: number | undefined,
 ): RevisionHead | Refusal {
   const hint = `Its revisions: \`/ops helm history ${words}\``;
-  if (wanted !== undefined)
+  if (number !== undefined)
     return (
-      history.find(({ revision }) => revision === wanted) ??
-      refuse("no-such-revision", `${title} has no revision ${wanted}.`, hint)
+      history.find(({ revision }) => revision === number) ??
+      refuse("no-such-revision", `${title} has no revision ${number}.`, hint)
     );
   const earlier = history.slice(1).find(({ status }) => status === "superseded" || status === "deployed");
   return earlier ?? refuse("no-history", `${title} has no earlier revision that was deployed.`, hint);

@@ -20,9 +20,9 @@ export function sameAs(
   changed: readonly TouchedObject[],
   environment: string,
 ): readonly SameAs[] {
-  return changed.flatMap((one) => {
-    const places = placesTouched(one, environment);
-    return verbsFor(action, one.change).map((verb) => ({ verb, args: argsFor(verb, one.change), places }));
+  return changed.flatMap((touched) => {
+    const places = placesTouched(touched, environment);
+    return verbsFor(action, touched.change).map((verb) => ({ verb, args: argsFor(verb, touched.change), places }));
   });
 }
 
@@ -47,7 +47,7 @@ function argsFor(verb: string, { object, before, after }: PreviewedChange): Same
     return {
       target,
       images: imageArgs(after)
-        .filter((one) => !imageArgs(before).includes(one))
+        .filter((image) => !imageArgs(before).includes(image))
         .join(" "),
     };
   return verb === "scale" ? { target, replicas: String(numberAt(after, 1, "spec", "replicas")) } : { target };
@@ -56,6 +56,6 @@ function argsFor(verb: string, { object, before, after }: PreviewedChange): Same
 /** Formats the images as they are typed after `set image`. */
 function imageArgs(workload: Json): readonly string[] {
   return listContainers(at(workload, "spec", "template", "spec"), "init-first").map(
-    (one) => `${textAt(one, "name")}=${textAt(one, "image")}`,
+    (container) => `${textAt(container, "name")}=${textAt(container, "image")}`,
   );
 }

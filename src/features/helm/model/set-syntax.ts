@@ -64,7 +64,7 @@ function checkPath(path: ValuePath): string | null {
 const parseItems = (typed: string): readonly string[] =>
   [...`${typed},`.matchAll(/((?:\\.|[^\\,])*),/gs)].map(([, item = ""]) => unescapeText(item));
 
-/** The one spelling of a value, which Helm reads as the same. */
+/** Returns the canonical spelling of a value, which Helm reads back as the same value. */
 export function formatValue(value: Pair["value"]): string {
   if (typeof value === "string") return value.replaceAll(/^\{|[,\\]/g, "\\$&");
   return `{${value.map((item) => item.replaceAll(/[,}\\]/g, "\\$&")).join(",")}}`;

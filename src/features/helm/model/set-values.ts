@@ -20,7 +20,7 @@ const maxLength = 500;
 /** One KEY=VALUE. */
 export interface Setting {
   readonly flag: "--set" | "--set-string";
-  /** Without needless escapes, so that no spelling gets past a rule. */
+  /** The text has no needless escapes, so that no other spelling gets past a rule. */
   readonly text: string;
   readonly path: Pair["path"];
   /** A list is emptied, and then each of its items is assigned. */
@@ -48,7 +48,7 @@ function readSettings(flag: Setting["flag"], text: string): readonly Setting[] |
   // An overridden value is on the card too.
   const beforeOverrides = settings.flatMap((next, index) => {
     const earlier = settings.slice(0, index);
-    return earlier.some((one) => isReplacedBy(one.path, next.path)) ? [earlier] : [];
+    return earlier.some((setting) => isReplacedBy(setting.path, next.path)) ? [earlier] : [];
   });
   return [...beforeOverrides, settings].map((some) => checkNoCredential({}, some)).find(isRefusal) ?? settings;
 }
@@ -116,11 +116,11 @@ export function hideUnchecked(text: string): string {
 export interface Merged {
   readonly assignments: readonly Assignment[];
   readonly applied: readonly Setting[];
-  /** A later one replaces these. */
+  /** The settings that a later setting replaces. */
   readonly overridden: readonly Setting[];
 }
 
-/** Helm applies each `--set` in order, then each `--set-string`: pass them so. */
+/** Helm applies each `--set` in order, then each `--set-string`, so pass them in that order. */
 export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
   let applied: readonly Setting[] = [];
   let values: JsonObject = {};
@@ -135,16 +135,21 @@ export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
       );
     }
     values = assignedValues(values, next.assignments);
-    applied = [...applied.filter((one) => !isOverridden(one, next)), next];
+    applied = [...applied.filter((setting) => !isOverridden(setting, next)), next];
   }
   const isKept = (setting: Setting): boolean =>
     applied.some(({ text, flag }) => text === setting.text && flag === setting.flag);
-  return { applied, overridden: all.filter((one) => !isKept(one)), assignments: all.flatMap((one) => one.assignments) };
+  return {
+    applied,
+    overridden: all.filter((setting) => !isKept(setting)),
+    assignments: all.flatMap((setting) => setting.assignments),
+  };
 }
 
 /** Setting an item of a list keeps the others. */
-const isOverridden = (one: Setting, later: Setting): boolean =>
-  isReplacedBy(one.path, later.path) && !(one.assignments.length > 1 && later.path.length > one.path.length);
+const isOverridden = (setting: Setting, later: Setting): boolean =>
+  isReplacedBy(setting.path, later.path) &&
+  !(setting.assignments.length > 1 && later.path.length > setting.path.length);
 
 /** Helm turns any item of a list into a map, and a null item into a list. It changes the kind of nothing else. */
 function canHold(values: Json, path: Pair["path"]): boolean {

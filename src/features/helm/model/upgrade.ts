@@ -12,9 +12,9 @@ import { type ChangeableRelease, checkDeployed, planRelease } from "./plan.ts";
 import { checkNoCredential, type Merged, type Setting } from "./set-values.ts";
 
 export interface Upgrade extends Merged {
-  /** The overridden ones too. */
+  /** All settings, including the overridden ones. */
   readonly settings: readonly Setting[];
-  /** Those of `helm upgrade` that name the release, and `version`. */
+  /** The arguments of `helm upgrade` that name the release, and `version`. */
   readonly args: Invocation["args"];
   readonly repositories: readonly ChartRepository[];
   readonly approved: readonly Change[];
@@ -28,19 +28,25 @@ export function repositoriesFor(
   { cluster, newest }: ChangeableRelease,
   approved: readonly Change[],
 ): readonly ChartRepository[] {
-  const asked = releaseIn(approved);
-  const keepsStored = asked !== undefined && asked.chart === undefined && asked.from.uid === newest.uid;
+  const approvedRelease = releaseIn(approved);
+  const keepsStored =
+    approvedRelease !== undefined && approvedRelease.chart === undefined && approvedRelease.from.uid === newest.uid;
   return keepsStored ? [] : chartRepositoriesFor(systems, cluster.info.name);
 }
 
 export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): Promise<Draft | Refusal> {
   const { helm, newest, current, words } = found;
   const { settings, assignments, repositories } = upgrade;
-  const asked = releaseIn(upgrade.approved);
+  const approvedRelease = releaseIn(upgrade.approved);
   const next =
     checkDeployed(found) ??
     checkNoCredential(current.values, settings) ??
-    (await helm.render(newest, { assignments, version: upgrade.args.version, repositories, approved: asked?.chart }));
+    (await helm.render(newest, {
+      assignments,
+      version: upgrade.args.version,
+      repositories,
+      approved: approvedRelease?.chart,
+    }));
   if (isRefusal(next)) return next;
   const isSame = next.version === current.version && next.upgradeFingerprint === current.upgradeFingerprint;
   if (isSame && !upgrade.mayChangeNothing)
@@ -59,7 +65,7 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
     numberTypes: { stored: next.storedIntegers },
     ...(next.pin === undefined ? {} : { chart: next.pin }),
     // Requests of earlier versions of the bot were approved with all hooks.
-    next: asked?.fingerprint === next.fingerprint ? next : { ...next, fingerprint: next.upgradeFingerprint },
+    next: approvedRelease?.fingerprint === next.fingerprint ? next : { ...next, fingerprint: next.upgradeFingerprint },
     title: `Upgrade ${found.title}${to}${typed}`,
   });
   if (isRefusal(planned)) return planned;

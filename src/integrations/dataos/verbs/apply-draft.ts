@@ -85,7 +85,7 @@ const scalingField = /^cluster\.maintenance\.scalingCrons/;
 
 const touches = (paths: readonly string[], field: RegExp): boolean => paths.some((path) => field.test(path));
 const clusterSize = (cluster: Json): number => numberAt(cluster, 0, ...(replicasPath(cluster) ?? []));
-const cronSizes = (cluster: Json) => scalingCrons(cluster).map((one) => numberAt(one, Infinity, "replicas"));
+const cronSizes = (cluster: Json) => scalingCrons(cluster).map((cron) => numberAt(cron, Infinity, "replicas"));
 
 /**
  * Returns the highest replica count of clusters, their crons, services, workers and autoscalers, also inside a bundle.
@@ -98,15 +98,15 @@ const maxPods = (resource: Json): number =>
 /** DataOS may mask what it holds, so a secret value always counts as changed. */
 function differences(live: JsonObject | null, resource: JsonObject) {
   const old = new Map(live === null ? [] : listLeaves(withoutSecrets(resourceDefinition(live))));
-  const [made, sent] = [new Map(listLeaves(withoutSecrets(resource))), new Map(listLeaves(resource))];
-  return [...new Set([...made.keys(), ...old.keys()])].flatMap((path) => {
-    const [was = "(absent)", is = removed] = [old.get(path), made.get(path)];
-    const isSame = made.has(path) && old.has(path) && canonicalJson(was) === canonicalJson(sent.get(path) ?? null);
+  const [next, sent] = [new Map(listLeaves(withoutSecrets(resource))), new Map(listLeaves(resource))];
+  return [...new Set([...next.keys(), ...old.keys()])].flatMap((path) => {
+    const [was = "(absent)", is = removed] = [old.get(path), next.get(path)];
+    const isSame = next.has(path) && old.has(path) && canonicalJson(was) === canonicalJson(sent.get(path) ?? null);
     return isSame ? [] : [{ path, was, is: is === hidden ? newSecret : is }];
   });
 }
 
-/** A manifest does not get around the rules of the verbs that change the same. */
+/** Lists the verbs that change the same fields, so that a manifest can't bypass their rules. */
 function sameAs({ ref, live, resource }: Facts, paths: readonly string[]): readonly Invocation[] {
   const args = refArgs(ref);
   const isScheduled = touches(paths, /^workflow\.schedule/);

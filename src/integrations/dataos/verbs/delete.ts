@@ -6,11 +6,11 @@ import { checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
 import { byTheBot, loadResource, risk, withCanonicalRef } from "./parts.ts";
 
-const wanted = { verb: "delete" };
+const refSpec = { verb: "delete" };
 const withData = ["database", "volume", "lakehouse", "bundle", "secret", "instance-secret"];
 
 export const remove = withCanonicalRef(
-  wanted,
+  refSpec,
   system.change({
     name: "dataos delete",
     intent: "delete",
@@ -21,8 +21,8 @@ export const remove = withCanonicalRef(
     examples: ["dataos delete -t workflow -w public -n churn-features because it is replaced"],
     params: refParams,
     observe: async (dataos, args, commandContext) => {
-      const one = await loadResource(dataos, args, commandContext, wanted);
-      return isRefusal(one) ? one : (checkGrantsNoAccess(one.live) ?? one);
+      const loaded = await loadResource(dataos, args, commandContext, refSpec);
+      return isRefusal(loaded) ? loaded : (checkGrantsNoAccess(loaded.live) ?? loaded);
     },
     decide: ({ ref, live }) => {
       const risks = [

@@ -29,10 +29,10 @@ function renderRow(object: JsonObject, { workspace }: Ref): readonly string[] {
   ];
 }
 
-const listed = { verb: "get", isNameOptional: true } as const;
+const refSpec = { verb: "get", isNameOptional: true } as const;
 
 export const get = withCanonicalRef(
-  listed,
+  refSpec,
   system.read({
     name: "dataos get",
     usableBy: ["runbooks", "schedules"],
@@ -46,7 +46,7 @@ export const get = withCanonicalRef(
       tags: onOff("with a column for tags"),
     },
     observe: async ({ api, userOf }, args, { person }) => {
-      const ref = parseRef(args, listed);
+      const ref = parseRef(args, refSpec);
       if (isRefusal(ref)) return ref;
       const user = await userOf(person);
       if (isRefusal(user)) return user;
@@ -55,7 +55,7 @@ export const get = withCanonicalRef(
       return { ref, all: [read].flat(), owner: args.owner ?? (args.all || ref.name !== "" ? null : user) };
     },
     answer: ({ ref, all, owner }, { tags }, on): Message => {
-      const shown = all.filter((one) => owner === null || one.owner === owner);
+      const shown = all.filter((resource) => owner === null || resource.owner === owner);
       const tagsOf = (object: JsonObject) =>
         tags
           ? [
@@ -65,7 +65,7 @@ export const get = withCanonicalRef(
             ]
           : [];
       const rows = shown
-        .map((one) => [...renderRow(one, ref), ...tagsOf(one)])
+        .map((resource) => [...renderRow(resource, ref), ...tagsOf(resource)])
         .sort(([a = ""], [b = ""]) => a.localeCompare(b));
       const count = `${rows.length || "No"} ${ref.type} ${plural(rows.length, "resource")}`;
       const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${on.title}`;

@@ -11,11 +11,11 @@ import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 import { nodeParam, noNode, runnable } from "./runtime.ts";
 
-const wanted = { verb: "log", only: runnable };
+const refSpec = { verb: "log", only: runnable };
 const lines = { usage: "N", summary: "-l: so many lines of each node; 300 when left out", min: 1, max: 10_000 };
 
 export const log = withCanonicalRef(
-  wanted,
+  refSpec,
   system.read({
     name: "dataos log",
     usableBy: ["runbooks", "schedules"],
@@ -29,23 +29,25 @@ export const log = withCanonicalRef(
       tailLines: parsedFlag(lines, wholeNumber(lines)),
     },
     observe: async (dataos, args, commandContext) => {
-      const one = await loadResource(dataos, args, commandContext, wanted);
-      if (isRefusal(one)) return one;
+      const loaded = await loadResource(dataos, args, commandContext, refSpec);
+      if (isRefusal(loaded)) return loaded;
       const { node, container, tailLines = 300 } = args;
       const query = { tailLines: String(tailLines), ...(node && { node }), ...(container && { container }) };
-      const logs = await readLogs(dataos.api, one.ref, query);
+      const logs = await readLogs(dataos.api, loaded.ref, query);
       if (isRefusal(logs)) return logs;
       // The names of these query parameters are inferred, so the answer is filtered here too.
-      const asked = logs.filter((of) => (node ?? of.node) === of.node && (container ?? of.container) === of.container);
-      return { ref: one.ref, logs: asked, tailLines };
+      const matching = logs.filter(
+        (entry) => (node ?? entry.node) === entry.node && (container ?? entry.container) === entry.container,
+      );
+      return { ref: loaded.ref, logs: matching, tailLines };
     },
     answer: ({ ref, logs, tailLines }, { node, container }) => {
       if (node !== undefined && container === undefined && logs.length === 0) return noNode(ref, node);
       const summary = `${logs.length === 0 ? "No log" : "Log"} of the ${formatRefPhrase(ref)}`;
-      const parts = logs.flatMap(({ node: name, container: of, text }): readonly Part[] => {
+      const parts = logs.flatMap(({ node: name, container: containerName, text }): readonly Part[] => {
         const last = redact(withoutColours(text)).trimEnd().split(/\r?\n/).slice(-tailLines);
         return [
-          { kind: "small", text: [`${name}, container ${of}`] },
+          { kind: "small", text: [`${name}, container ${containerName}`] },
           { kind: "code", text: visibleLines(last.join("\n")) || "(empty)", focus: "end" },
         ];
       });

@@ -20,9 +20,9 @@ export async function loadResource(
   { api, userOf }: Dataos,
   named: Named,
   { person }: CommandContext,
-  wanted: Wanted,
+  refSpec: Wanted,
 ): Promise<LoadedResource | Refusal> {
-  const ref = parseRef(named, wanted);
+  const ref = parseRef(named, refSpec);
   if (isRefusal(ref)) return ref;
   const user = await userOf(person);
   const live = isRefusal(user) ? user : await readResource(api, ref);
@@ -30,12 +30,12 @@ export async function loadResource(
 }
 
 /** Normalizes how a resource is named, so that a rule with `args: { workspace: finance }` holds for -i too. */
-export function withCanonicalRef(wanted: Wanted, action: AnyAction): AnyAction {
+export function withCanonicalRef(refSpec: Wanted, action: AnyAction): AnyAction {
   return {
     ...action,
     settle(typed) {
       const { identifier: _, id: __, version: ___, workspace: ____, ...others } = typed;
-      const ref = parseRef(typed, wanted);
+      const ref = parseRef(typed, refSpec);
       return isRefusal(ref) ? ref : { ...others, ...refArgs(ref) };
     },
   };

@@ -18,7 +18,7 @@ export const resume = runControlVerb("resume", "Resume a paused workflow", "chur
 export const stop = runControlVerb("stop", "Stop the run of a workflow", "clicks-stream");
 
 function runControlVerb(verb: RunAction, summary: string, example: string): AnyAction {
-  const wanted = { verb, only: ["workflow"] };
+  const refSpec = { verb, only: ["workflow"] };
   const action = system.change({
     name: `dataos ${verb}`,
     intent: verb === "stop" ? "other" : verb,
@@ -29,13 +29,13 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
     params: refParams,
     examples: [`dataos ${verb} -t workflow -w public -n ${example} because the source has changed`],
     observe: async (dataos, args, commandContext) => {
-      const one = await loadResource(dataos, args, commandContext, wanted);
-      if (isRefusal(one)) return one;
-      const now = await readRuntime(dataos.api, one.ref);
+      const loaded = await loadResource(dataos, args, commandContext, refSpec);
+      if (isRefusal(loaded)) return loaded;
+      const now = await readRuntime(dataos.api, loaded.ref);
       if (isRefusal(now)) return now;
       return (
-        (commandContext.isAhead ? null : checkRunState(verb, one, now)) ?? {
-          ...one,
+        (commandContext.isAhead ? null : checkRunState(verb, loaded, now)) ?? {
+          ...loaded,
           now,
           longestRunMs: dataos.longestRunMs,
         }
@@ -52,24 +52,24 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
       ...(verb === "run" ? { plan: { verifyWithinMs: longestRunMs } } : { turn: "steering" }),
     }),
   });
-  return withCanonicalRef(wanted, action);
+  return withCanonicalRef(refSpec, action);
 }
 
 function checkRunState(verb: RunAction, { ref, live }: LoadedResource, now: Runtime): Refusal | null {
-  const [what, flags] = [`The ${formatRefPhrase(ref)}`, refFlags(ref)];
+  const [subject, flags] = [`The ${formatRefPhrase(ref)}`, refFlags(ref)];
   const detailsHint = `Details: \`/ops dataos runtime ${flags}\``;
-  if (verb === "resume") return isPaused(now) ? null : refuse("already-so", `${what} is not paused.`, detailsHint);
+  if (verb === "resume") return isPaused(now) ? null : refuse("already-so", `${subject} is not paused.`, detailsHint);
   if (isPaused(now) && verb !== "stop")
     return refuse(
       verb === "run" ? "paused" : "already-so",
-      `${what} is paused.`,
+      `${subject} is paused.`,
       `To go on: \`/ops dataos resume ${flags}\``,
     );
-  // No "already-so": a runbook must not take somebody else's run for its own.
+  // The code is not "already-so", because a runbook must not mistake somebody else's run for its own.
   if (verb === "run")
-    return isUnderWay(now) ? refuse("bad-argument", `${what} is running now. Wait for its end.`, detailsHint) : null;
+    return isUnderWay(now) ? refuse("bad-argument", `${subject} is running now. Wait for its end.`, detailsHint) : null;
   const hasWork = isUnderWay(now) || isPaused(now) || (verb === "pause" && workflowSchedule(live) !== undefined);
-  return hasWork ? null : refuse("already-so", `${what} is not running.`, detailsHint);
+  return hasWork ? null : refuse("already-so", `${subject} is not running.`, detailsHint);
 }
 
 function buildUndo(verb: RunAction, ref: Ref): Undo {

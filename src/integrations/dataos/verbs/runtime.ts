@@ -15,7 +15,7 @@ import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 
 export const runnable = ["workflow", "service", "worker", "cluster", "depot"];
-const wanted = { verb: "runtime", only: runnable };
+const refSpec = { verb: "runtime", only: runnable };
 
 export const nodeParam = flag({ usage: "NODE", summary: "only this node" });
 
@@ -33,7 +33,7 @@ const table = (columns: readonly string[], rows: readonly (readonly string[])[])
     : [phoneTable({ columns, rows }, { verdict: ["PHASE"], isProblem: (row) => row.at(-1) === "failed" })];
 
 export const runtime = withCanonicalRef(
-  wanted,
+  refSpec,
   system.read({
     name: "dataos runtime",
     usableBy: ["runbooks", "schedules"],
@@ -42,10 +42,10 @@ export const runtime = withCanonicalRef(
     examples: ["dataos runtime -t workflow -w public -n orders-nightly"],
     params: { ...refParams, node: nodeParam, yaml: onOff("-y: the nodes as YAML"), details: onOff("-d: the same") },
     observe: async (dataos, args, commandContext) => {
-      const one = await loadResource(dataos, args, commandContext, wanted);
-      if (isRefusal(one)) return one;
-      const now = await readRuntime(dataos.api, one.ref);
-      return isRefusal(now) ? now : { ...one, now };
+      const loaded = await loadResource(dataos, args, commandContext, refSpec);
+      if (isRefusal(loaded)) return loaded;
+      const now = await readRuntime(dataos.api, loaded.ref);
+      return isRefusal(now) ? now : { ...loaded, now };
     },
     answer: ({ ref, live, now }, { node, yaml, details }) => {
       const nodes = now.nodes.filter(({ name }) => node === undefined || name === node);
@@ -55,10 +55,10 @@ export const runtime = withCanonicalRef(
         displayValueAt(mapAt(job, "spec"), "stack"),
         displayValueAt(job, "title"),
         listAt(job, "dependencies")
-          .map((one) => displayValueAt(one))
+          .map((dependency) => displayValueAt(dependency))
           .join(", "),
       ]);
-      const rows = nodes.map((one) => [one.name, one.job, one.pod, one.type, one.containers, one.phase]);
+      const rows = nodes.map((row) => [row.name, row.job, row.pod, row.type, row.containers, row.phase]);
       const summary = `Runtime of the ${formatRefPhrase(ref)}: ${now.status || "it has not run"}`;
       return message(summary, [
         { kind: "heading", text: summary },
@@ -74,7 +74,7 @@ export const runtime = withCanonicalRef(
 );
 
 function runLine({ nodes, started, finished }: Runtime): Piece {
-  const over = nodes.filter(({ phase }) => ["succeeded", "failed"].includes(phase));
+  const ended = nodes.filter(({ phase }) => ["succeeded", "failed"].includes(phase));
   const times = `${started && `, started ${started}`}${finished && `, finished ${finished}`}`;
-  return { kind: "text", text: [`${over.length} of ${counted(nodes.length, "node")} ended${times}`] };
+  return { kind: "text", text: [`${ended.length} of ${counted(nodes.length, "node")} ended${times}`] };
 }

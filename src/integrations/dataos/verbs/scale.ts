@@ -13,18 +13,18 @@ import { system } from "../system.ts";
 import { replicasText } from "../watch.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 
-const wanted = { verb: "scale", only: ["cluster"] };
+const refSpec = { verb: "scale", only: ["cluster"] };
 
 export function replicasParam(summary: string) {
-  const words = { usage: "N", summary, min: 0, max: 100 };
-  return parsedFlag(words, wholeNumber(words));
+  const spec = { usage: "N", summary, min: 0, max: 100 };
+  return parsedFlag(spec, wholeNumber(spec));
 }
 
 /** Pods of a query engine take minutes to start. */
 const verifyWithinMs = 10 * minuteMs;
 
 export const scale = withCanonicalRef(
-  wanted,
+  refSpec,
   system.change({
     name: "dataos scale",
     intent: "scale",
@@ -39,14 +39,14 @@ export const scale = withCanonicalRef(
       currentReplicas: replicasParam("only if it has so many now"),
     },
     isPriced: true,
-    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
-    decide: (one, { replicas: to, currentReplicas: expected }, commandContext, prices) => {
-      const { ref, live } = one;
-      const [what, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, refSpec),
+    decide: (loaded, { replicas: to, currentReplicas: expected }, commandContext, prices) => {
+      const { ref, live } = loaded;
+      const [subject, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
       const detailsHint = `Details: \`/ops dataos details ${flags}\``;
-      if (path === null) return refuse("bad-argument", `${what} has no replicas to set.`, detailsHint);
+      if (path === null) return refuse("bad-argument", `${subject} has no replicas to set.`, detailsHint);
       const now = numberAt(live, 0, ...path);
-      const has = `${what} has ${replicasText(now)}`;
+      const has = `${subject} has ${replicasText(now)}`;
       if (to === undefined)
         return refuse(
           "bad-argument",
@@ -63,7 +63,7 @@ export const scale = withCanonicalRef(
           `${has}, not ${expected}: somebody has changed it.`,
           `To scale it anyway: \`/ops dataos scale ${flags} --replicas ${to}\``,
         );
-      const edit = draftFieldEdit(one, { path, value: to, shown: ["replicas", from, to] });
+      const edit = draftFieldEdit(loaded, { path, value: to, shown: ["replicas", from, to] });
       if (isRefusal(edit)) return edit;
       const back = { ...refArgs(ref), replicas: String(from), currentReplicas: String(to) };
       const crons = scalingCrons(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];

@@ -11,10 +11,10 @@ import { replicasText } from "../watch.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 import { replicasParam } from "./scale.ts";
 
-const wanted = { verb: "scaling", only: ["cluster"] };
+const refSpec = { verb: "scaling", only: ["cluster"] };
 
 export const scaling = withCanonicalRef(
-  wanted,
+  refSpec,
   system.change({
     name: "dataos scaling",
     intent: "scale",
@@ -33,9 +33,9 @@ export const scaling = withCanonicalRef(
       replicas: replicasParam("how many it gets then"),
       remove: onOff("remove this cron"),
     },
-    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
-    decide: (one, { cron, timezone: zone, replicas, remove }, commandContext) => {
-      const { ref, live } = one;
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, refSpec),
+    decide: (loaded, { cron, timezone: zone, replicas, remove }, commandContext) => {
+      const { ref, live } = loaded;
       if (cron === undefined || remove === (replicas !== undefined))
         return refuse(
           "bad-argument",
@@ -52,17 +52,18 @@ export const scaling = withCanonicalRef(
       if (old === undefined && remove)
         return refuse("no-such-target", `${ref.name} has no scaling cron “${cron}”.`, list);
       const timezone = zone ?? cronZone(old ?? all[0]);
-      const made = replicas === undefined ? undefined : { ...mapAt(old), cron, timezone, replicas };
-      const others = old === undefined ? [...all, made] : all.map((entry) => (entry === old ? made : entry));
+      const updated = replicas === undefined ? undefined : { ...mapAt(old), cron, timezone, replicas };
+      const others = old === undefined ? [...all, updated] : all.map((entry) => (entry === old ? updated : entry));
       const crons = others.filter((entry) => entry !== undefined);
       const same =
-        sizeText(old) === sizeText(made)
+        sizeText(old) === sizeText(updated)
           ? alreadySo(commandContext, `${ref.name} has this scaling cron already.`, list)
           : null;
-      const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(made)] as const;
-      const edit = same ?? draftFieldEdit(one, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
+      const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(updated)] as const;
+      const edit =
+        same ?? draftFieldEdit(loaded, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
       if (isRefusal(edit)) return edit;
-      const next = `Next times (${timezone}): ${nextText(made, commandContext.requestedAt)}. The size stays until another cron fires.`;
+      const next = `Next times (${timezone}): ${nextText(updated, commandContext.requestedAt)}. The size stays until another cron fires.`;
       const usual = numberAt(live, 0, ...(replicasPath(live) ?? []));
       const asScale = { verb: "dataos scale", args: { ...refArgs(ref), replicas: String(replicas ?? usual) } };
       return {

@@ -7,10 +7,10 @@ import { displayValueAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, withCanonicalRef } from "./parts.ts";
 
-const wanted = { verb: "schedule", only: ["workflow"] };
+const refSpec = { verb: "schedule", only: ["workflow"] };
 
 export const schedule = withCanonicalRef(
-  wanted,
+  refSpec,
   system.change({
     name: "dataos schedule",
     intent: "apply",
@@ -23,9 +23,9 @@ export const schedule = withCanonicalRef(
       'dataos schedule orders-nightly --cron "30 3 * * *" --timezone Europe/Berlin because the export is late',
     ],
     params: { ...refParams, cron: cronParam, timezone: zoneParam },
-    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
-    decide: (one, args, commandContext) => {
-      const { ref, live } = one;
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, refSpec),
+    decide: (loaded, args, commandContext) => {
+      const { ref, live } = loaded;
       const old = workflowSchedule(live);
       const was = { cron: displayValueAt(old ?? null, "cron"), timezone: displayValueAt(cronZone(old)) };
       const { cron = textAt(old, "cron"), timezone = cronZone(old) } = args;
@@ -40,7 +40,7 @@ export const schedule = withCanonicalRef(
       const same =
         from === to ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, list) : null;
       const value = { ...mapAt(old), cron, timezone };
-      const edit = same ?? draftFieldEdit(one, { path: schedulePath, value, shown: ["schedule", from, to] });
+      const edit = same ?? draftFieldEdit(loaded, { path: schedulePath, value, shown: ["schedule", from, to] });
       if (isRefusal(edit)) return edit;
       const invocation = { verb: "dataos schedule", args: { ...refArgs(ref), ...was } };
       return {

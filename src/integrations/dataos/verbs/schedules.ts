@@ -29,13 +29,13 @@ export const schedules = {
       return isRefusal(clusters) ? clusters : { all: [...workflows, ...clusters], in: ref.workspace, requestedAt };
     },
     answer: ({ all, in: workspace, requestedAt }, _args, on) => {
-      const rows = all.flatMap((one) =>
-        listCrons(one).map(([does, entry]) => [
-          displayValueAt(one, "name"),
+      const rows = all.flatMap((resource) =>
+        listCrons(resource).map(([does, entry]) => [
+          displayValueAt(resource, "name"),
           does,
           displayValueAt(entry, "cron"),
           displayValueAt(cronZone(entry)),
-          /^(paused|suspended)$/.test(runtimeStatus(one)) ? "it is paused" : nextText(entry, requestedAt, 2),
+          /^(paused|suspended)$/.test(runtimeStatus(resource)) ? "it is paused" : nextText(entry, requestedAt, 2),
         ]),
       );
       const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${on.title}`;
@@ -60,7 +60,7 @@ function listCrons(resource: JsonObject): readonly (readonly [does: string, entr
   const restart = { cron: textAt(maintenance, "restartCron"), timezone: cronZone(maintenance) };
   return [
     ...(schedule === undefined ? [] : [["run", schedule] as const]),
-    ...scalingCrons(resource).map((one) => [scalesTo(one), one] as const),
+    ...scalingCrons(resource).map((cron) => [scalesTo(cron), cron] as const),
     ...(restart.cron === "" ? [] : [["restart", restart] as const]),
   ];
 }

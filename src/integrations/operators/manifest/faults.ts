@@ -19,12 +19,12 @@ function pathText(path: Path): string {
   return oneLine(text.slice(1), 200) || "The manifest";
 }
 
-/** null where there are none. */
-export function refusalFor(faults: readonly Fault[], what: string, hint: string): Refusal | null {
+/** Returns null if there are no faults. */
+export function refusalFor(faults: readonly Fault[], heading: string, hint: string): Refusal | null {
   const lines = [...new Set(faults.map(({ path, message }) => `• ${pathText(path)} ${oneLine(message, 250)}.`))];
   if (lines.length === 0) return null;
   const more = lines.length > maxShownFaults ? [`• And ${lines.length - maxShownFaults} more.`] : [];
-  return refuse("bad-argument", [what, ...lines.slice(0, maxShownFaults), ...more].join("\n"), hint);
+  return refuse("bad-argument", [heading, ...lines.slice(0, maxShownFaults), ...more].join("\n"), hint);
 }
 
 /** Matches the end of a name, so that `passwordRef` and `tokenEnv` count as references. A `pageToken` is no secret. */
@@ -43,12 +43,12 @@ export function checkForCredential(value: Json, above: Path = []): Refusal | nul
 
 function* secretPlaces(value: Json, path: Path): Iterable<Path> {
   if (typeof value === "string" && redact(value) !== value) yield path;
-  if (Array.isArray(value)) for (const [index, one] of value.entries()) yield* secretPlaces(one, [...path, index]);
+  if (Array.isArray(value)) for (const [index, item] of value.entries()) yield* secretPlaces(item, [...path, index]);
   if (!isJsonObject(value)) return;
-  for (const [key, one] of Object.entries(value)) {
-    const isWritten = typeof one === "number" || (typeof one === "string" && one !== "");
+  for (const [key, item] of Object.entries(value)) {
+    const isWritten = typeof item === "number" || (typeof item === "string" && item !== "");
     const name = key === "value" ? textAt(value, "name") || textAt(value, "key") : key;
     if ((isWritten && namesSecret(name)) || redact(key) !== key) yield [...path, key];
-    else yield* secretPlaces(one, [...path, key]);
+    else yield* secretPlaces(item, [...path, key]);
   }
 }

@@ -10,7 +10,7 @@ import type { Fault } from "../schema/vet.ts";
 import { loadValidation, nestFaults, refusalFor } from "./faults.ts";
 import { closedSchema, type Form, fixHint, nameSchema, notValid, readManifest } from "./read.ts";
 
-/** No wildcard, and nothing of NATS's own, which begins with `$` or `_`. */
+/** Allows no wildcard, and none of NATS's own subjects, which begin with `$` or `_`. */
 const subject = { type: "string", maxLength: 200, pattern: "^[A-Za-z0-9][\\w-]*(\\.[\\w-]+)*$" };
 
 const typeSchema = closedSchema(["name", "specSchema", "natsApi"], {
@@ -55,7 +55,7 @@ interface Written {
 export interface OperatorManifest {
   /** Its owner is "" where the manifest names none. */
   readonly operator: RegisteredOperator;
-  /** By type. */
+  /** The schemas by type name. */
   readonly schemas: Readonly<Record<string, JsonObject>>;
   readonly notes: readonly string[];
 }
@@ -73,7 +73,7 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   }
   const wrong = refusalFor([...duplicateFaults(found), ...faults], notValid("operator"), fixHint("operator"));
   if (wrong !== null) return wrong;
-  const schemas = Object.fromEntries(found.map((one) => [one.name, one.schema as JsonObject]));
+  const schemas = Object.fromEntries(found.map((type) => [type.name, type.schema as JsonObject]));
   const types = found.map(({ name: type, isRunnable = true, natsApi: { command, query }, schema }) => ({
     name: type,
     isRunnable,
@@ -111,10 +111,10 @@ function duplicateFaults(types: readonly WrittenType[]): readonly Fault[] {
       value: natsApi[way].subject,
     })),
   ]);
-  const again = all.filter(({ value }, index) => all.findIndex((one) => one.value === value) < index);
+  const duplicates = all.filter(({ value }, index) => all.findIndex((other) => other.value === value) < index);
   return nestFaults(
     ["operator", "resources"],
-    again.map(({ path }) => ({ path, message: "is used twice" })),
+    duplicates.map(({ path }) => ({ path, message: "is used twice" })),
   );
 }
 

@@ -45,7 +45,7 @@ export async function readManifest<Content>(
   // A parser's message may quote the line that it stopped at.
   if (isRefusal(documents)) return /password|secret|token|key["']?\s*:/i.test(text) ? unquoted(documents) : documents;
   const [first] = documents;
-  const leak = documents.map(({ content }) => checkForCredential(content)).find((one) => one !== null);
+  const leak = documents.map(({ content }) => checkForCredential(content)).find((refusal) => refusal !== null);
   if (leak !== undefined) return leak;
   if (first === undefined || documents.length > 1) {
     const hint = `Send them one by one, operators first: \`/ops ${type} apply\``;
