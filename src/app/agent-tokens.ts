@@ -9,7 +9,7 @@ import { validateSettings } from "../integrations/oidc/settings.ts";
 import type { AppContext } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 
-export type TokenMeans = Pick<AppContext, "clock" | "log"> & {
+export type TokenDeps = Pick<AppContext, "clock" | "log"> & {
   readonly secrets: Parameters<typeof identitySecrets>[1];
 };
 
@@ -17,7 +17,7 @@ export type TokenMeans = Pick<AppContext, "clock" | "log"> & {
 const warnEveryMs = 60_000;
 
 export function openAgentTokens(
-  { secrets, clock, log }: TokenMeans,
+  { secrets, clock, log }: TokenDeps,
   identity: IdentityConfig,
   oauth: AgentOAuth,
 ): AccessTokens {

@@ -7,7 +7,7 @@ import { hashRecord } from "../audit/chain.ts";
 import { type CheckpointStore, directoryCheckpointStore } from "../audit/checkpoint-store.ts";
 import { Checkpointer } from "../audit/checkpointer.ts";
 import type { Signer } from "../audit/note.ts";
-import { openSigner, setPublicHalfAside } from "../audit/signer.ts";
+import { openSigner, setPublicKeyAside } from "../audit/signer.ts";
 import type { Config } from "../core/config/config.ts";
 import {
   acceptedKeys,
@@ -69,7 +69,7 @@ export async function openAuditLog({
   // Record the restore before anything else.
   await restores.refresh();
   const accepted = acceptedKeys(directory);
-  if (accepted.includes("audit.pem")) setPublicHalfAside(folder, clock.now());
+  if (accepted.includes("audit.pem")) setPublicKeyAside(folder, clock.now());
   const signedBy = await store.settings.get("signing-key-id");
   const signer = openSigner({ folder, random: randomBytes, signedBy: typeof signedBy === "string" ? signedBy : null });
   // Created before anything is recorded, so that a store with records always has all its keys.

@@ -16,7 +16,7 @@ import { identitySecrets } from "./identity.ts";
 import { openConfigured } from "./live.ts";
 import { mustKeepOwnSecrets, secretLookup } from "./own-secrets.ts";
 
-export interface OpenableIn {
+export interface OpenableDeps {
   readonly secrets: Secrets;
   readonly clock: Clock;
   readonly log: Log;
@@ -27,7 +27,7 @@ export interface OpenableIn {
 /** Returns what is missing (a variable, a kubeconfig, a context), or null. Makes no network call. */
 export async function checkOpenable(
   config: Config,
-  { secrets, clock, log, fakes }: OpenableIn,
+  { secrets, clock, log, fakes }: OpenableDeps,
 ): Promise<string | null> {
   try {
     mustKeepOwnSecrets(config, secrets);

@@ -1,7 +1,7 @@
 // Sets up the daily job that prunes old data. At start-up it only finishes an interrupted pruning.
 // There is no command to prune by hand. It would skip the hour after a start in which a wrong clock is noticed.
 import type { Checkpointer } from "../audit/checkpointer.ts";
-import { type NotPruned, type Pruned, Pruner } from "../audit/pruning/pruner.ts";
+import { type NotPruned, Pruner, type PruningResult } from "../audit/pruning/pruner.ts";
 import { noRequest } from "../core/ids.ts";
 import { textAt } from "../core/json/json.ts";
 import type { JobHandler } from "../core/ports/jobs.ts";
@@ -16,7 +16,7 @@ import type { AppContext } from "./base.ts";
 
 export interface Pruning {
   readonly job: JobHandler;
-  previewPruning(): Promise<Pruned | NotPruned>;
+  previewPruning(): Promise<PruningResult | NotPruned>;
 }
 
 export interface OpenPruning {

@@ -11,13 +11,13 @@ import {
   metadataResponse,
   type ProtectedResource,
 } from "../features/agents/protected-resource.ts";
-import type { TokenMeans } from "./agent-tokens.ts";
+import type { TokenDeps } from "./agent-tokens.ts";
 import type { AppContext } from "./base.ts";
 
 const off = plainResponse(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
 
 /** Calls nothing yet. While no `agents` are in force, every answer is 404. */
-export function openResourceServer(base: TokenMeans & Pick<AppContext, "inForce">): ResourceServer {
+export function openResourceServer(base: TokenDeps & Pick<AppContext, "inForce">): ResourceServer {
   let opened: { readonly settings: string; readonly tokens: AccessTokens } | null = null;
   const inForce = (): ProtectedResource | null => {
     const { agents, identity } = base.inForce();
@@ -41,7 +41,7 @@ export function openResourceServer(base: TokenMeans & Pick<AppContext, "inForce"
 }
 
 /** The libraries that check tokens are loaded with the first token. */
-function openTokens(base: TokenMeans, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {
+function openTokens(base: TokenDeps, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {
   let opening: Promise<AccessTokens> | undefined;
   return {
     async check(token) {

@@ -2,7 +2,7 @@
 // The policy is stored as the text that people approved, so an upgrade needs no migration and never looks like a
 // change.
 import { join } from "node:path";
-import { lineIn } from "../audit/acceptance.ts";
+import { readAcceptanceLine } from "../audit/acceptance.ts";
 import { mergeParts, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { completeApprovedParts, isIncomplete, lacksNewlyCovered, newlyCoveredParts } from "../config/earlier-parts.ts";
 import { isConfigErrors, type LoadContext, withPolicy } from "../config/load.ts";
@@ -77,7 +77,8 @@ export const acceptValue = (digest: Digest): string => digest.replace("sha256:",
 export const acceptLine = (digest: Digest): string => `accept ${acceptValue(digest)}`;
 
 /** "" if there is no such file. */
-export const readAcceptFile = (config: Pick<Config, "dataDirectory">): Promise<string> => lineIn(acceptFile(config));
+export const readAcceptFile = (config: Pick<Config, "dataDirectory">): Promise<string> =>
+  readAcceptanceLine(acceptFile(config));
 
 /** Instructions for putting the file in force. */
 export function acceptText({ policy }: Config): string {

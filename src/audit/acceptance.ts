@@ -58,7 +58,7 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
       return `After a restore this is normal, otherwise it may be tampering. Admin: run countersign audit verify. To accept the log as it is, run \`${acceptCommand(`log ${acceptanceValueFor(why)}`)}\``;
     },
     async take(why) {
-      const [line, restore] = [await lineIn(file), waiting()];
+      const [line, restore] = [await readAcceptanceLine(file), waiting()];
       const acceptsRestore = restore !== null && acceptsValue(line, restore.id);
       if (!acceptsRestore && !acceptsValue(line, acceptanceValueFor(why))) return null;
       const aside = await checkpointStore.abandon(clock.now());
@@ -70,7 +70,7 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
     async takeRestore() {
       const restore = waiting();
       if (restore === null) return;
-      const line = await lineIn(file);
+      const line = await readAcceptanceLine(file);
       if (!acceptsValue(line, restore.id) && line !== acceptedWithLog) return;
       await restores?.accept(restore.id, { halts: line.endsWith(" halted") });
       acceptedWithLog = null;
@@ -82,7 +82,7 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
 }
 
 /** Returns "" if there is no such file. */
-export async function lineIn(file: string): Promise<string> {
+export async function readAcceptanceLine(file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
     throw error;

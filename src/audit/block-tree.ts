@@ -12,7 +12,7 @@ const maxOpenBlocks = 4;
 export type ReadLeaves = (first: number, count: number) => Promise<readonly Buffer[]>;
 
 /** Thrown when the store's content differs from what was verified. */
-export class Altered extends Error {
+export class LogAlteredError extends Error {
   override readonly name = "Altered";
 }
 
@@ -81,6 +81,8 @@ export class BlockTree {
     const block = new MerkleTree();
     for (const leaf of await this.#read(first, blockRecords)) block.append(leaf);
     if (block.size === blockRecords && block.root().equals(this.#blocks.leaf(number))) return block;
-    throw new Altered(`one of the entries ${first} to ${first + blockRecords - 1} was changed since it was verified`);
+    throw new LogAlteredError(
+      `one of the entries ${first} to ${first + blockRecords - 1} was changed since it was verified`,
+    );
   }
 }

@@ -37,13 +37,13 @@ const maxUnsavedMs = 300_000;
 /** The pause after each page of the background re-read. It limits that read to a tenth of one core. */
 const restMs = 100;
 
-export interface Signed {
+export interface SignedCheckpoint {
   readonly note: string;
   readonly size: number;
 }
 
 /** A checkpoint and the tree that was verified against it. If the tree is reloaded, it must be compared again. */
-interface VerifiedCheckpoint extends Signed {
+interface VerifiedCheckpoint extends SignedCheckpoint {
   readonly tree: LogTree["tree"];
 }
 
@@ -159,7 +159,7 @@ export class Checkpointer {
   }
 
   /** The newest checkpoint that this process signed or found, with its tree. Proofs are built from these. */
-  async proving(): Promise<{ readonly tree: LogTree["tree"]; readonly signed: Signed } | null> {
+  async proving(): Promise<{ readonly tree: LogTree["tree"]; readonly signed: SignedCheckpoint } | null> {
     await this.check();
     return this.#signed === null ? null : { tree: this.#signed.tree, signed: this.#signed };
   }

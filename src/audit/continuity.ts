@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { Json } from "../core/json/json.ts";
 import type { LogLoss } from "../core/records/store-restore.ts";
-import { Altered } from "./block-tree.ts";
+import { LogAlteredError } from "./block-tree.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import type { LogTree } from "./log-tree.ts";
 import { openNote, type Signer } from "./note.ts";
@@ -58,7 +58,7 @@ export async function findCheckpoint({
   }
   const why = await describeFork(tree, opened.checkpoint);
   if (why === null) return opened.checkpoint;
-  if (why instanceof Altered) return { kind: "altered", why: why.message };
+  if (why instanceof LogAlteredError) return { kind: "altered", why: why.message };
   if ((keyId === null && isRestoring !== true) || tree.size === 0) return { kind: "another", why };
   return { kind: "forked", why, loss: toLoss(why, note, opened.checkpoint.size) };
 }
@@ -75,14 +75,14 @@ export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is 
   return found !== null && "why" in found;
 }
 
-async function describeFork(tree: LogTree["tree"], checkpoint: Checkpoint): Promise<string | Altered | null> {
+async function describeFork(tree: LogTree["tree"], checkpoint: Checkpoint): Promise<string | LogAlteredError | null> {
   if (checkpoint.size > tree.size)
     return `the audit log is shorter than its last signed checkpoint (${checkpoint.size} entries)`;
   try {
     if ((await tree.rootAt(checkpoint.size)).equals(checkpoint.root)) return null;
     return `the first ${checkpoint.size} entries of the audit log differ from those in its last signed checkpoint`;
   } catch (error) {
-    if (error instanceof Altered) return error;
+    if (error instanceof LogAlteredError) return error;
     throw error;
   }
 }

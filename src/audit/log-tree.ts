@@ -2,7 +2,7 @@
 
 import type { Store, StoredLine } from "../core/ports/store.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
-import { Altered, BlockTree, blockRecords, type ReadLeaves } from "./block-tree.ts";
+import { BlockTree, blockRecords, LogAlteredError, type ReadLeaves } from "./block-tree.ts";
 import { type CachedTree, treeSize } from "./cached-tree.ts";
 import { chainStart } from "./chain.ts";
 import { firstPosition, type LogPosition, parseEntry, positionAfter, prunedLeaf } from "./entry.ts";
@@ -147,7 +147,7 @@ export class LogTree {
     try {
       return (await this.#coverage.read(record))?.why ?? null;
     } catch (error) {
-      if (error instanceof Altered) return error.message;
+      if (error instanceof LogAlteredError) return error.message;
       throw error;
     }
   }

@@ -18,7 +18,7 @@ interface ProvedRecord {
   readonly proof: string;
 }
 
-export type Proved =
+export type ProveResult =
   | {
       readonly kind: "proved";
       readonly records: readonly ProvedRecord[];
@@ -33,7 +33,7 @@ export async function proveRequest(input: {
   readonly lines: Lines;
   readonly checkpoints: readonly string[];
   readonly verifier: Verifier;
-}): Promise<Proved> {
+}): Promise<ProveResult> {
   const newest = largestCheckpoint(input.checkpoints, input.verifier);
   if (newest === null) return { kind: "refused", why: "no checkpoint of this log is signed with this key" };
   const tree = new MerkleTree();

@@ -36,7 +36,7 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
 }
 
 /** Used when the private key is permanently lost. The public key still verifies old signatures, so it is renamed and kept. */
-export function setPublicHalfAside(folder: string, now: number): void {
+export function setPublicKeyAside(folder: string, now: number): void {
   const { secret, open } = filesIn(folder);
   if (existsSync(secret) || !existsSync(open)) return;
   renameSync(open, `${open}.until-${new Date(now).toISOString().replaceAll(":", "-")}`);

@@ -6,13 +6,13 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-export interface Taken {
+export interface TakenOption {
   readonly value: string | undefined;
   readonly rest: readonly string[];
 }
 
 /** Removes `--name VALUE` or `--name=VALUE`. Throws a usage error if the value is missing, or there are two files. */
-export function takeOption(argv: readonly string[], ...names: readonly string[]): Taken {
+export function takeOption(argv: readonly string[], ...names: readonly string[]): TakenOption {
   const rest: string[] = [];
   const values: string[] = [];
   for (let at = 0; at < argv.length; at += 1) {

@@ -60,7 +60,7 @@ import { checkWatches, checkWatchRules } from "./doctor/watches.ts";
 import { checkWebhook } from "./doctor/webhook.ts";
 import { checkCards, checkPlan, checkUploads } from "./doctor/workspace.ts";
 import { openLog } from "./log.ts";
-import { configFile, given, readConfigFile } from "./settings.ts";
+import { configFile, nonEmpty, readConfigFile } from "./settings.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
 export const doctor: CliRun = async (argv, inherited) => {
@@ -169,7 +169,7 @@ async function trySlackToken(
   env: NodeJS.ProcessEnv,
 ): Promise<SlackProbeResult | null> {
   if (token === undefined || token === "") return null;
-  return probeSlack(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock });
+  return probeSlack(method, { token, apiUrl: nonEmpty(env.SLACK_API_URL), clock: systemClock });
 }
 
 const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPart[]])[] = [
@@ -322,7 +322,7 @@ const slackTimeoutMs = 60_000;
 async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.ProcessEnv): Promise<Slack> {
   if (!auth.ok) return { auth, open: null };
   const log = openLog("silent");
-  const apiUrl = given(env.SLACK_API_URL);
+  const apiUrl = nonEmpty(env.SLACK_API_URL);
   const clients = makeClients({ botToken: env.SLACK_BOT_TOKEN ?? "", ...(apiUrl === null ? {} : { apiUrl }), log });
   const home = await fetchWorkspace(clients.lookup);
   // Each group and channel is checked separately, and many of them at once.

@@ -32,7 +32,7 @@ import { takeRotatedSecrets } from "./init/rotate.ts";
 import type { Run } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
-import { firstCommand, ownCommand, rbacSteps, startSteps, type Written } from "./init/steps.ts";
+import { firstCommand, type InitResult, ownCommand, rbacSteps, startSteps } from "./init/steps.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
@@ -252,7 +252,7 @@ function refuseLostSecrets({ values }: Draft, envText: string): void {
 }
 
 /** If the bot runs on this machine, `doctor` can check its rights, so this waits until they are applied. */
-async function finish(questions: Questions, written: Written, env: NodeJS.ProcessEnv): Promise<number> {
+async function finish(questions: Questions, written: InitResult, env: NodeJS.ProcessEnv): Promise<number> {
   const { draft } = written;
   const isLocal = draft.values === null;
   let rbac = rbacSteps(written);

@@ -18,8 +18,8 @@ import { inspectDatabase } from "../store/postgres/inspect.ts";
 import { replaceStoreOn } from "../store/postgres/replace.ts";
 import { lockDirectory } from "../store/serve.ts";
 import { UsageError } from "./args.ts";
-import { BackupCheck, type Checked } from "./backup/check.ts";
-import { addCheckpoints, checkpointCursor, claimedSize, lacks } from "./backup/checkpoints.ts";
+import { BackupCheck, type CheckedBackup } from "./backup/check.ts";
+import { addCheckpoints, checkpointCursor, claimedSize, lacksCheckpoint } from "./backup/checkpoints.ts";
 import { requireOwnBackup } from "./backup/foreign.ts";
 import { openRereadable, type Rereadable } from "./backup/input.ts";
 import { keyProblems } from "./backup/keys.ts";
@@ -125,7 +125,7 @@ async function restoreCheckpoints(directory: string, comparison: Comparison, inp
 }
 
 interface Comparison {
-  readonly checked: Checked;
+  readonly checked: CheckedBackup;
   /** An existing checkpoint covers other entries than the backup's, or is signed with another key. */
   readonly conflicts: boolean;
   /** The backup has a checkpoint that the directory lacks. */
@@ -140,10 +140,10 @@ async function checkAndCompare({ header, items }: Backup, directory: string): Pr
   const signed = claimedSize((await directoryCheckpointStore(directory).latest()) ?? "");
   const existing = await checkpointCursor(directory);
   let conflicts = false;
-  let isLacking = lacks(directory, header.checkpoint);
+  let isLacking = lacksCheckpoint(directory, header.checkpoint);
   for await (const item of items) {
     await check.take(item);
-    if (item.kind === "checkpoint") isLacking ||= lacks(directory, item.note);
+    if (item.kind === "checkpoint") isLacking ||= lacksCheckpoint(directory, item.note);
     while (!conflicts && existing.isDue(check.entries)) conflicts = !check.matches(await existing.take());
   }
   return { checked: check.end(), conflicts, isLacking, signed };

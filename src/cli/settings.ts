@@ -79,16 +79,16 @@ export function readSecrets(env: NodeJS.ProcessEnv): Secrets {
     throw new Error("SLACK_BOT_TOKEN is not set. Set it to the Bot User OAuth Token of your Slack app (xoxb-…).");
   return {
     botToken,
-    appToken: given(env.SLACK_APP_TOKEN),
-    signingSecret: given(env.SLACK_SIGNING_SECRET),
-    apiUrl: given(env.SLACK_API_URL),
+    appToken: nonEmpty(env.SLACK_APP_TOKEN),
+    signingSecret: nonEmpty(env.SLACK_SIGNING_SECRET),
+    apiUrl: nonEmpty(env.SLACK_API_URL),
     named: (name) => env[name],
   };
 }
 
 /** Returns null if the store is a file in the data directory. Throws if the configuration needs a database and none is set. */
 export function readDatabaseUrl(env: NodeJS.ProcessEnv, { urlEnv, isWanted }: Config["database"]): string | null {
-  const url = given(env[urlEnv]);
+  const url = nonEmpty(env[urlEnv]);
   if (url === null && isWanted)
     throw new Error(
       `${urlEnv} is not set. Set it to the address of your database (postgres://…), or remove the section “database” to use a file in the data directory.`,
@@ -97,6 +97,6 @@ export function readDatabaseUrl(env: NodeJS.ProcessEnv, { urlEnv, isWanted }: Co
 }
 
 /** An empty variable counts as not set. */
-export function given(value: string | undefined): string | null {
+export function nonEmpty(value: string | undefined): string | null {
   return value === undefined || value === "" ? null : value;
 }

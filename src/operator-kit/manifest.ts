@@ -16,7 +16,7 @@ export function natsApiOf(operator: string, type: string) {
 
 type OperatorType = Pick<Operator, "type" | "specSchema">;
 
-export interface Described {
+export interface OperatorDescription {
   readonly name: string;
   readonly description?: string;
   /** One for each type of resource. */
@@ -24,7 +24,7 @@ export interface Described {
 }
 
 /** Throws an error that says which name is wrong. */
-export function checkNames({ name, operators }: Described): void {
+export function checkNames({ name, operators }: OperatorDescription): void {
   const types = operators.map(({ type }) => type);
   const wrong = [name, ...types].find((candidate): boolean => !isName(candidate));
   if (wrong !== undefined)
@@ -36,7 +36,7 @@ export function checkNames({ name, operators }: Described): void {
 }
 
 /** Builds the manifest to pass to `/ops apply`, as JSON or YAML. */
-export function manifestOf(options: Described): JsonObject {
+export function manifestOf(options: OperatorDescription): JsonObject {
   checkNames(options);
   const { name, description, operators } = options;
   const resources = operators.map(({ type, specSchema }) => ({

@@ -19,7 +19,7 @@ export interface Served {
   stop(): Promise<void>;
 }
 
-export interface ServedOn {
+export interface ServeOnOptions {
   readonly name: string;
   readonly operators: readonly Operator[];
   readonly broker: Broker;
@@ -32,7 +32,7 @@ const reconnectMs = 1_000;
 const limits = { maxMessages: 10_000, duplicateWindowMs: 120_000 };
 
 /** Rejects if the broker can't be used at the start. After that it waits for the broker to return. */
-export async function serveOn(options: ServedOn): Promise<Served> {
+export async function serveOn(options: ServeOnOptions): Promise<Served> {
   checkNames(options);
   const { name, broker, clock, log } = options;
   const { command, query } = natsApiOf(name, "*");

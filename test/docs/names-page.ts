@@ -1,7 +1,7 @@
 // Writes the table of verbs by kind into the page on names. The rest of that page is written by hand.
 import { readFileSync } from "node:fs";
 import { verbs } from "../../src/commands/index.ts";
-import { kindTitles, type VerbChoice, waysByVerb } from "../../src/features/guessing/names/by-kind.ts";
+import { choicesByVerb, kindTitles, type VerbChoice } from "../../src/features/guessing/names/by-kind.ts";
 
 export const namesFile = "docs/use/names.md";
 const head = "| you type | for a | it runs |\n|---|---|---|\n";
@@ -14,7 +14,7 @@ function commandOf(typed: string, { verb, adds, needs, of, isSame }: VerbChoice)
 }
 
 export function namesPage(): string {
-  const rows = [...waysByVerb].flatMap(([typed, ways]) =>
+  const rows = [...choicesByVerb].flatMap(([typed, ways]) =>
     ways.map((way, index) => {
       const kinds = way.kinds.map((kind) => kindTitles[kind]).join(", ");
       return `|${index === 0 ? ` \`${typed}\`` : ""} | ${kinds} | ${commandOf(typed, way)} |\n`;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
-import { waysByVerb } from "../../src/features/guessing/names/by-kind.ts";
+import { choicesByVerb } from "../../src/features/guessing/names/by-kind.ts";
 import { approve, cardOf, messageText, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { entryPoints } from "../support/entry-points.ts";
 import { declareIncident, waitForEphemeral, waitForPost } from "../support/incidents.ts";
@@ -168,7 +168,7 @@ test("Guarantee (policy): the policy and the audit log see the verb that really 
 });
 
 test("Guarantee (input): stop never scales or deletes, and never acts without a button", async () => {
-  const ways = waysByVerb.get("stop") ?? [];
+  const ways = choicesByVerb.get("stop") ?? [];
   assert.deepEqual(
     ways.filter(({ verb, isSame }) => isSame || /scale|resize|delete|kill|drain/.test(verb)),
     [],

@@ -15,7 +15,7 @@ export interface OperationsListener {
   close(): Promise<void>;
 }
 
-export interface ListenFor {
+export interface ListenOptions {
   readonly host: string;
   readonly port: number;
   readonly answers: Answers;
@@ -29,7 +29,7 @@ export interface ListenFor {
 }
 
 /** Resolves when it listens or has failed to. After a failure the bot runs without it, and logs that. */
-export async function listenForOperations(options: ListenFor): Promise<OperationsListener> {
+export async function listenForOperations(options: ListenOptions): Promise<OperationsListener> {
   const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = options;
   const heartbeat = startHeartbeat();
   const paths = Object.keys(answers);

@@ -10,7 +10,7 @@ import { buildExcerpt, bundleManifest, derivedFiles } from "./contents.ts";
 import { type EvidencePeriod, isInPeriod } from "./tables.ts";
 import { buildZip } from "./zip.ts";
 
-export interface BundleWanted extends EvidencePeriod {
+export interface BundleOptions extends EvidencePeriod {
   readonly control: string;
   /** Read twice, so that only the period stays in memory. */
   readonly lines: () => Lines;
@@ -23,7 +23,7 @@ const leafBytes = 32;
 const checkpointSize = (track: string): number => Number(track.split("\n")[1]);
 
 /** Returns the bundle, or the reason why none can be made. */
-export async function makeBundle(options: BundleWanted): Promise<Buffer | string> {
+export async function makeBundle(options: BundleOptions): Promise<Buffer | string> {
   const { control, from, until, checkpoints, signer } = options;
   const [checkpoint = ""] = checkpoints.toSorted((a, b) => checkpointSize(b) - checkpointSize(a));
   const size = checkpointSize(checkpoint);
@@ -53,7 +53,7 @@ export async function makeBundle(options: BundleWanted): Promise<Buffer | string
 }
 
 /** Verifies the log, and finds the period's boundaries and requests in the same pass. */
-async function scanLog(options: BundleWanted, size: number) {
+async function scanLog(options: BundleOptions, size: number) {
   const requests = new Set<string>();
   const parents = new Map<string, string>();
   const edges = { first: 0, last: size, hasBegun: false };

@@ -7,7 +7,7 @@ import type { Log } from "../../core/ports/log.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { Altered } from "../block-tree.ts";
+import { LogAlteredError } from "../block-tree.ts";
 import type { Checkpointer } from "../checkpointer.ts";
 import type { Signer } from "../note.ts";
 import { leafHash } from "../tree.ts";
@@ -35,7 +35,7 @@ export interface PrunerSettings {
   readonly checkChangesAllowed: () => Promise<Refusal | null>;
 }
 
-export interface Pruned {
+export interface PruningResult {
   readonly kind: "pruned";
   readonly records: number;
   readonly requests: number;
@@ -60,7 +60,7 @@ export class Pruner {
   }
 
   /** Counts what would be pruned now; changes nothing. */
-  async previewPruning(): Promise<Pruned | NotPruned> {
+  async previewPruning(): Promise<PruningResult | NotPruned> {
     const context = await this.#choosing();
     if ("kind" in context) return context;
     let counts = nothing;
@@ -84,11 +84,11 @@ export class Pruner {
    * Finishes earlier prunings, then prunes what is old enough. Idempotent. An altered record or an unwritable archive
    * is logged in the audit log. Throws if the store or the checkpoint is unavailable, so that it is retried.
    */
-  async prune(signal: AbortSignal): Promise<Pruned | NotPruned> {
+  async prune(signal: AbortSignal): Promise<PruningResult | NotPruned> {
     return (await this.finish(signal)) ?? (await this.#saying(() => this.#begin(signal)));
   }
 
-  async #begin(signal: AbortSignal): Promise<Pruned | NotPruned> {
+  async #begin(signal: AbortSignal): Promise<PruningResult | NotPruned> {
     const context = await this.#choosing();
     if ("kind" in context) return context;
     let counts = nothing;
@@ -175,7 +175,7 @@ export class Pruner {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof Altered) && !(error instanceof ArchiveUnwritable)) throw error;
+      if (!(error instanceof LogAlteredError) && !(error instanceof ArchiveUnwritable)) throw error;
       const why = `${error.message.slice(0, 1).toUpperCase()}${error.message.slice(1)}.`;
       if (why !== this.#said) await store.transact((tx) => append(tx, buildEvent({ says: why }, "failed")));
       this.#said = why;
@@ -198,7 +198,7 @@ export class Pruner {
     if (pruning !== null && "key" in pruning && pruning.key !== `${signer.name}+${signer.id}`)
       return this.#giveUp(seq, pruning.key);
     if (record === undefined || pruning === null || "wrong" in pruning || !isSignedBy(record, signer))
-      throw new Altered(`record ${seq} is no pruning that this key signed: no word goes under it`);
+      throw new LogAlteredError(`record ${seq} is no pruning that this key signed: no word goes under it`);
     const { spans, requests, othersBefore } = pruning;
     if (!(await remove({ store, tree: proving.tree, record, spans, requests, othersBefore, signal }))) return;
     await store.overwrite();
@@ -214,7 +214,7 @@ export class Pruner {
   }
 }
 
-type PruningCounts = Omit<Pruned, "under">;
+type PruningCounts = Omit<PruningResult, "under">;
 
 const nothing: PruningCounts = { kind: "pruned", records: 0, requests: 0, others: 0 };
 

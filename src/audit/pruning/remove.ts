@@ -8,7 +8,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { prunedLine, prunedSeq } from "../entry.ts";
-import { mustBeLeaf } from "./select.ts";
+import { verifyLeaf } from "./select.ts";
 import { numbersIn, type Span } from "./spans.ts";
 
 /** Rows per transaction, so that other writers never wait long. */
@@ -55,7 +55,7 @@ async function removeRecords({ store, tree }: Removal, numbers: readonly number[
     after = stored.at(-1)?.seq ?? last;
   }
   const pruned: StoredLine[] = [];
-  for (const line of lines) pruned.push({ seq: line.seq, line: prunedLine(line.seq, await mustBeLeaf(tree, line)) });
+  for (const line of lines) pruned.push({ seq: line.seq, line: prunedLine(line.seq, await verifyLeaf(tree, line)) });
   if (pruned.length > 0) await store.transact((tx) => tx.audit.prune(pruned));
 }
 

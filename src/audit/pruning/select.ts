@@ -5,7 +5,7 @@ import type { Leftovers, OldRequest } from "../../core/ports/pruning.ts";
 import type { Store, StoredLine } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
-import { Altered, type BlockTree } from "../block-tree.ts";
+import { type BlockTree, LogAlteredError } from "../block-tree.ts";
 import { prunedSeq } from "../entry.ts";
 import { leafHash } from "../tree.ts";
 import { type InUse, isEverPrunable, mayPruneRecord, mayPruneRequest } from "./choose.ts";
@@ -144,13 +144,13 @@ async function selectPrunable(
   );
   const requests = await store.requests.unpruned([...new Set(requestIds)]);
   const chosen = whole.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
-  for (const { stored } of chosen) await mustBeLeaf(tree, stored);
+  for (const { stored } of chosen) await verifyLeaf(tree, stored);
   return chosen.map(({ stored }) => stored);
 }
 
 /** Throws `LogAlteredError` if the line differs from the tree, which was verified against the external checkpoint. */
-export async function mustBeLeaf(tree: BlockTree, { seq, line }: StoredLine): Promise<Buffer> {
+export async function verifyLeaf(tree: BlockTree, { seq, line }: StoredLine): Promise<Buffer> {
   const leaf = leafHash(line);
   if (leaf.equals(await tree.leafAt(seq))) return leaf;
-  throw new Altered(`entry ${seq} was changed since it was verified: nothing was pruned`);
+  throw new LogAlteredError(`entry ${seq} was changed since it was verified: nothing was pruned`);
 }

@@ -73,7 +73,7 @@ export function collectNames(records: readonly AuditRecord[]): ReadonlySet<strin
 }
 
 /** Whether one of the names matches this word. A star matches any text. */
-export function isAbout(names: ReadonlySet<string>, word: string): boolean {
+export function matchesAnyName(names: ReadonlySet<string>, word: string): boolean {
   const lowerCased = word.toLowerCase();
   const spellings = [lowerCased, expandShortKind(lowerCased)];
   return spellings.some(

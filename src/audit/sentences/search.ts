@@ -8,7 +8,7 @@ import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "
 import { nearest } from "../../core/text/nearest.ts";
 import { type AuditActivity, activityClause, isActivity } from "./activity.ts";
 import { lowerFirst, Names, say } from "./phrases.ts";
-import { collectNames, isAbout, resultKeywords } from "./search-names.ts";
+import { collectNames, matchesAnyName, resultKeywords } from "./search-names.ts";
 import { renderClause, sentence } from "./sentence.ts";
 
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
@@ -162,7 +162,7 @@ class Search {
   #keep(first: AuditRecord, records: readonly AuditRecord[]): void {
     const names = collectNames(records);
     for (const name of names) this.#known.add(name);
-    if (!this.#wanted.names.every((word) => isAbout(names, word))) return;
+    if (!this.#wanted.names.every((word) => matchesAnyName(names, word))) return;
     this.#found.push({ at: first.at, request: first.request, records });
   }
 
@@ -182,7 +182,7 @@ class Search {
     if (without.length > 0)
       return { kind: "nothing", message: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
     const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
-    const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || isAbout(this.#known, word);
+    const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || matchesAnyName(this.#known, word);
     const unknown = names.filter((word) => !isKnown(word));
     const near = unknown.flatMap((word) => nearest(word, [...this.#known, ...resultKeywords, "verify"], 2));
     const [word] = unknown;

@@ -15,7 +15,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { keysToAccept } from "../doctor/keys.ts";
-import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
 
 export async function acceptKeys(
   context: AcceptContext,
@@ -33,7 +33,7 @@ export async function acceptKeys(
   const aside = replaces ? names.flatMap((name) => setAside(join(dataDirectory, "keys", name))) : [];
   const oldKeysText = aside.length === 0 ? "" : `\nThe old keys are now ${aside.join(", ")}. Older backups need them.`;
   const next = names.includes("audit.pem") ? `\nNext, accept the log: ${acceptCommand("")}` : "";
-  return take(context, {
+  return submitAcceptance(context, {
     file: acceptKeysFile(dataDirectory),
     line: acceptKeysLine(names),
     // Opening the store creates the keys and records that.

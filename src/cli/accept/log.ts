@@ -11,7 +11,7 @@ import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { policyDifferences } from "./settings.ts";
 import { compareStoredLog } from "./stored-log.ts";
-import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
 
 export interface LogState {
   /** The restore that is waiting to be accepted. */
@@ -100,7 +100,7 @@ async function takeLog(
   { line, accepted }: { readonly line: string; readonly accepted: string },
 ): Promise<Answer> {
   if (state.mismatch !== null && state.mismatch.kind !== "forked") return notWaiting(formatLogState(state));
-  return take(context, {
+  return submitAcceptance(context, {
     file: acceptLogFile(context.config),
     line,
     accepted,

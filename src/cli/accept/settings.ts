@@ -20,7 +20,7 @@ import { parseIdentities, type ReplacedCluster } from "../../core/records/cluste
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
-import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
 
 const later = "It takes effect, and is recorded, when the bot starts again. Restart the bot.";
 
@@ -44,7 +44,7 @@ export async function acceptPolicy(context: AcceptContext, input: string): Promi
   if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
   const other = await checkNonePending(context, "policy");
   if (other !== null) return other;
-  return take(context, {
+  return submitAcceptance(context, {
     file: acceptFile(config),
     line: acceptLine(digest),
     accepted: `Accepted the configuration file, without approval. It differed: ${differences.join("; ")}.`,
@@ -77,7 +77,7 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
   const other = await checkNonePending(context, `cluster ${cluster}`);
   if (other !== null) return other;
   const file = acceptFile(config);
-  return take(context, {
+  return submitAcceptance(context, {
     file,
     line: `accept cluster ${cluster} ${uid}`,
     accepted: `Accepted the cluster with the uid ${uid} as ${cluster}, without approval.`,

@@ -35,7 +35,7 @@ export const notWaiting = (message: string): Answer => ({
   hint: `To see what waits: ${acceptCommand("")}`,
 });
 
-export interface Taking {
+export interface AcceptRequest {
   readonly file: string;
   readonly line: string;
   /** Applies the file if no bot is running. */
@@ -45,7 +45,10 @@ export interface Taking {
   readonly later: string;
 }
 
-export async function take(context: AcceptContext, { file, line, apply, accepted, later }: Taking): Promise<Answer> {
+export async function submitAcceptance(
+  context: AcceptContext,
+  { file, line, apply, accepted, later }: AcceptRequest,
+): Promise<Answer> {
   await writeAcceptFile(file, line);
   if (context.bot !== null || context.isStarting) {
     // Accepted settings can restart the bot before it answers. Whether the file still exists shows the result.

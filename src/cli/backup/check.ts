@@ -7,7 +7,7 @@ import { Walk } from "../../audit/verify.ts";
 import { type Backup, type BackupRefused, damaged, type Header, type Item } from "../../store/backup/format.ts";
 import type { Row } from "../../store/worker-messages.ts";
 
-export interface Checked {
+export interface CheckedBackup {
   readonly header: Header;
   readonly verifier: Verifier;
   readonly logId: string;
@@ -71,7 +71,7 @@ export class BackupCheck {
     else if (item.table.name === "settings") this.#settings.set(String(item.row.name), String(item.row.value));
   }
 
-  end(): Checked {
+  end(): CheckedBackup {
     const verdict = this.#walk.end();
     if (!verdict.ok) throw this.#refusal(verdict.message);
     const header = this.#header;
@@ -88,7 +88,7 @@ export class BackupCheck {
   }
 }
 
-export async function checkBackup({ header, items }: Backup): Promise<Checked> {
+export async function checkBackup({ header, items }: Backup): Promise<CheckedBackup> {
   const check = new BackupCheck(header);
   for await (const item of items) await check.take(item);
   return check.end();

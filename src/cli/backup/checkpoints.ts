@@ -33,7 +33,7 @@ export async function checkpointCursor(directory: string): Promise<CheckpointCur
   };
 }
 
-export const lacks = (directory: string, note: string): boolean =>
+export const lacksCheckpoint = (directory: string, note: string): boolean =>
   !existsSync(checkpointFile(directory, claimedSize(note)));
 
 /** Adds the checkpoints of a verified backup, and returns how many it added. It never replaces a file. */
@@ -45,7 +45,7 @@ export async function addCheckpoints(directory: string, { header, items }: Backu
 }
 
 function add(directory: string, note: string): 0 | 1 {
-  if (!lacks(directory, note)) return 0;
+  if (!lacksCheckpoint(directory, note)) return 0;
   const file = checkpointFile(directory, claimedSize(note));
   mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
   readOrCreateFile(file, { mode: 0o644, make: () => note });

@@ -6,14 +6,14 @@ import { parseVkey } from "../../audit/note.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { storedFirstLine, storedSetting } from "../../store/offline.ts";
 import { storedFirstLineOn, storedSettingOn } from "../../store/postgres/offline.ts";
-import { type Checked, parseLogId } from "./check.ts";
+import { type CheckedBackup, parseLogId } from "./check.ts";
 import { describeStore, type Installation } from "./take.ts";
 
 /**
  * A bot that started on a lost volume has made a store and keys of its own, and signed nothing. So a store counts only
  * if it has signed, and keys count only where there are no checkpoints.
  */
-export async function requireOwnBackup(installation: Installation, { verifier, logId }: Checked): Promise<void> {
+export async function requireOwnBackup(installation: Installation, { verifier, logId }: CheckedBackup): Promise<void> {
   const { dataDirectory, audit } = installation.config;
   const keyId = `${verifier.name}+${verifier.id}`;
   const store = await identityOfStore(installation);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type KeyName, keyNames, lostText, missingKeys } from "../../core/files/lost-keys.ts";
 import { fingerprintOf } from "../../store/key-fingerprint.ts";
 import { readKey } from "../../store/keys.ts";
-import type { Checked } from "./check.ts";
+import type { CheckedBackup } from "./check.ts";
 
 export const keysSecretName = "countersign-keys";
 export const savedKeyFiles: readonly string[] = [...keyNames, "audit.vkey"];
@@ -30,7 +30,7 @@ export interface KeyProblems {
   readonly different: readonly KeyName[];
 }
 
-export function keyProblems(directory: string, { verifier, settings }: Checked): KeyProblems {
+export function keyProblems(directory: string, { verifier, settings }: CheckedBackup): KeyProblems {
   const missing = missingKeys(directory, keyNames);
   const [key, fingerprint] = [readKey(directory, "requests.key"), settings.get("requests-key")];
   const fits: Readonly<Record<KeyName, boolean>> = {

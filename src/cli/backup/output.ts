@@ -6,13 +6,13 @@ import { dirname, join } from "node:path";
 import { flushToDisk } from "../../core/files/flush.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { readBackup } from "../../store/backup/read.ts";
-import type { Checked } from "./check.ts";
+import type { CheckedBackup } from "./check.ts";
 import type { WriteBytes } from "./take.ts";
 
-type TakeBackup = (write: WriteBytes) => Promise<Checked>;
+type TakeBackup = (write: WriteBytes) => Promise<CheckedBackup>;
 
-export interface Written {
-  readonly checked: Checked;
+export interface WrittenBackup {
+  readonly checked: CheckedBackup;
   readonly file: string;
 }
 
@@ -33,7 +33,7 @@ export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<B
     });
 }
 
-export async function toFile(file: string, take: TakeBackup): Promise<Written> {
+export async function toFile(file: string, take: TakeBackup): Promise<WrittenBackup> {
   if (!existsSync(dirname(file)))
     throw new BackupRefused(`The directory ${dirname(file)} does not exist.`, "Create it, or use --to-directory DIR.");
   if (!(await mayReplace(file)))
@@ -51,7 +51,7 @@ async function mayReplace(file: string): Promise<boolean> {
   return isBackup || existing.size === 0;
 }
 
-export async function toDirectory(directory: string, take: TakeBackup): Promise<Written> {
+export async function toDirectory(directory: string, take: TakeBackup): Promise<WrittenBackup> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   return writeViaDraft(directory, take, (checked) => {
     const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
@@ -59,13 +59,13 @@ export async function toDirectory(directory: string, take: TakeBackup): Promise<
   });
 }
 
-const fileSuffix = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
+const fileSuffix = ({ logId }: CheckedBackup): string => `-${logId.slice(0, 8)}.backup`;
 
 /**
  * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
  * log, so it never deletes the backups that are needed then.
  */
-export async function keepNewest({ checked, file }: Written, keep: number): Promise<readonly string[]> {
+export async function keepNewest({ checked, file }: WrittenBackup, keep: number): Promise<readonly string[]> {
   const directory = dirname(file);
   const others = (await readdir(directory))
     .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(fileSuffix(checked)))
@@ -82,8 +82,8 @@ export async function keepNewest({ checked, file }: Written, keep: number): Prom
 async function writeViaDraft(
   directory: string,
   take: TakeBackup,
-  nameOf: (checked: Checked) => string,
-): Promise<Written> {
+  nameOf: (checked: CheckedBackup) => string,
+): Promise<WrittenBackup> {
   await removeStaleDrafts(directory);
   const draft = join(directory, `.countersign-${randomBytes(6).toString("hex")}.partial`);
   try {

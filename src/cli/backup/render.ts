@@ -4,10 +4,10 @@ import { type KeyName, keyNames } from "../../core/files/lost-keys.ts";
 import { counted } from "../../core/text/plural.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { problem } from "../output.ts";
-import type { Checked } from "./check.ts";
+import type { CheckedBackup } from "./check.ts";
 import type { KeyProblems } from "./keys.ts";
 
-export function contentsText({ header, verifier, checkpoints, settings }: Checked): string {
+export function contentsText({ header, verifier, checkpoints, settings }: CheckedBackup): string {
   return `  taken      ${new Date(header.takenAt).toISOString()} by Countersign ${header.program}
   audit log  ${counted(header.entries, "entry", "entries")} and ${counted(checkpoints, "checkpoint", "checkpoints")}, verified
   key        ${verifier.name}+${verifier.id}

@@ -16,7 +16,7 @@ import { storedHeadOn } from "../../store/postgres/offline.ts";
 import { withSnapshotOn } from "../../store/postgres/snapshot.ts";
 import { checkStore } from "../audit.ts";
 import type { NamedDatabase } from "../database.ts";
-import { BackupCheck, type Checked } from "./check.ts";
+import { BackupCheck, type CheckedBackup } from "./check.ts";
 import { checkpointCursor, claimedSize } from "./checkpoints.ts";
 
 export interface Installation {
@@ -37,7 +37,7 @@ const unverified = (why: string): BackupRefused =>
     `For the details: countersign audit verify. After a restore, accept it first: ${acceptCommand("")}`,
   );
 
-export async function takeBackup(installation: Installation, write: WriteBytes): Promise<Checked> {
+export async function takeBackup(installation: Installation, write: WriteBytes): Promise<CheckedBackup> {
   const { config, database } = installation;
   await requireStore(installation);
   const key = await readPublicKey(config.dataDirectory);
@@ -45,7 +45,7 @@ export async function takeBackup(installation: Installation, write: WriteBytes):
   const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
   // The snapshot must hold everything that was signed before it. A later signature may cover more than it holds.
   const before = await checkpoints.latest();
-  const work = async (snapshot: Snapshot): Promise<Checked> => {
+  const work = async (snapshot: Snapshot): Promise<CheckedBackup> => {
     const { size: entries, hash: head } = snapshot.head;
     const takenAt = systemClock.now();
     const after = await checkpoints.latest();

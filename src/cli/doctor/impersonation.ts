@@ -10,7 +10,7 @@ import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import type { Rights } from "../rbac/options.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { applyRbac, briefly } from "./reviews.ts";
+import { applyRbac, formatShortList } from "./reviews.ts";
 
 const authentication = "authentication.k8s.io";
 
@@ -45,14 +45,18 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
     findings.push(
       fail(
         topic,
-        `The bot has no permission to ${briefly(missing)}.`,
+        `The bot has no permission to ${formatShortList(missing)}.`,
         `People's commands are refused. ${applyRbac(cluster)}`,
       ),
     );
   const refused = unusable.flat().map((group) => group.slice(approvedGroupPrefix(rights.installation).length));
   if (missing.length === 0 && refused.length > 0)
     findings.push(
-      warn(topic, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
+      warn(
+        topic,
+        `The policy allows verbs that the cluster would refuse: ${formatShortList(refused)}.`,
+        applyRbac(cluster),
+      ),
     );
   if (mayActAsAnyUser)
     findings.push(

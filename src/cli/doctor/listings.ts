@@ -5,7 +5,7 @@ import { SlowListing } from "../../integrations/slack/failure.ts";
 import type { Method } from "../../integrations/slack/scopes.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
-export interface Timed {
+export interface ListingTiming {
   readonly method: Method;
   /** Null if Slack did not answer within the limit. */
   readonly ms: number | null;
@@ -42,18 +42,18 @@ export const checkListings: Check = async ({ slack, config }) => {
 };
 
 /** A listing that fails for another reason is left out: the checks of scopes, channels and groups report that. */
-async function timeAll(api: Api, listings: readonly Listing[]): Promise<readonly Timed[]> {
+async function timeAll(api: Api, listings: readonly Listing[]): Promise<readonly ListingTiming[]> {
   const timings = listings.map(([method, args]) => {
     const from = performance.now();
     return api.call(method, args).then(
-      (): Timed[] => [{ method, ms: performance.now() - from }],
-      (error: unknown): Timed[] => (error instanceof SlowListing ? [{ method, ms: null }] : []),
+      (): ListingTiming[] => [{ method, ms: performance.now() - from }],
+      (error: unknown): ListingTiming[] => (error instanceof SlowListing ? [{ method, ms: null }] : []),
     );
   });
   return (await Promise.all(timings)).flat();
 }
 
-export function listingFindings(timings: readonly Timed[]): readonly Finding[] {
+export function listingFindings(timings: readonly ListingTiming[]): readonly Finding[] {
   if (timings.length === 0) return [];
   const topic = "listings";
   const times = timings.map(

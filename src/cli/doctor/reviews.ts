@@ -58,7 +58,7 @@ export function formatAccess({ verb, group, resource, subresource, name }: Acces
 }
 
 /** Shortens a list to `a, b, c and 9 more`. */
-export function briefly(names: readonly string[]): string {
+export function formatShortList(names: readonly string[]): string {
   return names.length <= 4 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
 }
 

@@ -11,7 +11,7 @@ import { withClusters } from "../clusters.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import { basicReads } from "../rbac/verbs.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { applyRbac, briefly, createReviews, expandRules, formatAccess, type Reviews } from "./reviews.ts";
+import { applyRbac, createReviews, expandRules, formatAccess, formatShortList, type Reviews } from "./reviews.ts";
 
 export const checkRights: Check = async ({ clusters, config }) => {
   const found = clusters.map((cluster) => {
@@ -80,7 +80,7 @@ async function watchesSecrets(reviews: Reviews, unneeded: readonly string[]): Pr
 function missingRightsFinding(cluster: InspectedCluster, missing: readonly Access[]): Finding {
   return fail(
     `rights in ${cluster.name}`,
-    `The bot has no permission to ${briefly(formatAccesses(missing))}.`,
+    `The bot has no permission to ${formatShortList(formatAccesses(missing))}.`,
     applyRbac(cluster),
   );
 }
@@ -108,7 +108,7 @@ async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: 
   );
   const restricted = lacking.filter(({ missing }) => missing.length > 0);
   const topic = `rights in ${cluster.name}`;
-  const where = namespace === null ? "" : `, in ${briefly(namespaces)}`;
+  const where = namespace === null ? "" : `, in ${formatShortList(namespaces)}`;
   const impersonations = formatAccesses(await reviews.allowed(impersonated));
   return [
     needed.length > 0
@@ -116,7 +116,7 @@ async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: 
       : restricted.length > 0
         ? warn(
             topic,
-            `The policy allows ${counted(restricted.length, "verb")} that the cluster would refuse in whole or in part: ${briefly(restricted.map(({ name }) => name))}. The bot has no permission to ${briefly(formatAccesses(restricted.flatMap(({ missing }) => missing)))}.`,
+            `The policy allows ${counted(restricted.length, "verb")} that the cluster would refuse in whole or in part: ${formatShortList(restricted.map(({ name }) => name))}. The bot has no permission to ${formatShortList(formatAccesses(restricted.flatMap(({ missing }) => missing)))}.`,
             applyRbac(cluster),
           )
         : ok(topic, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),

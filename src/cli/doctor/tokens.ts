@@ -4,14 +4,14 @@ import type { SlackProbeResult } from "../../integrations/slack/probe.ts";
 import { rotatingToken } from "../../integrations/slack/setup.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
-export interface TokensSeen {
+export interface TokenProbes {
   readonly auth: SlackProbeResult | null;
   /** The result of `apps.connections.open`. null if no app token is set. */
   readonly socket: SlackProbeResult | null;
   readonly hasSigningSecret: boolean;
 }
 
-export function checkTokens({ auth, socket, hasSigningSecret }: TokensSeen): readonly Finding[] {
+export function checkTokens({ auth, socket, hasSigningSecret }: TokenProbes): readonly Finding[] {
   return [checkBotToken(auth), checkConnectionMode(socket, hasSigningSecret)];
 }
 

@@ -13,7 +13,7 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { annotationRules } from "../../kubernetes/rbac-watches.ts";
 import { withClusters } from "../clusters.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
-import { applyRbac, briefly, createReviews, expandRules, formatAccess } from "./reviews.ts";
+import { applyRbac, createReviews, expandRules, formatAccess, formatShortList } from "./reviews.ts";
 
 /** An account that is bound only in namespaces beyond this limit gets a warning. */
 const maxNamespacesTried = 100;
@@ -76,7 +76,7 @@ async function checkAccount(
   const readable: string[] = [];
   for (const namespace of isRefusal(all) ? [] : all.slice(0, maxNamespacesTried))
     if (await mayList(namespace)) readable.push(namespace);
-  if (readable.length > 0) return ok(topic, `The account ${account.name} may read in ${briefly(readable)}.`);
+  if (readable.length > 0) return ok(topic, `The account ${account.name} may read in ${formatShortList(readable)}.`);
   const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
   const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bind;
   return warn(topic, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
@@ -93,7 +93,7 @@ async function checkNamespaces(clusters: Clusters, { watches }: Config): Promise
     const candidates = listed.filter(({ name }) => only?.includes(name) ?? true);
     if (namespace === undefined || candidates.some(({ found }) => isRefusal(found) || found.includes(namespace)))
       return [];
-    const message = `There is no namespace ${namespace} in ${briefly(candidates.map(({ name }) => name))}.`;
+    const message = `There is no namespace ${namespace} in ${formatShortList(candidates.map(({ name }) => name))}.`;
     return [
       warn(`watches of ${channel}`, message, "Correct it under watches.channels, unless it is yet to be created."),
     ];

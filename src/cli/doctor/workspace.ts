@@ -4,7 +4,7 @@ import type { Api } from "../../integrations/slack/clients.ts";
 import { failureText } from "../../integrations/slack/failure.ts";
 import { canvasesRefusal, tryUpload, userGroupsRefusal, validate } from "../../integrations/slack/workspace-checks.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { briefly } from "./reviews.ts";
+import { formatShortList } from "./reviews.ts";
 import { type Sample, samplePayloads } from "./sample-cards.ts";
 
 export const checkCards: Check = async ({ slack, config }) => {
@@ -23,7 +23,7 @@ export const checkCards: Check = async ({ slack, config }) => {
       findings.push(
         fail(
           topic,
-          `Slack rejects the sample ${name}: ${briefly(verdict.errors)}.`,
+          `Slack rejects the sample ${name}: ${formatShortList(verdict.errors)}.`,
           "Slack's rules for blocks differ from this version's. Upgrade Countersign, or report this line as a bug.",
         ),
       );
@@ -41,7 +41,7 @@ async function newerBlockFindings(api: Api, samples: readonly Sample[]): Promise
       return [
         warn(
           "newer blocks",
-          `Slack rejects them in the sample ${name}: ${briefly(verdict.errors)}. The bot sends the same content in older blocks.`,
+          `Slack rejects them in the sample ${name}: ${formatShortList(verdict.errors)}. The bot sends the same content in older blocks.`,
           "To stop it from trying them each hour, set “slackBlocks: basic”.",
         ),
       ];
@@ -101,7 +101,7 @@ async function userGroupFindings(api: Api, groupNames: readonly string[]): Promi
   return [
     fail(
       topic,
-      `${message} These groups name one: ${briefly(groupNames)}.`,
+      `${message} These groups name one: ${formatShortList(groupNames)}.`,
       "Replace “slackUserGroup” with “members”.",
     ),
   ];

@@ -8,12 +8,12 @@ import { envFileName } from "../env-file.ts";
 import { checkHttpUrl } from "./answers.ts";
 import { adminPlaceholder } from "./cluster-setup.ts";
 import { onlyKubeconfigFile, shortName } from "./contexts.ts";
-import { ownContextHint, warnOfEnd } from "./credential-end.ts";
+import { ownContextHint, warnOfExpiry } from "./credential-end.ts";
 import type { Draft } from "./draft.ts";
 import { execKey } from "./exec-key.ts";
 import { warnOfPlaceholder } from "./known-clusters.ts";
 import { askNamespace, avoidOtherBots } from "./other-bots.ts";
-import { type Picked, pickContext } from "./pick-context.ts";
+import { type PickedContext, pickContext } from "./pick-context.ts";
 import { reachFromPod } from "./pod-access.ts";
 import { type Approvals, addClusterRules } from "./policies.ts";
 import type { Questions } from "./questions.ts";
@@ -30,7 +30,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
   const picked = await pickContext(run);
   if (picked === null) return;
   const { context, survey } = picked;
-  if (picked.isBots) warnOfEnd(run, context);
+  if (picked.isBots) warnOfExpiry(run, context);
   const name = await questions.text({
     flag: "name",
     message: "What do people call this cluster in Slack?",
@@ -72,7 +72,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
 
 function rememberCluster(
   run: Run,
-  { context, survey, admin }: Picked,
+  { context, survey, admin }: PickedContext,
   { name, bot }: { name: string; bot: BotAccount },
 ): void {
   const { fingerprint } = admin?.survey ?? survey;
@@ -100,7 +100,7 @@ async function runInCluster(run: Run, survey: Survey): Promise<ClusterAccess> {
   return { access: { inCluster: true }, bot: { kind: "ServiceAccount", namespace, name: "countersign" } };
 }
 
-function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: Picked): ClusterAccess {
+function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: PickedContext): ClusterAccess {
   if (plugin !== null && plugin.variables.length > 0)
     questions.warn(
       `The context's plugin needs ${plugin.variables.join(", ")}. Set each wherever the bot starts, or add it to ${envFileName}.`,

@@ -9,7 +9,7 @@ import type { Run } from "./run.ts";
 export const ownContextHint =
   "To give the bot a context that lasts, see docs/operate/cluster-credentials.md#a-context-for-the-bot-without-a-cloud.";
 
-export function warnOfEnd({ questions, draft, kubeconfig }: Run, context: KubeContext): void {
+export function warnOfExpiry({ questions, draft, kubeconfig }: Run, context: KubeContext): void {
   const { user } = kubeconfigEntries(context, kubeconfig);
   const [file, expiry] = [userTokenFile(user?.written ?? {}), credentialExpiry(withFilesInline(user))];
   const isCopied = draft.values !== null;

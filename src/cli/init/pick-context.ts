@@ -12,7 +12,7 @@ import { checkIsNew, findAdmin } from "./known-clusters.ts";
 import { neededVariables } from "./plugin-variables.ts";
 import type { Run } from "./run.ts";
 
-export interface Picked {
+export interface PickedContext {
   readonly context: KubeContext;
   readonly survey: Survey;
   /** Whether the bot itself will sign in with this context. */
@@ -23,7 +23,7 @@ export interface Picked {
 }
 
 /** In a terminal, a context that does not work leads back to the list. Returns null if the admin picks none. */
-export async function pickContext(run: Run): Promise<Picked | null> {
+export async function pickContext(run: Run): Promise<PickedContext | null> {
   const { questions, draft, kubeconfig } = run;
   const contexts = readContexts(kubeconfig);
   if (contexts.length === 0)
@@ -51,7 +51,7 @@ export async function pickContext(run: Run): Promise<Picked | null> {
   }
 }
 
-async function tryContext(run: Run, context: KubeContext, isBots: boolean): Promise<Picked> {
+async function tryContext(run: Run, context: KubeContext, isBots: boolean): Promise<PickedContext> {
   const { survey, plugin } = await signIn(run, context, isBots);
   const admin =
     isBots && !survey.isAdmin

@@ -4,7 +4,7 @@ import { systemClock } from "../../core/time/system-clock.ts";
 import { probeSlack } from "../../integrations/slack/probe.ts";
 import { UsageError } from "../args.ts";
 import { checkEnvValue, envFileBeside, envFileName, readEnvFile } from "../env-file.ts";
-import { given } from "../settings.ts";
+import { nonEmpty } from "../settings.ts";
 import { alertTokenStep } from "./alerts.ts";
 import { addSecret, type Draft, rotatedVariables, secretName } from "./draft.ts";
 import type { Run } from "./run.ts";
@@ -42,7 +42,7 @@ export async function takeRotatedSecrets({ questions, draft }: Run, env: NodeJS.
 async function refuseOtherApp(before: string, env: NodeJS.ProcessEnv): Promise<void> {
   const [old, fresh] = await Promise.all(
     [before, env.SLACK_BOT_TOKEN ?? ""].map((token) =>
-      probeSlack("auth.test", { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock }),
+      probeSlack("auth.test", { token, apiUrl: nonEmpty(env.SLACK_API_URL), clock: systemClock }),
     ),
   );
   if (old?.ok === true && fresh?.ok === true && at(old.body, "user_id") !== at(fresh.body, "user_id"))

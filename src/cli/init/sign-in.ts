@@ -4,7 +4,7 @@ import { botObjectName } from "../../core/kube/installation.ts";
 import { UsageError } from "../args.ts";
 import { checkEnvValue } from "../env-file.ts";
 import { shellWord } from "../output.ts";
-import { given } from "../settings.ts";
+import { nonEmpty } from "../settings.ts";
 import { checkHttpsUrl, checkLine } from "./answers.ts";
 import { commandFor } from "./cluster-setup.ts";
 import { addSecret, type Draft, installationOf } from "./draft.ts";
@@ -16,7 +16,7 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   if (at(config.json, "identity") !== undefined) throw new UsageError(`${config.file} has sign-in already.`);
   const text = (flag: string, message: string, check = checkLine) => questions.text({ flag, message, check });
   const secret = async (variable: string, message: string): Promise<void> => {
-    const value = given(env[variable]) ?? (await questions.secret(variable, message));
+    const value = nonEmpty(env[variable]) ?? (await questions.secret(variable, message));
     const problem = checkEnvValue(value);
     if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
     addSecret(draft, variable, value);

@@ -16,7 +16,7 @@ import { retryingApi } from "../../integrations/slack/retrying-api.ts";
 import * as slack from "../../integrations/slack/setup.ts";
 import { UsageError } from "../args.ts";
 import { openLog } from "../log.ts";
-import { given } from "../settings.ts";
+import { nonEmpty } from "../settings.ts";
 import { addSecret, type Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 
@@ -54,7 +54,7 @@ export async function openWorkspace(
   env: NodeJS.ProcessEnv,
   hasAgentView: boolean,
 ): Promise<Workspace> {
-  if (given(env.SLACK_BOT_TOKEN) === null && draft.config.isNew) {
+  if (nonEmpty(env.SLACK_BOT_TOKEN) === null && draft.config.isNew) {
     if (!hasAgentView)
       questions.say("On a paid Slack plan, init --agent-view adds a side panel with suggested prompts.");
     questions.say("Open this link to create the Slack app. Pick your workspace, then choose Create.");
@@ -65,7 +65,7 @@ export async function openWorkspace(
     addSecret(draft, "SLACK_BOT_TOKEN", botToken);
     addSecret(draft, "SLACK_APP_TOKEN", await askToken(questions, "SLACK_APP_TOKEN", env));
   }
-  const apiUrl = given(env.SLACK_API_URL);
+  const apiUrl = nonEmpty(env.SLACK_API_URL);
   const api = makeClients({ botToken, ...(apiUrl !== null && { apiUrl }), log: openLog("silent") }).outbox;
   const lookup = retryingApi(api, { clock: systemClock, forMs: 2 * minuteMs });
   let people: Promise<readonly slack.ListedPerson[]> | undefined;
@@ -86,10 +86,10 @@ export async function askToken(
   env: NodeJS.ProcessEnv,
 ): Promise<string> {
   const { prefix, method, message } = tokens[variable];
-  for (let token = given(env[variable]); ; token = null) {
+  for (let token = nonEmpty(env[variable]); ; token = null) {
     token ??= await questions.secret(variable, message);
     const answer = new RegExp(`^${prefix}[\\w-]+$`).test(token)
-      ? await probeSlack(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock })
+      ? await probeSlack(method, { token, apiUrl: nonEmpty(env.SLACK_API_URL), clock: systemClock })
       : null;
     if (answer?.ok === true) {
       if (method === "auth.test") questions.say(`The bot is in the workspace ${textAt(answer.body, "team")}.`);

@@ -10,7 +10,7 @@ import { type Build, chartReference, imageSteps } from "./image.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
 import { storageSteps } from "./storage.ts";
 
-export interface Written {
+export interface InitResult {
   readonly draft: Draft;
   readonly config: Config;
   readonly changed: readonly string[];
@@ -18,10 +18,10 @@ export interface Written {
 }
 
 /** After a first run, every file must be applied, even one that existed before. */
-const isDue = ({ draft, changed }: Written, file: string): boolean =>
+const isDue = ({ draft, changed }: InitResult, file: string): boolean =>
   draft.config.isNew ? existsSync(file) : changed.includes(file);
 
-function changesOnlySecrets({ draft, changed, build }: Written): boolean {
+function changesOnlySecrets({ draft, changed, build }: InitResult): boolean {
   const mayUpgrade = draft.values !== null && build.release !== null;
   return draft.isRotation || (!draft.config.isNew && !mayUpgrade && changed.join() === beside(draft, envFileName));
 }
@@ -30,7 +30,7 @@ function changesOnlySecrets({ draft, changed, build }: Written): boolean {
  * The chart installs the RBAC of the cluster that the bot runs in: with the configuration, unless it must wait for the
  * approval. After a `kubectl apply` of it, Helm's next upgrade would fail with a conflict.
  */
-export function rbacSteps(result: Written): readonly string[] {
+export function rbacSteps(result: InitResult): readonly string[] {
   const { draft, config } = result;
   const commands = config.clusters.flatMap(({ name }) => {
     const file = clusterRbacFile(draft, name);
@@ -43,13 +43,13 @@ export function rbacSteps(result: Written): readonly string[] {
   return [step(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
 }
 
-export function startSteps(result: Written, env: NodeJS.ProcessEnv): readonly string[] {
+export function startSteps(result: InitResult, env: NodeJS.ProcessEnv): readonly string[] {
   const { config, values } = result.draft;
   if (values !== null) return chartSteps(result);
   return [step(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
 }
 
-export function firstCommand(result: Written): string {
+export function firstCommand(result: InitResult): string {
   const { draft, config, changed } = result;
   if (draft.config.isNew || changesOnlySecrets(result)) return `In Slack, type: ${config.command} status`;
   const subject = changed.includes(draft.config.file) ? "The change" : "If you changed the configuration, that";
@@ -57,7 +57,7 @@ export function firstCommand(result: Written): string {
 }
 
 /** Without `hasRbac`, an upgrade keeps the release's current RBAC. */
-function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
+function helmCommand({ draft, build }: InitResult, hasRbac: boolean): string {
   const rbac = clusterRbacFile(draft, homeCluster(draft));
   const action = draft.config.isNew ? "install --create-namespace" : "upgrade --reset-then-reuse-values";
   return [
@@ -67,7 +67,7 @@ function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
   ].join(" ");
 }
 
-function chartSteps(result: Written): readonly string[] {
+function chartSteps(result: InitResult): readonly string[] {
   const { draft, build, changed } = result;
   const kubectl = `${commandFor("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
   const secret = (name: string, fileName: string, from: string): readonly string[] => {

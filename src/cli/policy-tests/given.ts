@@ -7,7 +7,7 @@ import type { Place } from "../../core/policy/policy.ts";
 import type { SimulatedIncident, SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
-import { readTypedPlace, type Scope, type Typed } from "./typed-place.ts";
+import { readTypedPlace, type Scope, type TargetContext } from "./typed-place.ts";
 
 /** A parsed command. */
 export interface ReadCommand {
@@ -24,7 +24,7 @@ export interface GivenContext extends PlaceContext {
   readonly channels: readonly { readonly channel: string; readonly cluster?: string; readonly namespace?: string }[];
   readonly readCommand: (text: string) => ReadCommand | { readonly message: string };
   /** The parameters of a verb that are places, such as a grant's `on`. */
-  readonly targetsOf: (verb: string) => readonly { readonly name: string; readonly spec: Typed["spec"] }[];
+  readonly targetsOf: (verb: string) => readonly { readonly name: string; readonly spec: TargetContext["spec"] }[];
 }
 
 /** The default time: within most people's working hours, and on no holiday. */
@@ -130,7 +130,7 @@ function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadC
   const hasScope =
     (flags.cluster ?? channel.cluster) !== null || (hasDefault && (flags.namespace ?? channel.namespace) !== null);
   const targets = named.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : named;
-  const flagsFor = ({ inEnvironment = "" }: Typed["spec"]): Scope => {
+  const flagsFor = ({ inEnvironment = "" }: TargetContext["spec"]): Scope => {
     const cluster = context.clusters.find(({ environment }) => environment === args[inEnvironment]);
     return { ...flags, cluster: flags.cluster ?? cluster?.name ?? null };
   };

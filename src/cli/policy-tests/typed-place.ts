@@ -15,7 +15,7 @@ export interface Scope {
   readonly namespace: string | null;
 }
 
-export interface Typed {
+export interface TargetContext {
   readonly spec: Pick<TargetSpec, "kinds" | "scope" | "inEnvironment">;
   readonly flags: Scope;
   readonly channel: Scope;
@@ -24,7 +24,11 @@ export interface Typed {
 export type TypedPlace = { readonly place: Place; readonly warning?: string } | { readonly message: string };
 
 /** `text` is "" for a command without a target, which is then about its namespace or cluster. */
-export function readTypedPlace(text: string, { spec, flags, channel }: Typed, context: PlaceContext): TypedPlace {
+export function readTypedPlace(
+  text: string,
+  { spec, flags, channel }: TargetContext,
+  context: PlaceContext,
+): TypedPlace {
   const kinds = spec.kinds.map(singularOf);
   const ownKind = (word: string) => kinds.find((kind) => [word, singularOf(word)].includes(kind.split(".")[0] ?? ""));
   const isKind = (word: string) =>

@@ -7,7 +7,14 @@ import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isWanted } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { nameOf, type ObjectName } from "./named.ts";
-import { ingressServiceNames, labelKeys, type Snapshot, selects, soughtLabel, templateLabels } from "./snapshot.ts";
+import {
+  ingressServiceNames,
+  labelKeys,
+  type Snapshot,
+  selectorIndexKey,
+  selects,
+  templateLabels,
+} from "./snapshot.ts";
 
 export const inSameNamespace = (object: KubeObject, other: KubeObject): boolean =>
   nameOf(object).namespace === nameOf(other).namespace;
@@ -24,7 +31,7 @@ const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readon
 
 /** Returns a service's pods, among those that were read. */
 export const podsBehind = (snapshot: Snapshot, service: KubeObject): readonly KubeObject[] =>
-  (podsByLabel(snapshot).get(soughtLabel(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
+  (podsByLabel(snapshot).get(selectorIndexKey(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
 
 const workloadsByNamespace = memoizeWeak((snapshot: Snapshot) =>
   Map.groupBy(

@@ -2,7 +2,7 @@
 import { type Cause, layers } from "./cause.ts";
 import type { Finding } from "./finding.ts";
 import { objectKey } from "./named.ts";
-import { type RankedFinding, resultPreface, seenFailing } from "./rank.ts";
+import { type RankedFinding, resultPreface, visiblyFailingObject } from "./rank.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** These kinds fail whenever the workload behind them does, so that is not worth reporting. */
@@ -23,7 +23,7 @@ export function withConsequence(snapshot: Snapshot, causes: readonly Cause[], ro
     layers.indexOf(causes.find(({ slug }) => slug === cause)?.layer ?? "signal");
   const elsewhere = root.explains
     .toSorted((a, b) => depthOf(a) - depthOf(b))
-    .map((effect) => ({ effect, on: seenFailing(snapshot, effect) }))
+    .map((effect) => ({ effect, on: visiblyFailingObject(snapshot, effect) }))
     .filter(({ on }) => objectKey(on) !== objectKey(root.on) && !entrances.includes(on.kind));
   const [first] = elsewhere;
   if (first === undefined) return root;

@@ -24,7 +24,7 @@ const interrupted = 130;
 /**
  * True for a finished pod that is no problem: an attempt of a completed Job, an interrupted shell, or an old failure.
  */
-export function isOverAndDone(snapshot: Snapshot, pod: KubeObject): boolean {
+export function isHarmlessLeftover(snapshot: Snapshot, pod: KubeObject): boolean {
   const owner = snapshot.controller(pod);
   if (textAt(owner, "kind") === "Job" && isTrue(owner, "Complete")) return true;
   if (textAt(pod, "status", "phase") !== "Failed") return false;

@@ -10,7 +10,7 @@ import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import type { Finding } from "./finding.ts";
 import { nameOf, type ObjectName } from "./named.ts";
-import { isOverAndDone } from "./past-failures.ts";
+import { isHarmlessLeftover } from "./past-failures.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Pods of one workload whose symptoms have the same `key`. */
@@ -69,7 +69,7 @@ export function formatPodCount(snapshot: Snapshot, { workload, pods }: Group<Sym
 }
 
 const podsThatCount = memoizeWeak((snapshot: Snapshot) =>
-  snapshot.all("Pod").filter((pod) => !isOverAndDone(snapshot, pod)),
+  snapshot.all("Pod").filter((pod) => !isHarmlessLeftover(snapshot, pod)),
 );
 
 /** True if the workload has fewer ready pods than it wants. Always true for other kinds, such as a bare pod. */

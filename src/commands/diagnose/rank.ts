@@ -59,7 +59,7 @@ export function rankFindings(
         weight: totalWeight(finding),
         explains: own.map(({ finding }) => finding),
         isRisk: entry.cause.isRisk === true,
-        on: seenFailing(snapshot, entry.finding),
+        on: visiblyFailingObject(snapshot, entry.finding),
       };
     })
     .toSorted(byRank);
@@ -107,7 +107,7 @@ const comesBefore = (source: ScoredFinding, other: ScoredFinding): boolean =>
 
 const byId = (a: Finding, b: Finding): number => (findingId(a) < findingId(b) ? -1 : 1);
 
-export function seenFailing(snapshot: Snapshot, { object, harmed: [first] }: Finding): ObjectName {
+export function visiblyFailingObject(snapshot: Snapshot, { object, harmed: [first] }: Finding): ObjectName {
   const harmed = first === undefined ? undefined : snapshot.get(first);
   return harmed === undefined ? object : nameOf(snapshot.workload(harmed));
 }

@@ -118,7 +118,7 @@ function indexDependents({
       const owner = controller(object);
       if (owner !== undefined) add(nameOf(object), nameOf(owner));
     }
-  const services = Map.groupBy(all("Service"), soughtLabel);
+  const services = Map.groupBy(all("Service"), selectorIndexKey);
   const addServices = (on: KubeObject, labels: JsonObject): void => {
     for (const label of labelKeys(on, labels))
       for (const service of services.get(label) ?? []) if (selects(service, labels)) add(nameOf(on), nameOf(service));
@@ -160,7 +160,7 @@ export const labelKeys = (object: KubeObject, labels: JsonObject): readonly stri
   Object.entries(labels).map(([name, value]) => `${textAt(object, "metadata", "namespace")} ${name}=${value}`);
 
 /** Returns one label key that every pod of the service has; "" without a selector. */
-export const soughtLabel = (service: KubeObject): string =>
+export const selectorIndexKey = (service: KubeObject): string =>
   labelKeys(service, mapAt(service, "spec", "selector"))[0] ?? "";
 
 /** Names of the services that an ingress leads to. */

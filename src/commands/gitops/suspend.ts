@@ -20,7 +20,7 @@ import {
   suspendAccessRules,
   suspendableParam,
 } from "./apps/app-change.ts";
-import { readSuspendable, suspendFor, suspensionLines } from "./apps/suspension.ts";
+import { planSuspension, readSuspendable, suspensionLines } from "./apps/suspension.ts";
 
 export const suspend = defineChange({
   name: "suspend",
@@ -45,7 +45,7 @@ export const suspend = defineChange({
     return { app, suspendable: await readSuspendable(cluster, app, await pastChanges.held()) };
   },
   decide: ({ app, suspendable }, args, { isAhead }) => {
-    const end = suspendFor(app, suspendable, { afterMs: args.for ?? hourMs, isAhead: isAhead === true });
+    const end = planSuspension(app, suspendable, { afterMs: args.for ?? hourMs, isAhead: isAhead === true });
     if (isRefusal(end)) return end;
     return draft({
       title: `Suspend ${formatApp(app)} for ${formatDuration(end.afterMs)}`,

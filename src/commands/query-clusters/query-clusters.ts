@@ -9,7 +9,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
-import { loadFor, runsOn } from "./workers/engine.ts";
+import { readEngineLoad, runsOn } from "./workers/engine.ts";
 import { type QueryCluster, render } from "./workers/render.ts";
 
 export const queryClusters = defineRead({
@@ -36,7 +36,7 @@ export const queryClusters = defineRead({
     const read = async (server: EngineServer): Promise<QueryCluster> => {
       const ref = await workersWorkload(clusters, server);
       const live = isRefusal(ref) ? ref : await readLive(clusters, ref);
-      const load = isRefusal(live) ? "" : await loadFor(policy, server, person);
+      const load = isRefusal(live) ? "" : await readEngineLoad(policy, server, person);
       return { server, live, load, prices: prices(server.cluster) };
     };
     return Promise.all(servers.map(read));

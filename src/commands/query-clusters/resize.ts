@@ -17,7 +17,7 @@ import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { workloadCost } from "./workers/cost.ts";
-import { type LoadOrReason, loadFor, queriesText, runsOn } from "./workers/engine.ts";
+import { type LoadOrReason, queriesText, readEngineLoad, runsOn } from "./workers/engine.ts";
 
 export const resize = defineChange({
   name: "resize",
@@ -45,7 +45,7 @@ export const resize = defineChange({
     const load =
       server === undefined || commandContext.isAhead === true
         ? null
-        : await loadFor(policy, server, commandContext.person);
+        : await readEngineLoad(policy, server, commandContext.person);
     return { workload, template, isEngine: server !== undefined, load, prices: prices(args.target.cluster) };
   },
   decide({ workload, template, isEngine, load, prices }, args, commandContext) {

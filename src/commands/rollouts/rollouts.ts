@@ -6,7 +6,7 @@ import { scope, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
-import { type Found, render, shownPart } from "./argo/render.ts";
+import { type Found, render, withoutLargeFields } from "./argo/render.ts";
 
 export const rollouts = defineRead({
   name: "rollouts",
@@ -29,7 +29,7 @@ export const rollouts = defineRead({
       const cluster = requireCluster(clusters, name);
       const list = isRefusal(cluster)
         ? cluster
-        : await createLister(cluster, namespace, { maxPages: 10, keep: shownPart });
+        : await createLister(cluster, namespace, { maxPages: 10, keep: withoutLargeFields });
       return isRefusal(list) ? { items: [], gaps: [`${list.message} ${list.hint}`] } : list(rolloutResource);
     };
     const found = await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read));

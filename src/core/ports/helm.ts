@@ -65,7 +65,7 @@ export interface RenderedRelease extends ReleaseContent {
   readonly templates: () => readonly string[];
 }
 
-export interface WantedUpgrade {
+export interface UpgradeSpec {
   readonly assignments: readonly Assignment[];
   /** The chart's version. Defaults to the running one. */
   readonly version: string | undefined;
@@ -98,7 +98,7 @@ export interface Helm {
    * The release after this upgrade. Writes nothing. Refuses if the running version of the chart does not give the stored
    * manifest with unchanged values, or if two renders differ.
    */
-  render(head: RevisionHead, upgrade: WantedUpgrade): Promise<RenderedRelease | Refusal>;
+  render(head: RevisionHead, upgrade: UpgradeSpec): Promise<RenderedRelease | Refusal>;
   /**
    * Runs Helm to completion with the caller's role, and returns its redacted error or null. Only `history` shows what
    * was stored. A second rollback or upgrade for the same change writes nothing; a second test runs again.

@@ -20,7 +20,7 @@ import { nextVerdict, verdictAfterLaterChange } from "./next-verdict.ts";
 import { readWorkload, type WorkloadRead } from "./read.ts";
 import { baselineMs } from "./read-metrics.ts";
 import { mayShowOnCard } from "./readers.ts";
-import type { Found } from "./record.ts";
+import type { CheckUpdate } from "./record.ts";
 import { checkWindowEnd } from "./schedule.ts";
 
 /** This long after the window, the pods no longer reflect the change. */
@@ -33,7 +33,7 @@ export const isBeingChecked = (request: Request | null): request is CheckedReque
   request?.afterChange !== undefined && request.afterChange.closedAt === undefined && !isUnmerged(request);
 
 /** Returns an empty object if nothing is new. */
-export async function checkChange(deps: Deps, request: CheckedRequest): Promise<Found> {
+export async function checkChange(deps: Deps, request: CheckedRequest): Promise<CheckUpdate> {
   const { afterChange, state, endedAt, createdAt } = request;
   const { verdict: shown, windowMs } = afterChange;
   const now = deps.clock.now();
@@ -48,13 +48,13 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
     ...found,
     at: now,
   });
-  const changed = (): Found => ({
+  const changed = (): CheckUpdate => ({
     closedAt: now,
     verdict: { ...toVerdict(verdictAfterLaterChange(shown)), isChangedSince: true },
   });
   // The card already says that a later request, or a person, stopped the watching.
   if (state === "superseded") return shown && request.says.startsWith("superseded") ? changed() : { closedAt: now };
-  const unread = (why: string): Found => {
+  const unread = (why: string): CheckUpdate => {
     const next = nextVerdict(shown, { ...unknownFinding(why), isUnread: true }, moment);
     return { ...closing, ...(next && { verdict: toVerdict(next) }) };
   };
@@ -96,7 +96,7 @@ function wasWritten({ plan, execution }: Request, object: ObjectRef): boolean {
 }
 
 /** Helm and GitOps controllers write the workloads themselves, so their result is known only when the request has ended. */
-function newFingerprints(request: CheckedRequest, reads: readonly WorkloadRead[]): Found {
+function newFingerprints(request: CheckedRequest, reads: readonly WorkloadRead[]): CheckUpdate {
   if (!isOver(request)) return {};
   const before = request.afterChange.workloads;
   const workloads = before.map((workload) => {

@@ -35,19 +35,19 @@ export function unknownFinding(why: string, figures = ""): Finding {
 }
 
 /** An observation, described with and without its figures. */
-export interface Seen {
+export interface Observed {
   readonly message: string;
   readonly brief: string;
 }
 
 /** `doubt` is the evidence against the change as the cause. */
-export function mixedFinding({ message, brief }: Seen, doubt: Doubt | null = null): Finding {
+export function mixedFinding({ message, brief }: Observed, doubt: Doubt | null = null): Finding {
   const but = doubt === null ? "" : `, but ${doubt}`;
   const cause = isOtherCause(doubt) ? ({ hasOtherCause: true } as const) : {};
   return { kind: "mixed", ...cause, says: `Needs a look: ${message}${but}.`, brief: `Needs a look: ${brief}${but}.` };
 }
 
-export const noted = (found: Finding, note: string): Finding => ({
+export const withNote = (found: Finding, note: string): Finding => ({
   ...found,
   says: `${found.says} ${note}`,
   brief: `${found.brief} ${note}`,

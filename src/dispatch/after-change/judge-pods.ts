@@ -7,7 +7,7 @@ import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { startingMs } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { otherCauses } from "./doubts.ts";
-import { type Finding, mixedFinding, type Seen, scaled, unknownFinding } from "./finding.ts";
+import { type Finding, mixedFinding, type Observed, scaled, unknownFinding } from "./finding.ts";
 import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
 import { type Sign, type Signs, troublesBefore } from "./signs.ts";
@@ -39,7 +39,7 @@ export const readyText = ({ health, changed, unchanged }: Signs): string =>
 export function judgePods(all: Signs): Finding {
   const { before, health, moment } = all;
   const ready = readyText(all);
-  const observe = (brief: string): Seen => ({ message: `${brief} (${ready})`, brief });
+  const observe = (brief: string): Observed => ({ message: `${brief} (${ready})`, brief });
   if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
   const had = troublesBefore(before);
   const harm = findHarm(all);

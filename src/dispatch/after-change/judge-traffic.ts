@@ -4,7 +4,7 @@ import type { Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Doubt } from "./doubts.ts";
-import { type Finding, type Moment, mixedFinding, type Seen, scaled, unknownFinding } from "./finding.ts";
+import { type Finding, type Moment, mixedFinding, type Observed, scaled, unknownFinding } from "./finding.ts";
 import { isBeyondChance, isHigher, judgeErrors, minRequests, shareText } from "./judge-errors.ts";
 import {
   currentPoints,
@@ -54,7 +54,7 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   };
   const isLasting = (rise: Rise): boolean =>
     isHeld && isHigher(rise.before, rise.after) && lasts(rise.present, rise.measure, rise.threshold);
-  const blame = (rise: Rise, observed: Seen): Finding => {
+  const blame = (rise: Rise, observed: Observed): Finding => {
     const why = doubt ?? doubtAboutRise(traffic, rise, neighbours);
     return why === null
       ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before." }
@@ -87,7 +87,7 @@ const fromTo = ({ before, after }: Pick<Rise, "before" | "after">): string =>
   `from ${shareText(before)} to ${shareText(after)}`;
 
 /** Detects a sharp drop in successful responses: the requests are gone, or are answered with 4xx. */
-function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Seen | null {
+function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Observed | null {
   // Use the lower one, so that the end of a short peak does not count as a drop.
   const was = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
   const is = perStep(present);
@@ -103,7 +103,7 @@ function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficP
 }
 
 /** Uses the same thresholds as `diagnose`. */
-function findSlowdown({ latency, after }: Traffic): Seen | null {
+function findSlowdown({ latency, after }: Traffic): Observed | null {
   if (latency === null || latency.after < Math.max(0.25, 3 * latency.before)) return null;
   if (requestShare(after, failed).count < 2 * minRequests) return null;
   const [from, to] = [latency.before, latency.after].map((seconds) => valueText(seconds, "seconds"));
@@ -111,13 +111,13 @@ function findSlowdown({ latency, after }: Traffic): Seen | null {
 }
 
 /** Finds a rise that is too small, or has too few requests, to justify an undo, but is too large for "No change". */
-function lesserRise({ before, after }: Rise): Seen | null {
+function lesserRise({ before, after }: Rise): Observed | null {
   if (after.errors - before.errors < 0.05 || !isBeyondChance(before, after)) return null;
   return { message: `errors rose ${fromTo({ before, after })}`, brief: "errors rose" };
 }
 
 /** Errors that came and went, or have only just begun. */
-function passingRise(points: readonly TrafficPoint[], { before, after }: Rise): Seen | null {
+function passingRise(points: readonly TrafficPoint[], { before, after }: Rise): Observed | null {
   const [whole, last] = [requestShare(points, failed), requestShare(lastPoints(points, 1, minRequests), failed)];
   const high = [whole, after, last].find((share) => isHigher(before, share));
   const message = high && `errors rose at times, ${fromTo({ before, after: high })}, and are at ${shareText(last)} now`;

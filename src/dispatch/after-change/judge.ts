@@ -4,7 +4,7 @@ import type { Traffic } from "../../core/ports/gauge.ts";
 import type { PodsBefore } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
 import { openDoubts } from "./doubts.ts";
-import { type Finding, type Moment, mixedFinding, noted, unknownFinding } from "./finding.ts";
+import { type Finding, type Moment, mixedFinding, unknownFinding, withNote } from "./finding.ts";
 import { isOwnFailure, judgePods, readyText } from "./judge-pods.ts";
 import { judgeTraffic } from "./judge-traffic.ts";
 import { doubtAboutErrors } from "./pod-doubts.ts";
@@ -55,7 +55,7 @@ export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment
   // Metrics that are missing now may still come.
   const isPremature = byPods.kind === "same" || (byPods.kind === "better" && !moment.isFinal);
   if (isPremature && (metrics.kind === "missing" || read !== null)) return unknownFinding(why);
-  return noted(byPods, `Judged by the pods, since ${why}.`);
+  return withNote(byPods, `Judged by the pods, since ${why}.`);
 }
 
 function withoutBefore(found: Finding, signs: Signs): Finding {

@@ -2,7 +2,7 @@
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type Finding, type Moment, noted, unknownFinding } from "./finding.ts";
+import { type Finding, type Moment, unknownFinding, withNote } from "./finding.ts";
 
 interface VerdictContext extends Moment {
   /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
@@ -32,7 +32,7 @@ export function nextVerdict(shown: ChangeVerdict | undefined, found: Finding, mo
   if (shown?.hadTrouble === true)
     return isFinal || (shown.kind === "unknown" && found.kind !== "unknown") ? afterTrouble(found, troubleNote) : null;
   if (isFinal) return found;
-  if (shown?.kind === "better") return found.kind === "same" ? noted(found, "The improvement did not last.") : null;
+  if (shown?.kind === "better") return found.kind === "same" ? withNote(found, "The improvement did not last.") : null;
   const { endedAt, now, windowMs, state } = moment;
   const hasHeld = state === "done" && endedAt !== null && now - endedAt >= Math.min(minuteMs, windowMs / 4);
   // After one correction the card waits for the final verdict, because people distrust a card that keeps changing.
@@ -44,12 +44,12 @@ const troubleNote = "There was trouble for a while.";
 /** Rewords "No change", which would not be true of the whole window. */
 function afterTrouble(found: Finding, note: string): Finding {
   const again = (text: string): string => text.replace(/^No change/, "As before again");
-  return { ...noted({ ...found, says: again(found.says), brief: again(found.brief) }, note), hadTrouble: true };
+  return { ...withNote({ ...found, says: again(found.says), brief: again(found.brief) }, note), hadTrouble: true };
 }
 
 /** Observations from before somebody else's change remain true of this one. */
 export function verdictAfterLaterChange(shown: ChangeVerdict | undefined): Finding {
   return shown === undefined
     ? unknownFinding("it was changed again meanwhile")
-    : noted(shown, "It was changed again since.");
+    : withNote(shown, "It was changed again since.");
 }

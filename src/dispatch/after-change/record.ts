@@ -9,7 +9,7 @@ import { buildCard } from "../request/messages.ts";
 import { troubleNotice } from "./notice.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
-export type Found = Partial<Pick<AfterChange, "workloads" | "verdict" | "ownFailureAt" | "closedAt">> & {
+export type CheckUpdate = Partial<Pick<AfterChange, "workloads" | "verdict" | "ownFailureAt" | "closedAt">> & {
   readonly plot?: Attachment;
 };
 
@@ -20,7 +20,7 @@ export type Found = Partial<Pick<AfterChange, "workloads" | "verdict" | "ownFail
 export async function recordFound(
   deps: Deps,
   read: Request,
-  { plot, verdict: judged, ...more }: Found,
+  { plot, verdict: judged, ...more }: CheckUpdate,
 ): Promise<Request | null> {
   const { id } = read;
   const stored = await deps.store.transact(async (tx) => {

@@ -11,7 +11,7 @@ import { selectsNoCluster } from "../../core/records/known-clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import type { View } from "./read-freezes.ts";
-import { asTheyHold, snapshotOrRefusal } from "./read-freezes.ts";
+import { effectiveFreezes, snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Lists current and upcoming freezes, from the policy and from people, soonest first. */
 export async function listFreezes(
@@ -21,7 +21,7 @@ export async function listFreezes(
   const snapshot = await snapshotOrRefusal(deps);
   if (isRefusal(snapshot)) return snapshot;
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
-  const manual = asTheyHold(snapshot).map((freeze): FreezeTimes => {
+  const manual = effectiveFreezes(snapshot).map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
     const times = { name, reason, by, scope: formatFrozenScope(freeze), ...freezeTimes(asFreeze(freeze), now) };
     const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, snapshot.clusters ?? []);

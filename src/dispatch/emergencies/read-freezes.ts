@@ -11,10 +11,10 @@ export type View = Pick<Deps, "freezesNow" | "clock" | "log">;
 /** Returns the effective freezes. While a renamed cluster has not answered, they cover more than the stored ones. */
 export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
   const snapshot = await snapshotOrRefusal(deps);
-  return isRefusal(snapshot) ? snapshot : asTheyHold(snapshot);
+  return isRefusal(snapshot) ? snapshot : effectiveFreezes(snapshot);
 }
 
-export const asTheyHold = ({ freezes, clusters = [] }: FreezesSnapshot): readonly StoredFreeze[] =>
+export const effectiveFreezes = ({ freezes, clusters = [] }: FreezesSnapshot): readonly StoredFreeze[] =>
   freezes.map((freeze) => ({ ...freeze, scope: withSuccessors(freeze.scope, clusters) }));
 
 /** Fail closed: without a fresh view nothing is changed, and the refusal says so. */

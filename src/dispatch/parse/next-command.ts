@@ -19,7 +19,7 @@ import type { Parsed, Verbs } from "./parsed.ts";
 import { hasValidArgs } from "./positional-args.ts";
 import { plainText } from "./tokens.ts";
 
-export interface Typed {
+export interface TypedCommand {
   /** The text as Slack sent it. */
   readonly text: string;
   readonly parsed: Parsed | Refusal;
@@ -33,7 +33,7 @@ const syntaxCodes: ReadonlySet<RefusalCode> = new Set([
   ...(["no-such-role", "no-such-system"] as const),
 ] as const);
 
-export function withNextCommand(typed: Typed, given: Refusal): Refusal {
+export function withNextCommand(typed: TypedCommand, given: Refusal): Refusal {
   const refusal = withoutFalseReason(given);
   const hint = sentences(refusal.hint, formatNextStep(typed, refusal));
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(typed.text)) : typed.parsed.dryRun;
@@ -48,7 +48,7 @@ export function withNextCommand(typed: Typed, given: Refusal): Refusal {
 const sentences = (first: string, next: string): string =>
   next === "" ? first : `${first}${/(^|[.?])$/.test(first) ? "" : "."} ${next}`.trim();
 
-function formatNextStep({ text, parsed, verbs }: Typed, refusal: Refusal): string {
+function formatNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal): string {
   const { code, message, hint, choices = [], instead, wrongFlag } = refusal;
   if (refusal.isOffer || choices.length > 0 || findCommands(`${message} ${hint}`).length > 0) return "";
   const suggest = (lead: string, all: readonly Parsed[]): string | null => {
@@ -82,7 +82,7 @@ function isTypable({ action, typed }: Parsed): boolean {
 }
 
 /** A person who asked for a dry run is never offered the real command. */
-function asDryRun(command: string, { parsed: original, verbs }: Typed): string {
+function asDryRun(command: string, { parsed: original, verbs }: TypedCommand): string {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.dryRun) return command;
   // Another verb is advice, such as `unhalt`, and no guess at what was meant.

@@ -8,20 +8,20 @@ import { openStates, type Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { findCredentials, withCredentials } from "./model/credentials.ts";
+import { findCredentials, refuseCredentials } from "./model/credentials.ts";
 import { checkIdempotencyKey, readApprovalBody } from "./model/request-body.ts";
 import { refuseJson } from "./model/strict-json.ts";
 import { keyName } from "./model/verb.ts";
 import { type Call, propose, recordRefusal } from "./propose.ts";
 
-export interface Sent {
+export interface IncomingCall {
   readonly caller: Caller;
   readonly body: string;
   /** Without a key, each call creates a new request. */
   readonly key: string | undefined;
 }
 
-export interface Taken {
+export interface AcceptedCall {
   readonly request: Request;
   readonly isNew: boolean;
 }
@@ -30,8 +30,8 @@ export interface Taken {
 export async function takeApprovalCall(
   commandDeps: CommandDeps,
   statements: Statements,
-  incoming: Sent,
-): Promise<Taken | Refusal> {
+  incoming: IncomingCall,
+): Promise<AcceptedCall | Refusal> {
   const { deps } = commandDeps;
   const { caller, key = newNonce(deps.random) } = incoming;
   const asked = checkIdempotencyKey(key) ?? readApprovalBody(incoming.body);
@@ -50,7 +50,7 @@ export async function takeApprovalCall(
   return meanwhile ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, created);
 }
 
-async function findEarlierCall(requests: RequestReads, call: Call): Promise<Taken | Refusal | null> {
+async function findEarlierCall(requests: RequestReads, call: Call): Promise<AcceptedCall | Refusal | null> {
   const [request] = await requests.list({ object: keyName(call.caller.name, call.key), limit: 1 });
   if (request === undefined) return null;
   return request.invocation.args.body === digestOf(call.asked.body)
@@ -91,8 +91,8 @@ async function checkForCredentials(commandDeps: CommandDeps, { asked, key }: Cal
   // The callback is not checked, because the admin configured its address.
   const { callback: _, ...body } = asked.body;
   const found = findCredentials({ ...body, "Idempotency-Key": key });
-  if (found.length > 0) return withCredentials(found);
+  if (found.length > 0) return refuseCredentials(found);
   // Keys that pass one by one may be redacted once the card joins them.
   const joined = parameterLines(asked.parameters).flatMap((line) => findCredentials(line, "the path of a parameter"));
-  return withCredentials(joined.length > 0 ? joined : await commandDeps.credentialsIn(JSON.stringify(body, null, 1)));
+  return refuseCredentials(joined.length > 0 ? joined : await commandDeps.credentialsIn(JSON.stringify(body, null, 1)));
 }

@@ -30,7 +30,7 @@ export interface Call {
 }
 
 /** Why no request was created, and what was known at that point. */
-export interface NotMade {
+export interface RefusedCall {
   readonly refusal: Refusal;
   readonly person?: Person;
   readonly question?: Question;
@@ -40,7 +40,7 @@ export async function propose(
   { deps, portsFor }: CommandDeps,
   call: Call,
   { statements, admits }: { readonly statements: Statements; readonly admits: NonNullable<NewRequest["admits"]> },
-): Promise<Request | NotMade> {
+): Promise<Request | RefusedCall> {
   const { reason, who } = call.asked;
   const person = await resolvePerson(deps.people, statements, who);
   if (isRefusal(person)) return { refusal: person };
@@ -127,7 +127,7 @@ function refuseDenied({ asked }: Call, { code, reason, rule }: Denial): Refusal 
 export async function recordRefusal(
   deps: Deps,
   summary: string,
-  { refusal, person, question }: NotMade,
+  { refusal, person, question }: RefusedCall,
 ): Promise<Refusal> {
   const event = plainEvent("request.refused", {
     actor: person ?? null,

@@ -8,7 +8,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { type Sent, type Taken, takeApprovalCall } from "./handle-call.ts";
+import { type AcceptedCall, type IncomingCall, takeApprovalCall } from "./handle-call.ts";
 
 interface WaitOptions {
   readonly forMs: number;
@@ -17,7 +17,7 @@ interface WaitOptions {
 
 /** Each method throws if the store fails. */
 export interface ApprovalService {
-  take(incoming: Sent): Promise<Taken | Refusal>;
+  take(incoming: IncomingCall): Promise<AcceptedCall | Refusal>;
   /** Resolves as soon as the request has its statement, or when the wait is over. */
   get(caller: Caller, id: string, waitOptions: WaitOptions): Promise<Request | Refusal>;
   /** Idempotent. */

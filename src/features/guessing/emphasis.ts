@@ -7,7 +7,7 @@ import { commandText } from "../../dispatch/parse/command-text.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
-import { type Asked, replyToGuess } from "./reply.ts";
+import { type GuessContext, replyToGuess } from "./reply.ts";
 
 const aroundVerb = /^\s*[*_~]{1,3}([a-z`/].*?)[*_~]{1,3}[.!]?(?=\s|$)/is;
 /** A single `*` is a wildcard, which no verb takes. */
@@ -35,7 +35,7 @@ export function withoutEmphasis(slackText: string, verbs: Verbs): string | null 
 
 const maxLength = 1_000;
 
-export async function replyWithoutEmphasis(context: Asked): Promise<Reply | null> {
+export async function replyWithoutEmphasis(context: GuessContext): Promise<Reply | null> {
   const { input, verbs } = context;
   const command = input.text.length > maxLength ? null : withoutEmphasis(input.text, verbs);
   return command === null ? null : replyToGuess(context, { commands: [command], isSure: true });

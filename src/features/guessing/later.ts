@@ -11,7 +11,7 @@ import { limitFlag } from "./phrases/ranges.ts";
 import { type Here, type ScheduleTime, scheduleTimes, toScheduleTime } from "./phrases/schedule-time.ts";
 import { quote } from "./reply.ts";
 
-export interface Wanted {
+export interface DelayedCommand {
   readonly parsed: Parsed;
   readonly waitsFor: readonly Timed[];
   readonly end: string | null;
@@ -28,7 +28,7 @@ export interface Answer {
 const noEnd = (end: string | null): readonly string[] =>
   end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
-export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer {
+export function answerFor({ parsed, waitsFor, end }: DelayedCommand, here: Here): Answer {
   if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: noEnd(end) };
   const texts = waitsFor.map(({ text }) => text);
   const flags = texts.flatMap((text) => limitFlag(text) ?? []);

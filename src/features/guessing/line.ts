@@ -7,7 +7,7 @@ import { plainText } from "../../dispatch/parse/tokens.ts";
 import { type Asker, askerAt } from "./names/asking.ts";
 import { type KnownName, knownNames } from "./names/known-names.ts";
 import { nameKinds } from "./names/name.ts";
-import { type Known, maxPhraseLength } from "./phrases/understand.ts";
+import { maxPhraseLength, type PhraseContext } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */
 export const typedPhrase = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
@@ -16,7 +16,7 @@ export const typedPhrase = ({ input }: Failed): string => plainText(input.text).
 export interface Line {
   readonly asker: Asker;
   readonly text: string;
-  readonly known: Known;
+  readonly known: PhraseContext;
 }
 
 /** Returns null unless the text is a phrase typed by a member. */
@@ -26,7 +26,7 @@ export async function readLine(commandDeps: CommandDeps, failed: Failed): Promis
   return asker && { asker, text, known: await loadKnown(asker, text) };
 }
 
-async function loadKnown(asker: Asker, text: string): Promise<Known> {
+async function loadKnown(asker: Asker, text: string): Promise<PhraseContext> {
   const { verbs, systems } = asker.handling.deps;
   // Releases are read from Secrets, which a cluster's audit log should not see for every phrase.
   const kinds = nameKinds.filter(

@@ -3,19 +3,19 @@
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { answerFor, type Wanted } from "./later.ts";
+import { answerFor, type DelayedCommand } from "./later.ts";
 import type { Here } from "./phrases/schedule-time.ts";
 import { leftOutNote, toChoices } from "./reply.ts";
 
-export interface Offered {
+export interface Offer {
   /** For each part, the commands that it may mean. */
-  readonly parts: readonly (readonly Wanted[])[];
+  readonly parts: readonly (readonly DelayedCommand[])[];
   readonly leftOut: readonly string[];
   readonly notes: readonly string[];
 }
 
 /** Pure. Nothing runs, not even a read: the person chooses the order. */
-export function offerParts({ parts, leftOut, notes }: Offered, code: RefusalCode, here: Here): Refusal {
+export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, here: Here): Refusal {
   const answers = parts.map((options) => options.map((command) => answerFor(command, here)));
   const offers = answers
     .map((options) => options.flatMap(({ commands }) => commands))

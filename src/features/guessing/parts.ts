@@ -7,7 +7,7 @@ import type { Failed } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { refusal } from "../../dispatch/refused.ts";
-import type { Wanted } from "./later.ts";
+import type { DelayedCommand } from "./later.ts";
 import { type Line, typedPhrase } from "./line.ts";
 import { type Asker, formatParsed } from "./names/asking.ts";
 import { exactCommands } from "./names/exact-commands.ts";
@@ -82,7 +82,7 @@ function whyNot(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why
 }
 
 interface Resolved {
-  readonly ways: readonly Wanted[];
+  readonly ways: readonly DelayedCommand[];
   readonly leftOut: readonly string[];
   readonly note: string;
 }

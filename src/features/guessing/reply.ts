@@ -17,7 +17,7 @@ export interface Guess {
   readonly note?: string;
 }
 
-export interface Asked {
+export interface GuessContext {
   readonly verbs: Verbs;
   readonly input: CommandInput;
   /** Why the text could not be taken as it is. An offer keeps this code. */
@@ -28,7 +28,7 @@ export interface Asked {
 
 const maxOffers = 3;
 
-export async function replyToGuess({ verbs, input, code, run }: Asked, guess: Guess): Promise<Reply> {
+export async function replyToGuess({ verbs, input, code, run }: GuessContext, guess: Guess): Promise<Reply> {
   const [command] = guess.commands;
   const text = escapedText(command);
   const parsed = parse(text, verbs);

@@ -17,7 +17,7 @@ import { type ImpactSample, type Judgement, judgeSample } from "./model/impact/j
 import { type MetricReading, metricCandidates, readMetric, troubledMetric } from "./model/impact/metric.ts";
 import { recoveryMessage, relapseMessage } from "./model/impact/text.ts";
 import { findPicture, incidentPicture } from "./model/plot.ts";
-import { overIncident, plotText } from "./model/report/plots.ts";
+import { fitToIncident, plotText } from "./model/report/plots.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey, isMeasurable, measureJobId } from "./model/tasks.ts";
 import { readForIncident } from "./read-for.ts";
@@ -134,5 +134,5 @@ async function storeMeasurement(
 async function withMarkers(deps: Deps, incident: Incident, read: Picture): Promise<Picture> {
   const facts = await reportFacts(deps, incident);
   const metric = incident.measured?.metric?.query ?? null;
-  return overIncident(incidentPicture(read, incident, { metric, zone: facts.zone }), facts);
+  return fitToIncident(incidentPicture(read, incident, { metric, zone: facts.zone }), facts);
 }

@@ -14,7 +14,7 @@ import { oneLine } from "../../core/text/one-line.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { NewTimelineEntry } from "./model/step.ts";
-import { changeIncident, recordHappening } from "./record/store-step.ts";
+import { auditTimelineEntry, changeIncident } from "./record/store-step.ts";
 
 const noteKey = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
 
@@ -102,7 +102,7 @@ export async function syncEditedMessage(
       const isStale = event.kind === "edited" && (event.at < (entry.editedAt ?? 0) || text === entry.text);
       if (incident === null || entry.isDeleted === true || isStale) continue;
       const message = `The message of record ${entry.seq} was ${event.kind}${text === "" ? "." : `: ${text}`}`;
-      await recordHappening(deps, tx, { kind: "note", text: message }, { incident, actor: null });
+      await auditTimelineEntry(deps, tx, { kind: "note", text: message }, { incident, actor: null });
       await tx.incidents.putEntry({
         ...entry,
         text,

@@ -17,7 +17,7 @@ import { isFirst } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { type AlertChanges, type BegunAlert, type EndedAlert, findAlertChanges, needsCheck } from "./alert-changes.ts";
 import { actionContext, announcementChannel } from "./declare.ts";
-import { type AlertHome, callsTheSame, homeKey, takesAlert } from "./model/alert-home.ts";
+import { type AlertHome, hasSameSchedules, homeKey, takesAlert } from "./model/alert-home.ts";
 import { allClear, buildAlertUpdate, flappingAfterEnd } from "./model/alert-updates.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import {
@@ -155,7 +155,7 @@ async function routeAlerts(alertTx: AlertTx, fresh: readonly BegunAlert[]): Prom
     const own = incidentSubject(worst.alert);
     const isFull = open.size >= maxOpenedByAlerts;
     let id =
-      homeOf((home) => takesAlert(home, worst.alert) && callsTheSame(home, worst.alert, config)) ??
+      homeOf((home) => takesAlert(home, worst.alert) && hasSameSchedules(home, worst.alert, config)) ??
       homeOf(({ title, service }) => isFull && service === null && title === overflow.title);
     if (id === undefined) {
       id = await openForAlerts(alertTx, isFull ? overflow : { ...own, ...worst });

@@ -79,7 +79,7 @@ export async function stopRun(deps: Deps, tx: Tx, input: ControlInput): Promise<
   });
 }
 
-export async function takeBackSchedule(
+export async function unschedule(
   deps: Deps,
   tx: Tx,
   { id, by }: ControlInput & { readonly id: RequestId },

@@ -3,7 +3,7 @@
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { confirmRun, stopRun, takeBackSchedule } from "./control.ts";
+import { confirmRun, stopRun, unschedule } from "./control.ts";
 import { dryRunCommands, dryRunRunbook, dryRunSchedule } from "./dry-run.ts";
 import type { RunbookService } from "./model/port.ts";
 import { resultsFor } from "./output.ts";
@@ -22,7 +22,7 @@ export function runbooksPort(planner: Planner): RunbookService {
     schedules: deps.store.schedules,
     confirm: (id, by, step) => steer(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
     stop: (id, by) => steer(deps, (tx) => stopRun(deps, tx, { id, by })),
-    unschedule: (id, by) => steer(deps, (tx) => takeBackSchedule(deps, tx, { id, by })),
+    unschedule: (id, by) => steer(deps, (tx) => unschedule(deps, tx, { id, by })),
   };
 }
 

@@ -30,9 +30,9 @@ export const refParams = {
   version: flag({ usage: "VERSION", summary: "-v: has no effect, since a name has one version" }),
 };
 
-export type Named = { readonly [Key in keyof typeof refParams]?: string | undefined };
+export type DataosRefInput = { readonly [Key in keyof typeof refParams]?: string | undefined };
 
-export interface Wanted {
+export interface DataosRefSpec {
   readonly verb: string;
   /**
    * The types that the verb works on; the first is the default. If absent, all types are allowed and one must be named.
@@ -42,7 +42,7 @@ export interface Wanted {
 }
 
 /** The name is "" if it is optional and left out. */
-export function parseRef(named: Named, { verb, only, isNameOptional }: Wanted): Ref | Refusal {
+export function parseRef(named: DataosRefInput, { verb, only, isNameOptional }: DataosRefSpec): Ref | Refusal {
   const full = expandIdentifier(named);
   if (isRefusal(full)) return full;
   const { name = "", workspace } = full;
@@ -75,7 +75,7 @@ export function parseRef(named: Named, { verb, only, isNameOptional }: Wanted): 
 }
 
 /** A row of `get` may be pasted whole: columns after the workspace are left out. */
-function expandIdentifier({ identifier, id, ...named }: Named): Named | Refusal {
+function expandIdentifier({ identifier, id, ...named }: DataosRefInput): DataosRefInput | Refusal {
   const text = identifier ?? id;
   if (text === undefined) return named;
   const [first, version, third, workspace] = text.split(text.includes("|") ? "|" : ":").map((part) => part.trim());

@@ -14,7 +14,7 @@ import {
 import { join } from "node:path";
 import { test } from "node:test";
 import { directoryCheckpointStore } from "../../../src/audit/checkpoint-store.ts";
-import { setPublicHalfAside } from "../../../src/audit/signer.ts";
+import { setPublicKeyAside } from "../../../src/audit/signer.ts";
 import { sampleEvent } from "../../store/samples.ts";
 import { entriesOf, restoredOf, testStore } from "./contract.ts";
 import { copyKeys, filesIn, installation, rowsIn } from "./installation.ts";
@@ -183,7 +183,7 @@ test("a backup from before a new signing key is the installation's own", async (
   await here.live(2);
   const file = await here.backUp();
   rmSync(join(here.data, "keys", "audit.pem"));
-  setPublicHalfAside(join(here.data, "keys"), 0);
+  setPublicKeyAside(join(here.data, "keys"), 0);
   await directoryCheckpointStore(here.checkpoints).abandon(0);
   await here.live(2);
   await here.ok("restore", file);
@@ -197,7 +197,7 @@ test("a backup is restored with its own keys, although a later key has signed th
   const file = await here.backUp();
   copyKeys(here, saved);
   rmSync(join(here.data, "keys", "audit.pem"));
-  setPublicHalfAside(join(here.data, "keys"), 0);
+  setPublicKeyAside(join(here.data, "keys"), 0);
   await directoryCheckpointStore(here.checkpoints).abandon(0);
   await here.live(3);
   copyKeys(saved, here);

@@ -9,7 +9,7 @@ import { metricCandidates, readMetric, troubledMetric } from "../../../src/featu
 import { impactText } from "../../../src/features/incidents/model/impact/text.ts";
 import { applyAct } from "../../../src/features/incidents/model/lifecycle.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
-import { overIncident } from "../../../src/features/incidents/model/report/plots.ts";
+import { fitToIncident } from "../../../src/features/incidents/model/report/plots.ts";
 
 const minuteMs = 60_000;
 const by = { human: "ana", userId: "U0ANA0001", name: "ana" };
@@ -67,7 +67,9 @@ test("no errors without a ready pod are no recovery", () => {
 test("the plot marks the recovery at the time that is announced", () => {
   const picture = errors(0.3, 0.3, 0.02, 0.002, 0.002);
   const incident = { ...opened, measured: judged(picture).measured };
-  assert.deepEqual(overIncident(picture, { incident, deeds: [] }).moments, [{ atMs: 7 * minuteMs, says: "recovered" }]);
+  assert.deepEqual(fitToIncident(picture, { incident, deeds: [] }).moments, [
+    { atMs: 7 * minuteMs, says: "recovered" },
+  ]);
 });
 
 test("response times count if the diagnosis plotted them", () => {

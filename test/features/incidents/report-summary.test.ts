@@ -7,7 +7,7 @@ import type { Incident, TimelineEntry } from "../../../src/core/records/incident
 import { findRecovery } from "../../../src/features/incidents/model/recovery.ts";
 import { draftReport } from "../../../src/features/incidents/model/report/draft.ts";
 import type { ReportedRequest } from "../../../src/features/incidents/model/report/facts.ts";
-import { overIncident } from "../../../src/features/incidents/model/report/plots.ts";
+import { fitToIncident } from "../../../src/features/incidents/model/report/plots.ts";
 import { declaredAt, sampleEntry, sampleIncident } from "../../store/incident-samples.ts";
 
 const minute = (number: number): number => declaredAt + number * 60_000;
@@ -92,7 +92,7 @@ test("a drill's report says that the bot made the fault", () => {
 test("the plot marks the release, each change, the fix and the recovery", () => {
   const incident = sampleIncident("inc-1");
   const deeds = [change("restart", 1), change("rollback", 4), change("scale", 6)];
-  const marks = (picture: Picture) => overIncident(picture, { incident, deeds }).moments.map(({ says }) => says);
+  const marks = (picture: Picture) => fitToIncident(picture, { incident, deeds }).moments.map(({ says }) => says);
   assert.deepEqual(marks(recovering), ["release 42", "restart", "fix: rollback", "scale", "recovered"]);
   assert.deepEqual(marks(plotOf([0.3, 0.3])), ["release 42", "restart", "rollback", "scale", "resolved"]);
 });

@@ -2,7 +2,7 @@
 import type { SystemInstance } from "../../../core/ports/systems.ts";
 import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 
-export interface AskedServer {
+export interface ServerQuery {
   readonly cluster: string | null;
   readonly named?: string | undefined;
 }
@@ -17,7 +17,7 @@ interface SystemType {
 /** Returns the named server, else the cluster's, else the only one. */
 export function serverFor<Server extends SystemInstance & { readonly system: string }>(
   all: readonly Server[],
-  { cluster, named }: AskedServer,
+  { cluster, named }: ServerQuery,
   { title, known }: SystemType,
 ): Server | Refusal {
   if (all.length === 0)

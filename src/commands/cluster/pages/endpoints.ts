@@ -28,7 +28,7 @@ function readyText(endpoints: readonly Endpoint[]): string {
   return others === 0 ? `${ready} ready` : `${ready} ready, ${others} not ready`;
 }
 
-export function readyOf(slices: RelatedObjects): string {
+export function formatReadyEndpoints(slices: RelatedObjects): string {
   return slices === null ? "you can't list EndpointSlices there" : readyText(slices.flatMap(listEndpoints));
 }
 

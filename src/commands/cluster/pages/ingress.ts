@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { readyOf } from "./endpoints.ts";
+import { formatReadyEndpoints } from "./endpoints.ts";
 import { fieldsPart, listRelated, type RelatedObjects } from "./related.ts";
 import { externalAddress } from "./service.ts";
 
@@ -45,5 +45,5 @@ function backendCells(backend: Json | undefined, slices: RelatedObjects): readon
   if (service === "") return [`${textAt(backend, "resource", "kind")} ${textAt(backend, "resource", "name")}`, ""];
   const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name") ?? "";
   const own = slices?.filter((slice) => textAt(slice, "metadata", "labels", "kubernetes.io/service-name") === service);
-  return [`${service}:${String(port)}`, readyOf(own ?? null)];
+  return [`${service}:${String(port)}`, formatReadyEndpoints(own ?? null)];
 }

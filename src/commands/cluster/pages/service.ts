@@ -5,7 +5,7 @@ import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { listEndpoints } from "../../../kubernetes/endpoints.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
-import { endpointRows, readyOf } from "./endpoints.ts";
+import { endpointRows, formatReadyEndpoints } from "./endpoints.ts";
 import { fieldsPart, listRelated, nameOf, podsText, type RelatedObjects } from "./related.ts";
 
 export async function servicePage(cluster: Cluster, service: KubeObject): Promise<readonly Part[]> {
@@ -27,7 +27,11 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
   const endpoints = (slices ?? []).flatMap(listEndpoints);
   const isAnyReady = endpoints.some(({ isReady }) => isReady);
   const isExternalName = type === "ExternalName";
-  const state: Part = { kind: "text", icon: isAnyReady ? "ok" : "stop", text: [`Endpoints: ${readyOf(slices)}`] };
+  const state: Part = {
+    kind: "text",
+    icon: isAnyReady ? "ok" : "stop",
+    text: [`Endpoints: ${formatReadyEndpoints(slices)}`],
+  };
   return [
     ...(isExternalName ? [] : [slices === null ? ({ ...state, icon: "warn" } as const) : state]),
     fieldsPart([

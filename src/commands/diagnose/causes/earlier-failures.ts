@@ -10,7 +10,7 @@ import { failingResources } from "../custom/harm.ts";
 import { failuresOf } from "../custom/status.ts";
 import { isArgoRollout } from "../custom.ts";
 import { nameOf, objectKey } from "../named.ts";
-import { isLongOver, isOverAndDone } from "../past-failures.ts";
+import { isHarmlessLeftover, isLongOver } from "../past-failures.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { isRelevantRun } from "../spark/runs.ts";
 
@@ -63,7 +63,7 @@ function leftoverJobs(snapshot: Snapshot): readonly KubeObject[] {
     ...oldJobs(snapshot).filter(
       (job) => snapshot.controller(job)?.kind !== "CronJob" || at(snapshot.controller(job), "spec", "suspend") === true,
     ),
-    ...snapshot.all("Pod").filter((pod) => isFailedBarePod(pod) && isWanted(pod) && isOverAndDone(snapshot, pod)),
+    ...snapshot.all("Pod").filter((pod) => isFailedBarePod(pod) && isWanted(pod) && isHarmlessLeftover(snapshot, pod)),
     ...snapshot.all("SparkApplication").filter((app) => hasFailed(app) && !isRelevantRun(snapshot, app)),
     ...snapshot.custom.filter(
       (resource) => !isArgoRollout(resource) && failuresOf(resource).length > 0 && !current.has(resource),

@@ -12,14 +12,14 @@ import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts
 import {
   allows,
   allowsAnyPeer,
-  anybodyOutside,
-  changedIn,
   type Direction,
   isNew,
   likeliestPolicy,
+  matchesOutsidePeer,
+  matchesPod,
   type PeerTest,
   policiesOn,
-  thisPod,
+  policyChangedAt,
 } from "../network/policies.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
@@ -53,11 +53,11 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
     return { ...closed, entrance: undefined };
   const [entrance] = findEntrances(snapshot, service);
   const peers = [
-    anybodyOutside(snapshot),
+    matchesOutsidePeer(snapshot),
     ...snapshot
       .all("Pod")
       .filter(isController)
-      .map((controller) => thisPod(snapshot, controller)),
+      .map((controller) => matchesPod(snapshot, controller)),
   ];
   const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
   return entrance === undefined || isOpen ? null : { ...closed, entrance };
@@ -84,7 +84,7 @@ const blocksAll: Cause = {
       return [
         {
           object: nameOf(policy),
-          since: Math.max(...policies.map(changedIn)),
+          since: Math.max(...policies.map(policyChangedAt)),
           harmed: [nameOf(snapshot.workload(pod)), nameOf(service)],
           message: `The network policy ${nameOf(policy).name} lets ${whom} connect to ${nameOf(service).name}`,
           evidence: [
@@ -110,7 +110,7 @@ function findBarrier(snapshot: Snapshot, { callee, pod, port }: Call) {
     const policies = policiesOn(snapshot, own, direction);
     return (
       policies.length > 0 &&
-      !portsOf(target).some((entry) => allows(policies, direction, entry, thisPod(snapshot, peer)))
+      !portsOf(target).some((entry) => allows(policies, direction, entry, matchesPod(snapshot, peer)))
     );
   };
   const direction = (["Egress", "Ingress"] as const).find((candidate) =>
@@ -179,8 +179,8 @@ function dnsPeerTest(snapshot: Snapshot): PeerTest {
   const [pod] = dnsPodsOf(snapshot);
   // An address may be that of a cache on the node.
   return pod === undefined
-    ? anybodyOutside(snapshot)
-    : (peer, policy) => at(peer, "ipBlock") !== undefined || thisPod(snapshot, pod)(peer, policy);
+    ? matchesOutsidePeer(snapshot)
+    : (peer, policy) => at(peer, "ipBlock") !== undefined || matchesPod(snapshot, pod)(peer, policy);
 }
 
 const blocksDns: Cause = {

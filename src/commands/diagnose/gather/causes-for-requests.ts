@@ -8,7 +8,7 @@ import type { RankedFinding } from "../rank.ts";
 import { formatCommand } from "./command.ts";
 
 /** The causes that quote alerts or metrics. */
-export const ofSignals: readonly string[] = ["requests-fail", "alert-fires", "cpu-throttled", "cpu-limit-tight"];
+export const signalCauseSlugs: readonly string[] = ["requests-fail", "alert-fires", "cpu-throttled", "cpu-limit-tight"];
 
 const maxCauses = 20;
 
@@ -16,7 +16,7 @@ export function causesForRequests({ causes, risks }: Diagnosis, cluster: string)
   return [...causes, ...risks].slice(0, maxCauses).map((cause) => ({
     says: cause.message,
     withoutLog: withoutLog(cause),
-    usesSignals: ofSignals.includes(cause.cause),
+    usesSignals: signalCauseSlugs.includes(cause.cause),
     isRisk: cause.isRisk,
     about: [cause.object, ...(objectKey(cause.on) === objectKey(cause.object) ? [] : [cause.on])].map((named) => ({
       ...named,

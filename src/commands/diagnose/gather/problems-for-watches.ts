@@ -7,7 +7,7 @@ import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Diagnosis, RootCause } from "../diagnose.ts";
 import type { ObjectName } from "../named.ts";
 import { hintBelow } from "../rank.ts";
-import { ofSignals } from "./causes-for-requests.ts";
+import { signalCauseSlugs } from "./causes-for-requests.ts";
 import { nextStepParts } from "./render.ts";
 
 const maxEvidence = 3;
@@ -16,7 +16,9 @@ const maxEvidence = 3;
 export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
   const withCluster = ({ kind, namespace, name }: ObjectName) => ({ cluster, kind, namespace, name });
   return causes
-    .filter((cause) => cause.workloads.length > 0 && (!ofSignals.includes(cause.cause) || cause.explains.length > 0))
+    .filter(
+      (cause) => cause.workloads.length > 0 && (!signalCauseSlugs.includes(cause.cause) || cause.explains.length > 0),
+    )
     .map((cause) => ({
       root: cause.origin ?? objectKey(cause.subject),
       object: withCluster(cause.subject),

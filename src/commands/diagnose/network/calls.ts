@@ -9,7 +9,7 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { waitingInit } from "../awaited.ts";
 import { logLines } from "../logged.ts";
 import { nameOf, objectKey } from "../named.ts";
-import { isOverAndDone } from "../past-failures.ts";
+import { isHarmlessLeftover } from "../past-failures.ts";
 import { type Snapshot, selects } from "../snapshot.ts";
 import { type Address, failedCallLines, logSource, podAddresses } from "./addresses.ts";
 
@@ -40,7 +40,7 @@ function isFailingCaller(snapshot: Snapshot, pod: KubeObject): boolean {
 }
 
 export const callsOf = memoizeWeak((snapshot: Snapshot): readonly Call[] => {
-  const pods = snapshot.all("Pod").filter((pod) => isWanted(pod) && !isOverAndDone(snapshot, pod));
+  const pods = snapshot.all("Pod").filter((pod) => isWanted(pod) && !isHarmlessLeftover(snapshot, pod));
   const groups = Map.groupBy(
     pods,
     (pod) => `${objectKey(nameOf(snapshot.controller(pod) ?? pod))} ${isFailingCaller(snapshot, pod)}`,

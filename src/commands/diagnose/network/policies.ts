@@ -61,7 +61,7 @@ function selectsNamespace(snapshot: Snapshot, selector: Json | undefined, name: 
   return selectorMatches(selector, { ...mapAt(namespace, "metadata", "labels"), [nameLabel]: name });
 }
 
-export const thisPod =
+export const matchesPod =
   (snapshot: Snapshot, pod: KubeObject): PeerTest =>
   (peer, policy) => {
     if (at(peer, "ipBlock") !== undefined) return isInBlock(at(peer, "ipBlock"), textAt(pod, "status", "podIP"));
@@ -74,7 +74,7 @@ export const thisPod =
   };
 
 /** Matches a peer whose namespace is not known, such as the cluster's DNS or an ingress controller. */
-export const anybodyOutside =
+export const matchesOutsidePeer =
   (snapshot: Snapshot): PeerTest =>
   (peer, policy) => {
     const selector = at(peer, "namespaceSelector");
@@ -101,17 +101,17 @@ function isInBlock(block: Json | undefined, address: string): boolean {
   return holds(textAt(block, "cidr")) && !listAt(block, "except").map(String).some(holds);
 }
 
-export const changedIn = (policy: KubeObject): number =>
+export const policyChangedAt = (policy: KubeObject): number =>
   Math.max(
     momentAt(policy, "metadata", "creationTimestamp") ?? 0,
     ...listAt(policy, "metadata", "managedFields").map((entry) => momentAt(entry, "time") ?? 0),
   );
 
 /** While nothing fails, an older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
-export const isNew = (policy: KubeObject, now: number): boolean => now - changedIn(policy) <= dayMs;
+export const isNew = (policy: KubeObject, now: number): boolean => now - policyChangedAt(policy) <= dayMs;
 
 /** Returns the policy to fix. It prefers one with rules to a default deny, and then the newest. */
 export function likeliestPolicy(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {
   const hasRules = (policy: KubeObject) => Number(listAt(policy, "spec", direction.toLowerCase()).length > 0);
-  return policies.toSorted((a, b) => hasRules(b) - hasRules(a) || changedIn(b) - changedIn(a))[0];
+  return policies.toSorted((a, b) => hasRules(b) - hasRules(a) || policyChangedAt(b) - policyChangedAt(a))[0];
 }

@@ -30,7 +30,7 @@ import {
   formatApp,
   outOfSyncLines,
 } from "./app-change.ts";
-import { type Suspendable, suspendFor, suspensionLines } from "./suspension.ts";
+import { planSuspension, type Suspendable, suspensionLines } from "./suspension.ts";
 
 interface SyncRequest {
   readonly to: string | undefined;
@@ -59,7 +59,7 @@ export function argoDraft(
   const isOther = request.to !== undefined && revision !== comparedRevision(object);
   const mustSuspend = isOther && syncsByItself(object) && !isAhead;
   const suspends = suspendable !== null && (request.for !== undefined || mustSuspend);
-  const end = suspends ? suspendFor(app, suspendable, { afterMs: request.for ?? hourMs, isAhead }) : null;
+  const end = suspends ? planSuspension(app, suspendable, { afterMs: request.for ?? hourMs, isAhead }) : null;
   if (isRefusal(end)) return end;
   if (mustSuspend && request.for === undefined) return wouldSyncForward(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();

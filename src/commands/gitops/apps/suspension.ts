@@ -61,7 +61,7 @@ export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live
 }
 
 /** `isAhead` means that an earlier step of the run may suspend the owner. */
-export function suspendFor(
+export function planSuspension(
   app: Live,
   { how, owner, first, held }: Suspendable,
   { afterMs, isAhead }: { readonly afterMs: number; readonly isAhead: boolean },

@@ -18,7 +18,7 @@ export function runsOn({ cluster, engine: { workers } }: EngineServer, object: L
 }
 
 /** The engine is queried only for people who may use `queries` there. */
-export async function loadFor(policy: PolicyView, server: EngineServer, person: Person): Promise<LoadOrReason> {
+export async function readEngineLoad(policy: PolicyView, server: EngineServer, person: Person): Promise<LoadOrReason> {
   const { name: instance, cluster, engine } = server;
   const question = await policy.simulate(
     { verb: "queries", target: { kind: "cluster", cluster }, args: { instance, cluster }, gains: null },

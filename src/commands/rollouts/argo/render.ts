@@ -29,7 +29,7 @@ const order = Object.keys(icons);
 const maxRows = 20;
 
 /** Drops the pod template and managed fields, which make up most of a long list. */
-export function shownPart(object: KubeObject): KubeObject {
+export function withoutLargeFields(object: KubeObject): KubeObject {
   const { template: _template, ...spec } = mapAt(object, "spec");
   const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");
   return { ...object, metadata, spec };

@@ -45,7 +45,7 @@ function findCredentialKinds(text: string): readonly string[] {
   return hidden === undefined ? [] : [/\[redacted: ([\w ]{1,40})\]/.exec(redact(hidden))?.[1] ?? "secret"];
 }
 
-export function withCredentials(found: readonly string[]): Refusal | null {
+export function refuseCredentials(found: readonly string[]): Refusal | null {
   if (found.length === 0) return null;
   const more = found.length > 3 ? ` and ${found.length - 3} more` : "";
   return refuse(

@@ -20,7 +20,7 @@ import type { Branch } from "./follows.ts";
 import { changeFromGit, isSecret, liveChange, type RenderedChange } from "./objects.ts";
 import { findWaitingChanges } from "./waiting.ts";
 
-export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
+export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
   /** The change that the verb would send directly. */
   readonly direct: PreviewedChange;
   readonly app: App;
@@ -42,7 +42,7 @@ export const isSyncedByBot = ({ object, isSuspended }: App): boolean =>
 
 export async function buildCommitChange(
   deps: Deps,
-  input: Wanted,
+  input: CommitChangeInput,
   found: Found,
 ): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
   const { clusters, direct, parent, digestKey } = input;

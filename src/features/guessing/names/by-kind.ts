@@ -114,7 +114,7 @@ const stop: readonly VerbChoice[] = [
 ];
 
 /** The typed verb → the commands that it can mean. If one object has two kinds, the first counts. */
-export const waysByVerb: ReadonlyMap<string, readonly VerbChoice[]> = new Map([
+export const choicesByVerb: ReadonlyMap<string, readonly VerbChoice[]> = new Map([
   ["status", status],
   ["logs", logs],
   ["history", history],
@@ -144,7 +144,8 @@ const nonObjectStatus = status.filter(({ kinds }) =>
 );
 
 export const verbChoices = (verb: string): readonly VerbChoice[] | undefined =>
-  waysByVerb.get(verb) ?? (["diagnose", "describe", "events", "changes"].includes(verb) ? nonObjectStatus : undefined);
+  choicesByVerb.get(verb) ??
+  (["diagnose", "describe", "events", "changes"].includes(verb) ? nonObjectStatus : undefined);
 
 export const kindTitles: Readonly<Record<AnyKind, string>> = {
   workload: "workload",

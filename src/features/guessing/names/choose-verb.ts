@@ -6,7 +6,7 @@ import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { type Asker, type Reading, toReading } from "./asking.ts";
-import { kindTitles, type VerbChoice, waysByVerb } from "./by-kind.ts";
+import { choicesByVerb, kindTitles, type VerbChoice } from "./by-kind.ts";
 import type { Found } from "./find-named.ts";
 import type { Named } from "./name.ts";
 import { relatedTo } from "./related.ts";
@@ -123,7 +123,7 @@ function refuseNoVerb(verb: string, names: readonly Named[], way: VerbChoice | u
   const [named] = names;
   const kind = named?.kind === "dataset" ? "cronjob" : named?.kind;
   const isOne = names.every(({ name }) => name === named?.name);
-  if (named === undefined || kind === undefined || kind === "object" || !isOne || !waysByVerb.has(verb)) return null;
+  if (named === undefined || kind === undefined || kind === "object" || !isOne || !choicesByVerb.has(verb)) return null;
   const title = named.object?.kind.kind ?? kindTitles[kind];
   const status = `Its state: \`/ops status ${kind === "release" ? named.name : named.typed}\``;
   if (way?.of !== undefined)

@@ -12,7 +12,7 @@ import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import { proseParam } from "../../../dispatch/parse/prose.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
 import { type Asker, type Reading, toReading } from "./asking.ts";
-import { verbChoices, waysByVerb } from "./by-kind.ts";
+import { choicesByVerb, verbChoices } from "./by-kind.ts";
 import { chooseVerb, nameParam, type Option } from "./choose-verb.ts";
 import { findNamed } from "./find-named.ts";
 import { nameKinds } from "./name.ts";
@@ -76,7 +76,7 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
     const as = (candidate: AnyAction) => (candidate === parsed.action && !isRefusal(own) ? own : null);
     return { verb: parsed.action.name, action: parsed.action, as, isExact: true };
   }
-  if (action === undefined ? !waysByVerb.has(verb) : isOtherSyntax) return null;
+  if (action === undefined ? !choicesByVerb.has(verb) : isOtherSyntax) return null;
   const takesPlaceWords = Object.values(action?.params ?? {}).every(
     ({ after, place }) => after !== "on" && place !== "rest",
   );
@@ -131,7 +131,7 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
   const typed = slot === null ? first.typed[nameParam(first.action)] : slotWord(first, slot);
   for (const word of typed === undefined ? serviceNames(asker, first) : [typed]) {
     const options = listOptions(asker, line, { word, first });
-    const kinds = [...options.flatMap(({ way }) => way.kinds), ...(waysByVerb.has(line.verb) ? everyKind : [])];
+    const kinds = [...options.flatMap(({ way }) => way.kinds), ...(choicesByVerb.has(line.verb) ? everyKind : [])];
     const found = await findNamed(asker, { word, kinds, kindAliases: slot?.kindAliases ?? [], parsed: first });
     const names = found.names.filter(({ name }) => word === typed || word.endsWith(name));
     const isExact = found.isExact && word === typed;

@@ -7,7 +7,7 @@ import type { Word } from "./sentence.ts";
 import { conditions, imperativeStarts, negations, reportMarkers, wordClasses } from "./vocabulary.ts";
 
 /** `permission` and `how-to` are questions about a change, which a read answers. */
-export type Asked = "change" | "permission" | "how-to" | "nothing";
+export type PhraseKind = "change" | "permission" | "how-to" | "nothing";
 
 interface Phrase {
   readonly words: readonly Word[];
@@ -16,7 +16,10 @@ interface Phrase {
   readonly isProse: boolean;
 }
 
-export function askedBy({ cues, isStatement, isInflected }: Match, { words, mentions, isProse }: Phrase): Asked {
+export function classifyPhrase(
+  { cues, isStatement, isInflected }: Match,
+  { words, mentions, isProse }: Phrase,
+): PhraseKind {
   const clause = words.filter((word) => word.clause === cues[0]?.clause);
   if (!cues.every((cue) => clause.includes(cue))) return "nothing";
   const mood = detectMood(clause);

@@ -2,7 +2,7 @@
 
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
-import type { Asked } from "./asks-for-change.ts";
+import type { PhraseKind } from "./asks-for-change.ts";
 import type { Named } from "./choose-name.ts";
 import type { Mention } from "./mentions.ts";
 import type { Match } from "./samples.ts";
@@ -19,5 +19,5 @@ export interface Candidate {
   readonly match: Match;
   readonly phrase: Phrase;
   readonly named: Named;
-  readonly asked: Exclude<Asked, "nothing"> | "read";
+  readonly asked: Exclude<PhraseKind, "nothing"> | "read";
 }

@@ -6,7 +6,7 @@ import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/tim
 import { withDaysOfRanges, withLimits, withUntil } from "./ranges.ts";
 import { isChange, readPart } from "./read-part.ts";
 import { splitDryRun } from "./sentence.ts";
-import type { Known } from "./understand.ts";
+import type { PhraseContext } from "./understand.ts";
 
 export interface Line {
   /** The text, with spaces in place of `waits`. */
@@ -18,7 +18,7 @@ export interface Line {
   readonly isDryRun: boolean;
 }
 
-export function splitLine(phrase: string, known: Known): Line {
+export function splitLine(phrase: string, known: PhraseContext): Line {
   const [, order = "", after = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
   const { rest, isDryRun } = splitDryRun(order);
   const given = reasonAfter(after.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
@@ -47,7 +47,7 @@ const withPlainLists = (text: string): string =>
     );
 
 /** Without a comma, a condition at the start ends where the command begins: “once it is green promote ranking”. */
-function trimCondition(timed: Timed, line: string, known: Known): Timed {
+function trimCondition(timed: Timed, line: string, known: PhraseContext): Timed {
   if (
     timed.kind !== "condition" ||
     /\w/.test(withoutTimes(line, [timed]).replace(/\b(?:ok|so|please|pls|hey)\b/gi, ""))

@@ -3,13 +3,13 @@
 import { type Part, readPart } from "./read-part.ts";
 import type { Scanned, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
-import { type Known, understand } from "./understand.ts";
+import { type PhraseContext, understand } from "./understand.ts";
 
 const isKnownName = (word: Word, { mentions }: Scanned): boolean =>
   mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
 
 /** Returns one `audit` for each person in “what did ben and finn change”. Empty for any other sentence. */
-export function auditOfEach(scanned: Scanned, known: Known): readonly Part[] {
+export function auditOfEach(scanned: Scanned, known: PhraseContext): readonly Part[] {
   const { words, text } = scanned;
   const lead = words.findIndex((word) => /^(?:did|has|have|had|by|audit)$/.test(word.text));
   const listed: Word[] = [];
@@ -35,7 +35,7 @@ const noName =
   /^(?:me|my|myself|i|a|an|the|some|to|in|on|for|into|access|permissions?|rights|temporary|read|write|admin|full|logs?|debug|kubectl|\w+-[\w-]+|)$/;
 
 /** Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it. */
-export function plainGrantee(scanned: Scanned, segments: readonly Segment[], known: Known): string | null {
+export function plainGrantee(scanned: Scanned, segments: readonly Segment[], known: PhraseContext): string | null {
   const { words, text } = scanned;
   const isOwn = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
   const names = words.filter((word, at) => {

@@ -12,7 +12,7 @@ import { type Scanned, type Segment, splitSegments } from "./segments.ts";
 import { readWords, type Word } from "./sentence.ts";
 import { joinWords, type Simple, simpleSentences } from "./simple-sentences.ts";
 import { timesOfEach } from "./times-of-each.ts";
-import { type Known, scan, understand } from "./understand.ts";
+import { type PhraseContext, scan, understand } from "./understand.ts";
 import { hasUndo, splitUndo, withUndo } from "./undo.ts";
 import { fillers } from "./vocabulary.ts";
 
@@ -35,7 +35,7 @@ export type Parts =
 const maxSegments = 20;
 
 /** Returns null for a sentence that is a single immediate command, or no command. */
-export function readParts(phrase: string, known: Known): Parts | null {
+export function readParts(phrase: string, known: PhraseContext): Parts | null {
   if (phrase.startsWith(">")) return null;
   const undo = splitUndo(phrase);
   const read = undo && splitPhrase(undo.rest, known, true);
@@ -45,7 +45,7 @@ export function readParts(phrase: string, known: Known): Parts | null {
 }
 
 /** With `isOneEnough`, even a single immediate command is returned as parts. */
-function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts | null {
+function splitPhrase(phrase: string, known: PhraseContext, isOneEnough: boolean): Parts | null {
   const split = splitLine(phrase, known);
   const { text, waits } = split;
   const exception = exceptionOfAll(text, known);
@@ -93,7 +93,7 @@ function splitPhrase(phrase: string, known: Known, isOneEnough: boolean): Parts 
   };
 }
 
-const scanAll = (text: string, known: Known): Scanned => ({
+const scanAll = (text: string, known: PhraseContext): Scanned => ({
   ...scan(readWords(text), known),
   text,
   times: findTimes(text),
@@ -124,7 +124,7 @@ function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: r
   };
 }
 
-function exceptionOfAll(text: string, known: Known): string | null {
+function exceptionOfAll(text: string, known: PhraseContext): string | null {
   const exception = findException(text);
   const order = exception === undefined ? "" : text.slice(0, text.indexOf(exception));
   const withoutAll = order.replace(
@@ -137,7 +137,7 @@ function exceptionOfAll(text: string, known: Known): string | null {
 }
 
 /** A read does not wait: its time is a period, or is left out. */
-function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: Known): readonly Part[] {
+function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: PhraseContext): readonly Part[] {
   if (command === null) return [];
   if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
   const times = waitsFor.map((wait) => wait.text);
@@ -159,7 +159,7 @@ const saysSomething = ({ words }: Segment): boolean =>
   words.some(({ stem, text }) => !fillers.has(stem) && !/^(?:well|respectively)$/.test(text));
 
 /** Whether the time is an argument, as in “postpone it to Monday”. A title or a note that is only a time does not count. */
-function usesTimeAsArgument(phrase: string, known: Known): boolean {
+function usesTimeAsArgument(phrase: string, known: PhraseContext): boolean {
   const { isChange: isWhole, commands, leftOut } = understand(phrase, known);
   const [, text = ""] = /^incident (?:resolve |mitigate |reopen )?(.*)/.exec(commands[0] ?? "") ?? [];
   return isWhole && leftOut[0]?.length === 0 && !isOnlyTimeOrCondition(text);

@@ -8,7 +8,7 @@ import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/times.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
 import { translate } from "../../../dispatch/parse/tools/translate.ts";
-import { type Known, understand } from "./understand.ts";
+import { type PhraseContext, understand } from "./understand.ts";
 
 export interface Command {
   readonly parsed: Parsed;
@@ -26,7 +26,7 @@ export interface Part extends Command {
   readonly waitsFor: readonly Timed[];
 }
 
-export function readPart(text: string, known: Known): Command | null {
+export function readPart(text: string, known: PhraseContext): Command | null {
   const ends = findTimes(text).filter(({ kind }) => kind === "end");
   const whole = commandFor(text, known);
   if (ends.length === 0 || (isChange(whole) && whole?.leftOut.length === 0)) return whole;
@@ -41,7 +41,7 @@ export function readPart(text: string, known: Known): Command | null {
 
 export const isChange = (command: Command | null): boolean => command !== null && command.parsed.action.kind !== "read";
 
-function commandFor(spaced: string, known: Known): Command | null {
+function commandFor(spaced: string, known: PhraseContext): Command | null {
   const text = spaced.replaceAll(/ +/g, " ").trim();
   const exact = parseExact(text, known);
   // Nobody puts flags or `KEY=VALUE` into a phrase that begins with a verb.
@@ -55,7 +55,7 @@ function commandFor(spaced: string, known: Known): Command | null {
   return isBetter ? exact : meant;
 }
 
-function parseExact(text: string, { verbs, names }: Known): Command | null {
+function parseExact(text: string, { verbs, names }: PhraseContext): Command | null {
   const words = tokenize(text);
   const translated = isRefusal(words) ? null : translate(words, verbs);
   // Another tool's line counts only if nothing of it is lost.

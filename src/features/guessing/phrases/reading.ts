@@ -7,7 +7,7 @@ import { commandText } from "../../../dispatch/parse/command-text.ts";
 import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import { readArguments } from "./arguments.ts";
-import { askedBy } from "./asks-for-change.ts";
+import { classifyPhrase } from "./asks-for-change.ts";
 import type { Candidate, Phrase } from "./candidate.ts";
 import { chooseNames, nameParam, proseKey } from "./choose-name.ts";
 import { freeText } from "./free-text.ts";
@@ -43,7 +43,7 @@ export const minScore = 0.3;
 export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
   const { action } = match.intent.parsed;
   const isProse = proseKey(match.intent) !== undefined;
-  const asked = action.kind === "read" ? "read" : askedBy(match, { ...phrase, isProse });
+  const asked = action.kind === "read" ? "read" : classifyPhrase(match, { ...phrase, isProse });
   if (asked === "nothing" || isOnlyName(action.name, phrase)) return [];
   const clause = match.cues[0]?.clause;
   const isNear = ({ words }: Mention): boolean => words[0]?.clause === clause;

@@ -7,7 +7,7 @@ import { isEnvironment } from "./mentions.ts";
 import { type Command, isChange, readPart } from "./read-part.ts";
 import type { Scanned, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
-import type { Known } from "./understand.ts";
+import type { PhraseContext } from "./understand.ts";
 
 export interface Simple {
   readonly item: Item;
@@ -25,7 +25,11 @@ export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text"
     .join(" ");
 
 /** Returns one list for each verb, or null if a value's target is unclear. */
-export function simpleSentences(segments: readonly Segment[], scanned: Scanned, known: Known): Simple[][] | null {
+export function simpleSentences(
+  segments: readonly Segment[],
+  scanned: Scanned,
+  known: PhraseContext,
+): Simple[][] | null {
   const starts = segments.flatMap(({ isItem }, at) => (isItem ? [] : [at]));
   const lists = starts.map((from, at) => listItems(segments.slice(from, starts[at + 1])));
   if (!lists.every((items) => items !== null)) return null;
@@ -46,7 +50,7 @@ const hasTarget = ({ target }: Item): boolean => target.length > 0;
 
 interface Reader {
   readonly scanned: Scanned;
-  readonly known: Known;
+  readonly known: PhraseContext;
   readonly mark: string;
 }
 

@@ -47,7 +47,7 @@ function buildIndex(verbs: Verbs): SampleIndex {
   return index;
 }
 
-export interface Known {
+export interface PhraseContext {
   readonly verbs: Verbs;
   readonly names: readonly KnownName[];
   readonly imagesOf: (name: KnownName) => readonly string[];
@@ -55,7 +55,7 @@ export interface Known {
   readonly isOffered: (verb: string) => boolean;
 }
 
-export function understand(text: string, known: Known): Understood {
+export function understand(text: string, known: PhraseContext): Understood {
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return nothing;
   const readings = readingsFor(text, known);
@@ -94,7 +94,7 @@ export const nothing: Understood = {
 /** Finds the people and the names among the words. */
 export function scan(
   phraseWords: readonly Word[],
-  { verbs, names }: Known,
+  { verbs, names }: PhraseContext,
 ): Pick<Phrase, "words" | "mentions" | "isKnownWord"> {
   const { isKnownWord } = buildIndex(verbs);
   const mentions = findMentions(phraseWords, names, isKnownWord);
@@ -104,7 +104,7 @@ export function scan(
 }
 
 /** Returns the readings, best first, with each command once. */
-function readingsFor(text: string, known: Known): readonly Reading[] {
+function readingsFor(text: string, known: PhraseContext): readonly Reading[] {
   const { verbs, imagesOf, isOffered } = known;
   const sentence = readSentence(text);
   const phrase = { ...sentence, ...scan(sentence.words, known), verbs, imagesOf };

@@ -11,7 +11,7 @@ import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { followUpId, ticketDraft } from "../model/follow-ups/format.ts";
 import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
-import { changeIncident, recordHappening } from "../record/store-step.ts";
+import { auditTimelineEntry, changeIncident } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
 import { asIncidentStep, parseFollowUpJob } from "./store.ts";
 
@@ -78,7 +78,7 @@ async function send(work: Work): Promise<number> {
   const claimed = await update(work, async ({ incident, followUp }, tx) => {
     if (followUp.doneAt !== null || followUp.ticket !== null) return null;
     const text = `The bot sends follow-up ${followUpId(work)} to ${server.title} (${to}).`;
-    await recordHappening(deps, tx, { kind: "follow-up", text }, { incident, actor: null });
+    await auditTimelineEntry(deps, tx, { kind: "follow-up", text }, { incident, actor: null });
     return { followUp: { ...followUp, filing } };
   });
   if (claimed === null) return minuteMs;

@@ -18,7 +18,7 @@ export function homeKey(alert: FiredAlert): string {
 }
 
 /** Alerts of machines have no namespace, but their exporters may be those of different teams. Each team must be called. */
-export function callsTheSame(
+export function hasSameSchedules(
   { service, alert: first }: AlertHome,
   alert: FiredAlert,
   config: IncidentsConfig,

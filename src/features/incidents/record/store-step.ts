@@ -59,7 +59,7 @@ export async function storeIncidentStep(
   if (incident.drill !== undefined && incident.state !== before?.state)
     await tx.jobs.put(temporaryChangeJob(incident.drill.request, deps.clock.now()));
   for (const entry of step.happened ?? []) {
-    const { seq, at } = await recordHappening(deps, tx, entry, { incident, actor });
+    const { seq, at } = await auditTimelineEntry(deps, tx, entry, { incident, actor });
     const by = actor === null ? null : toPersonRef(actor);
     await tx.incidents.putEntry({
       incident: incident.id,
@@ -95,7 +95,7 @@ function stateUpdates(before: Incident | null, incident: Incident): readonly Out
 /** These would flood the audit channel. They are still in the audit log. */
 const quietKinds: readonly TimelineKind[] = ["query", "join", "note", "evidence", "alert", "follow-up"];
 
-export function recordHappening(
+export function auditTimelineEntry(
   deps: Deps,
   tx: Tx,
   { kind, text }: NewTimelineEntry,

@@ -9,7 +9,7 @@ import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { incidentPicture } from "../model/plot.ts";
 import { draftReport } from "../model/report/draft.ts";
 import type { ReportFacts } from "../model/report/facts.ts";
-import { overIncident, recoveredMark } from "../model/report/plots.ts";
+import { fitToIncident, recoveredMark } from "../model/report/plots.ts";
 import { summaryLines } from "../model/report/summary.ts";
 import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
@@ -66,7 +66,7 @@ function isPlotComplete({ picture }: Plot, { endedAt }: Incident, now: number): 
 function draftWith(facts: ReportFacts, whole: Plot | null): Required<Pick<Report, "markdown" | "plots" | "summary">> {
   const plots = (whole === null ? facts.plots : [whole]).map(({ picture, source }) => {
     const read = { metric: "metric" in source ? source.metric : null, zone: facts.zone };
-    return { source, picture: overIncident(incidentPicture(picture, facts.incident, read), facts) };
+    return { source, picture: fitToIncident(incidentPicture(picture, facts.incident, read), facts) };
   });
   const all = { ...facts, plots };
   return { plots, markdown: storedText(draftReport(all)), summary: summaryLines(all) };

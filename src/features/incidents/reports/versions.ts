@@ -10,7 +10,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { tidy } from "../model/report/markdown.ts";
 import { originText } from "../model/report/messages.ts";
-import { recordHappening } from "../record/store-step.ts";
+import { auditTimelineEntry } from "../record/store-step.ts";
 
 export const newestVersion = ({ report }: Incident): number => report?.newest?.version ?? 0;
 
@@ -47,7 +47,7 @@ export async function addVersion(deps: Deps, tx: Tx, added: AddedVersion): Promi
   const plots = added.plots ?? (await newestReport(tx, incident))?.plots ?? [];
   const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
   // This is not added to the timeline, because each draft would then make itself outdated.
-  const { at } = await recordHappening(deps, tx, { kind: "evidence", text }, { incident, actor });
+  const { at } = await auditTimelineEntry(deps, tx, { kind: "evidence", text }, { incident, actor });
   const summary = added.summary?.map((line) => ({ label: line.label, text: redact(line.text) }));
   const report = { incident: incident.id, version, at, source, by, markdown, plots };
   await tx.incidents.addReport(summary === undefined ? report : { ...report, summary });

@@ -22,7 +22,7 @@ import type { DatasetStatus, FoundDatasets } from "./find.ts";
 import { formatValidationResult, hasPassed, passedPercent, qualityScore } from "./gate.ts";
 import { heldNames } from "./holds.ts";
 
-export interface Shown extends FoundDatasets {
+export interface QualityView extends FoundDatasets {
   readonly now: number;
   readonly zone: string;
   /** One dataset was named, so its history is the table. */
@@ -32,7 +32,7 @@ export interface Shown extends FoundDatasets {
 const maxGaps = 10;
 const maxRows = 10;
 
-export function render(view: Shown): Message {
+export function render(view: QualityView): Message {
   const { statuses, gaps, isOne, now } = view;
   const summary = renderSummary(view);
   const closed = statuses.filter(({ gate }) => gate.state !== "passed");
@@ -56,7 +56,7 @@ export function render(view: Shown): Message {
   return message(summary, parts, buildPlot(statuses, view));
 }
 
-function renderSummary({ statuses, gaps, isOne }: Shown): string {
+function renderSummary({ statuses, gaps, isOne }: QualityView): string {
   const [first] = statuses;
   if (first === undefined) return gaps.length === 0 ? "No datasets found" : "Data quality: unknown";
   if (isOne)

@@ -7,7 +7,15 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { readResource } from "../poros.ts";
-import { formatRefPhrase, type Named, parseRef, type Ref, refArgs, refText, type Wanted } from "../ref.ts";
+import {
+  type DataosRefInput,
+  type DataosRefSpec,
+  formatRefPhrase,
+  parseRef,
+  type Ref,
+  refArgs,
+  refText,
+} from "../ref.ts";
 import { fingerprintOf, maskedPaths, resourceDefinition } from "../resource.ts";
 import type { Dataos } from "../system.ts";
 
@@ -18,9 +26,9 @@ export interface LoadedResource {
 
 export async function loadResource(
   { api, userOf }: Dataos,
-  named: Named,
+  named: DataosRefInput,
   { person }: CommandContext,
-  refSpec: Wanted,
+  refSpec: DataosRefSpec,
 ): Promise<LoadedResource | Refusal> {
   const ref = parseRef(named, refSpec);
   if (isRefusal(ref)) return ref;
@@ -30,7 +38,7 @@ export async function loadResource(
 }
 
 /** Normalizes how a resource is named, so that a rule with `args: { workspace: finance }` holds for -i too. */
-export function withCanonicalRef(refSpec: Wanted, action: AnyAction): AnyAction {
+export function withCanonicalRef(refSpec: DataosRefSpec, action: AnyAction): AnyAction {
   return {
     ...action,
     settle(typed) {

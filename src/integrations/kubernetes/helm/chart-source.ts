@@ -9,7 +9,7 @@ import {
   isChartVersion,
 } from "../../../core/ports/chart-repositories.ts";
 import { chartSystem } from "../../../core/ports/chart-system.ts";
-import type { WantedUpgrade } from "../../../core/ports/helm.ts";
+import type { UpgradeSpec } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import type { PinnedChart } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -43,7 +43,7 @@ export const releaseChartVersion = (release: JsonObject): ChartVersion => ({
 
 export async function chartsFor(
   release: JsonObject,
-  { repositories, version, approved, assignments }: WantedUpgrade,
+  { repositories, version, approved, assignments }: UpgradeSpec,
   manifests: Manifests,
 ): Promise<Charts | Refusal> {
   const stored = releaseChartVersion(release);

@@ -4,7 +4,7 @@ import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
-import type { Helm, HelmRun, RenderedRelease, RevisionHead, WantedUpgrade } from "../../../core/ports/helm.ts";
+import type { Helm, HelmRun, RenderedRelease, RevisionHead, UpgradeSpec } from "../../../core/ports/helm.ts";
 import {
   type Assignment,
   formatReleaseArgs,
@@ -80,7 +80,7 @@ function noProgram(): Refusal {
 async function render(
   parts: HelmParts & { readonly dryRuns: DryRuns },
   head: RevisionHead,
-  request: WantedUpgrade,
+  request: UpgradeSpec,
 ): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;

@@ -1,7 +1,7 @@
 // Renders a Helm upgrade so that only what was typed changes, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
-import type { WantedUpgrade } from "../../../core/ports/helm.ts";
+import type { UpgradeSpec } from "../../../core/ports/helm.ts";
 import {
   type Assignment,
   formatReleaseArgs,
@@ -42,7 +42,7 @@ interface Rendered {
 
 export async function renderUpgrade(
   renderer: Renderer,
-  { assignments, isTrial }: Pick<WantedUpgrade, "assignments" | "isTrial">,
+  { assignments, isTrial }: Pick<UpgradeSpec, "assignments" | "isTrial">,
 ): Promise<Rendered | Refusal> {
   const { place, release: base, charts, dryRun, cachedDryRun, key } = renderer;
   const failures: Refusal[] = [];

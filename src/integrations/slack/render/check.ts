@@ -5,10 +5,10 @@ import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { limits } from "./limits.ts";
 import { blocksSize } from "./size.ts";
 
-export type Checked = "message" | "view";
+export type Destination = "message" | "view";
 
 /** Describes each limit that is exceeded. Empty if none is. */
-export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): readonly string[] {
+export function checkBlocks(blocks: readonly KnownBlock[], where: Destination): readonly string[] {
   const problems: string[] = [];
   const max = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;
   if (blocks.length > max) problems.push(`${blocks.length} blocks, at most ${max}`);

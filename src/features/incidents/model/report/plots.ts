@@ -29,7 +29,7 @@ export function plotText({ title, series, unit, fromMs, untilMs, moments }: Pict
 }
 
 /** After reopening, only a later recovery counts. */
-export function recoveryOver(picture: Picture | undefined, incident: Incident): Recovery {
+export function recoveryInPlot(picture: Picture | undefined, incident: Incident): Recovery {
   const { startedAt, declaredAt, openedAt, mitigatedAt, endedAt, measured } = incident;
   // Use the recovery time that was posted in the channel.
   if (picture !== undefined && measured?.metric && measured.recoveredAt !== null) return { at: measured.recoveredAt };
@@ -43,12 +43,12 @@ export function recoveryOver(picture: Picture | undefined, incident: Incident): 
  * Cuts the plot shortly after the incident's end, because metrics are read up to now, which may be much later. It marks
  * the releases, the changes including the fix, and the recovery.
  */
-export function overIncident(whole: Picture, { incident, deeds }: Pick<ReportFacts, "incident" | "deeds">): Picture {
+export function fitToIncident(whole: Picture, { incident, deeds }: Pick<ReportFacts, "incident" | "deeds">): Picture {
   const { mitigatedAt, endedAt } = incident;
   const untilMs = Math.min(whole.untilMs, (endedAt ?? whole.untilMs) + marginMs);
   const series = whole.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
   const picture = { ...whole, untilMs, series };
-  const recovery = recoveryOver(picture, incident);
+  const recovery = recoveryInPlot(picture, incident);
   const fix = findFix(deeds, incident, recovery);
   const changes = relevantChanges(deeds, incident).map((request) => ({
     atMs: request.change.at,

@@ -4,7 +4,7 @@ import { zonedText } from "../message-parts.ts";
 import { findDiagnosis, lineMaker, type ReportFacts, timelineEntries } from "./facts.ts";
 import { findFix, type ReportedChange, relevantChanges } from "./fix.ts";
 import type { ReportLine } from "./markdown.ts";
-import { recoveryOver } from "./plots.ts";
+import { recoveryInPlot } from "./plots.ts";
 
 const withFullStop = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
 
@@ -36,7 +36,7 @@ function whyLine(facts: ReportFacts): readonly ReportLine[] {
 function fixLine(facts: ReportFacts): readonly ReportLine[] {
   const { incident, deeds, plots, zone } = facts;
   const line = lineMaker(facts);
-  const recovery = recoveryOver(plots[0]?.picture, incident);
+  const recovery = recoveryInPlot(plots[0]?.picture, incident);
   const normal = typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
   const changeLine = (label: string, { request, url }: ReportedChange, text: string): readonly ReportLine[] => [
     { label, text, sources: [{ request, url }] },

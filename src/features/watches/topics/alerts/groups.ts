@@ -93,7 +93,7 @@ export async function isCovered({ watches, covers }: TopicContext, { first: { al
 const clusterStateAlerts =
   /crash|restart|oom_?kill|out_?of_?memory|imagepull|rollout|(?:pod|container|node|kubelet)s?_?(?:not_?(?:ready|healthy)|waiting|pending|unreachable|down|failed|killed)|(?:replicas|generation)_?mismatch|job_?(?:failed|not_?completed)|backup.*fail|not_?scheduled/i;
 
-export const isOfClusterState = ({ first }: Group): boolean => clusterStateAlerts.test(first.alert.name);
+export const isClusterStateAlert = ({ first }: Group): boolean => clusterStateAlerts.test(first.alert.name);
 
 /** Whether the channel has an open message about each object of the group. */
 export function isExplainedBy(others: readonly Notice[], { active }: Group): boolean {

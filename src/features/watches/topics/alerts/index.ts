@@ -12,9 +12,9 @@ import {
   groupAlerts,
   groupImpact,
   groupObjects,
+  isClusterStateAlert,
   isCovered,
   isExplainedBy,
-  isOfClusterState,
 } from "./groups.ts";
 import { buildPlot } from "./plot.ts";
 import { AlertPoller, askEveryMs, type Listing, pollMs } from "./poller.ts";
@@ -87,7 +87,7 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
     if (open.has(group.key)) shown.push(group);
     if (open.has(group.key) || explained.has(group.key) || !(await shouldPost(context, group))) continue;
     const until = heldUntil(deps, context, group);
-    if (isOfClusterState(group) && isExplainedBy(context.otherNotices, group)) explained.add(group.key);
+    if (isClusterStateAlert(group) && isExplainedBy(context.otherNotices, group)) explained.add(group.key);
     else if (until > now) times.push(until);
     else if (!(await hasJoinedIncident(deps, group))) shown.push(group);
   }
@@ -128,7 +128,7 @@ function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number 
   const others = watches.filter(({ topics }) => topics.includes("problems") || topics.includes("jobs"));
   return Math.max(
     mayOpenIncident ? since + routedWithinMs : 0,
-    ...(isOfClusterState(group) ? others.map((watch) => Math.max(since, watch.since) + diagnosedWithinMs) : []),
+    ...(isClusterStateAlert(group) ? others.map((watch) => Math.max(since, watch.since) + diagnosedWithinMs) : []),
   );
 }
 

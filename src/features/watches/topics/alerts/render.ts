@@ -17,7 +17,7 @@ import { alertBookmarks, formatFirst } from "../../../incidents/model/alerts.ts"
 import type { Group } from "./groups.ts";
 import type { PolledAlert } from "./poller.ts";
 
-export interface Shown {
+export interface MessageDetails {
   readonly cluster: string;
   /** The name of the Alertmanager that lists it. */
   readonly instance: string;
@@ -34,7 +34,7 @@ export function groupTitle({ first: { alert } }: Group): string {
   return `Alert ${alert.name}${place === "" ? "" : ` in ${place}`}`;
 }
 
-export function groupMessage(group: Group, details: Shown): Message {
+export function groupMessage(group: Group, details: MessageDetails): Message {
   const { first, all, active } = group;
   const { cluster, since, summary, plots } = details;
   const title = groupTitle(group);
@@ -71,7 +71,7 @@ function objectLines({ all, active, first }: Group): readonly Text[] {
   ];
 }
 
-function renderButtons({ first, all, active }: Group, { cluster, instance }: Shown): readonly Button[] {
+function renderButtons({ first, all, active }: Group, { cluster, instance }: MessageDetails): readonly Button[] {
   const button = (label: string, command: string): Button => ({
     action: "run-command",
     label,

@@ -2,7 +2,14 @@
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { ActiveWatch, Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
 import { type Family, namespacedFamilies, velero } from "./families.ts";
-import { type ObserveContext, type Observed, observeGone, observeSeries, readMemory, retryMs } from "./observe.ts";
+import {
+  type ObserveContext,
+  type Observed,
+  observeGone,
+  observeSeries,
+  readJobNoticeData,
+  retryMs,
+} from "./observe.ts";
 import { readFamily } from "./read.ts";
 
 /** Further failures in the same check are posted with their status only, without a diagnosis. */
@@ -99,7 +106,7 @@ async function observePlace(observeContext: ObserveContext, place: Place): Promi
     namespace === place.namespace || context.mayRead(family.verb, namespace);
   const keys = new Set(series.map(({ key }) => key));
   const gone = context.notices.filter((notice) => {
-    const stored = notice.state === "open" && !keys.has(notice.key) ? readMemory(notice) : null;
+    const stored = notice.state === "open" && !keys.has(notice.key) ? readJobNoticeData(notice) : null;
     return stored?.family === family.name && isWhole(stored.namespace) && mayRead(stored.namespace);
   });
   const all: ObservedIn[] = [

@@ -20,7 +20,7 @@ import { deletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
 import { judge, type Streak } from "./verdict.ts";
 
 /** The `data` of a notice. */
-export type Memory = {
+export type JobNoticeData = {
   readonly family: string;
   readonly namespace: string;
   readonly streak: Streak;
@@ -30,7 +30,7 @@ export type Memory = {
   readonly needsResult: boolean;
 };
 
-export const readMemory = ({ data }: Notice): Memory => data as Memory;
+export const readJobNoticeData = ({ data }: Notice): JobNoticeData => data as JobNoticeData;
 
 export interface ObserveContext {
   readonly deps: Deps;
@@ -55,7 +55,7 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
   const existing = context.notices.find(({ key }) => key === read.key);
   const open = existing?.state === "open" ? existing : undefined;
   if (open === undefined && !(await isWatched(context, read))) return noObservations;
-  const before = existing === undefined ? null : readMemory(existing);
+  const before = existing === undefined ? null : readJobNoticeData(existing);
   const { namespace, kind, name } = read.source.ref;
   const hasResults = read.kind === "validation" && context.mayRead("quality", namespace);
   const judged = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
@@ -68,7 +68,11 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
   const about = [{ cluster: cluster.info.name, kind: kind.kind, namespace: namespace ?? "", name }];
   const stuck = await stuckRuns(cluster, series, now);
   const overUntil = open === undefined ? (before?.streak.last.order ?? "") : "";
-  const verdict = judge(series, { streak: open === undefined ? null : readMemory(open).streak, overUntil, stuck }, now);
+  const verdict = judge(
+    series,
+    { streak: open === undefined ? null : readJobNoticeData(open).streak, overUntil, stuck },
+    now,
+  );
   const againAt = [...(verdict.againAt === null ? [] : [verdict.againAt]), ...waitsUntil(series, now)];
   const { streak } = verdict;
   if (streak === null) return { observations: open === undefined ? [] : [endedObservation(open, open.title)], againAt };
@@ -78,7 +82,14 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
       ? before.cause
       : await explainStreak(observeContext, series, streak);
   const needsResult = judged !== "denied" && streak.failed > 0;
-  const data: Memory = { family, namespace: namespace ?? "", streak, cause, expires: series.expires, needsResult };
+  const data: JobNoticeData = {
+    family,
+    namespace: namespace ?? "",
+    streak,
+    cause,
+    expires: series.expires,
+    needsResult,
+  };
   const content = { title: seriesTitle(series, streak), message: seriesMessage(series, streak, cause) };
   const { since } = streak;
   const impact = streakImpact(streak, cause);
@@ -134,7 +145,7 @@ const waitsForRunMs = 7 * dayMs;
 
 /** Observes an open notice whose series no longer exists. */
 export function observeGone(open: Notice, now: number): readonly Observation[] {
-  const { expires, streak } = readMemory(open);
+  const { expires, streak } = readJobNoticeData(open);
   const deleted = `${open.title}, and was deleted`;
   if (!expires) return [{ ...endedObservation(open, deleted), message: notice("warn", [`${deleted}.`]) }];
   if (now - streak.last.at < waitsForRunMs) return [];
