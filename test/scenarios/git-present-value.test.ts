@@ -11,15 +11,16 @@ import {
   sendCommand,
   waitForCardText,
 } from "../support/chat.ts";
-import { startCommitRuns } from "../support/commit-runs.ts";
+import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { ana, ben } from "../support/test-env.ts";
 
-const names = ["fix", "back", "ahead", "guarded", "counted", "removed", "mixed"];
+const names = ["fix", "back", "ahead", "guarded", "counted", "removed", "mixed", "made"];
 const rules = `  rules:
     - { name: stays-up, when: { risks: scale-to-zero, names: guarded }, deny: It stays up. }
     - { name: no-latest, when: { verbs: set image, args: { images: "*:latest" } }, deny: Pin a version. }
     - { name: doubles, when: { verbs: scale, if: 'plan.replicas.after > plan.replicas.before * 2' }, deny: At most twice. }
     - { name: no-fewer, when: { risks: scale-down, names: counted }, deny: No fewer. }
+    - { name: no-manifests, when: { verbs: apply, names: [made, removed], if: 'typed == "apply"' }, deny: No manifests. }
 `;
 const env = await startCommitRuns({
   delivery: "commit",
@@ -126,6 +127,22 @@ test("Guarantee (git): A commit that changes nothing in the cluster passes every
   await complete("freeze production/marketing --verbs set-image for 1h because it is the sale");
   assert.match(await ask(setImage("guarded", "v2")), /frozen/);
   assert.equal(inGit("guarded"), manifestOf("guarded", "v1"));
+});
+
+// The freeze of `set image` holds from here on.
+test("Guarantee (git): A rollback that commits a hand-made revision is also decided as set image or apply", async () => {
+  await complete("suspend made for 1h");
+  const rollback = async (to: number) => {
+    await waitFor("its revision", () => JSON.stringify(env.deployment("made")).includes(`/revision":"${to}"`));
+    return ask(`rollback marketing/made --to ${to}`);
+  };
+  byHand("made", { tag: "latest" });
+  assert.match(await rollback(2), /not known to have had, which counts as “set image”/);
+  const live = JSON.parse(JSON.stringify(env.deployment("made")));
+  Object.assign(live.spec.template.spec.containers[0], { image: imageOf("made", "v1"), command: ["sh"] });
+  env.cluster.objects.put(live, "kubectl");
+  env.repository.push("main", { [manifestPath("made")]: `${manifestOf("made", "v1")}          command: [app]\n` });
+  assert.match(await rollback(3), /counts as “apply”. No manifests/);
 });
 
 test("the commit of a rollback that only the cluster got also restores what the bad release removed", async () => {

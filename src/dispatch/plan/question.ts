@@ -62,10 +62,11 @@ export async function buildQuestion(
   const command = { verb: decided.invocation.verb, args: base(decided, asked).args };
   const typed = plan.typedAs?.verb ?? command.verb;
   const withName = (one: StepQuestion): StepQuestion => ({ ...one, args: { ...one.args, ...named } });
-  const sideEffects = sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf });
   const ofOthers = alsoAsked(invoked, plan, about);
+  const marked = ofOthers.filter(({ sideEffect }) => sideEffect !== undefined);
+  const sideEffects = [...sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf }), ...marked];
   const also = [
-    ...ofOthers.map((one) => withName({ ...one, typed })),
+    ...ofOthers.filter((one) => !marked.includes(one)).map((one) => withName({ ...one, typed })),
     // A runbook's rules restrict its side effects, and relax none.
     ...sideEffects,
     ...(asked.runbook === undefined ? [] : sideEffects.map(withName)),

@@ -2,7 +2,7 @@
 
 import { at, textAt } from "../../../core/json/json.ts";
 import { containerEntries } from "../../../core/kube/containers.ts";
-import { fullName } from "../../../core/kube/kube.ts";
+import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
 import { type Declared, podSpecPath } from "../../../core/records/edit.ts";
@@ -28,6 +28,8 @@ export interface Checkout {
   readonly isAtPlace: boolean;
   readonly search: OpenSearch;
   readonly declared: Declared;
+  /** Renders the edited object from another commit. */
+  declaredAt(commit: string): Promise<KubeObject | Refusal>;
 }
 
 /** Refuses where Git's present values can't be read. The files last until `use` has ended. */
@@ -51,13 +53,21 @@ export async function withCheckout<T>(
     (place) => place.workload === `${cluster}:${namespace}/${name}`,
   );
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
-  return withTrees({ branch, app, repositories: deps.systems.repositories() }, async (trees) => {
-    const { renderer, manifests } = deps;
-    const search = openSearch({ renderer, manifests, trees, app, parent, others, workload, places });
+  const { renderer, manifests } = deps;
+  const repositories = deps.systems.repositories();
+  const searchIn = (trees: RenderJob["trees"]) =>
+    openSearch({ renderer, manifests, trees, app, parent, others, workload, places });
+  const declaredAt = (commit: string) =>
+    withTrees({ branch: { ...branch, commit }, app, repositories }, (trees) =>
+      searchIn(trees).present(fieldsToRead(input)),
+    );
+  return withTrees({ branch, app, repositories }, async (trees) => {
+    const search = searchIn(trees);
     const object = await search.present(fieldsToRead(input));
     if (isRefusal(object)) return object;
     const declared = { object, isAhead: !hasDeployed(source.app, branch.commit) };
-    return use({ branch, trees, parent, apps: [...own, ...others], isAtPlace: places.length > 0, search, declared });
+    const apps = [...own, ...others];
+    return use({ branch, trees, parent, apps, isAtPlace: places.length > 0, search, declared, declaredAt });
   });
 }
 

@@ -18,6 +18,7 @@ import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { buildCommitChange, type Found, isSyncedByBot } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
 import type { Deployed } from "./find-app.ts";
+import { commandsForNewValues } from "./new-to-git.ts";
 import { ownSync } from "./own-sync.ts";
 import { startsFromGit } from "./present-values.ts";
 import { equivalentCommands } from "./same-as.ts";
@@ -59,7 +60,10 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   const syncs = await ownSyncs(deps, input, renders);
   if (isRefusal(syncs)) return syncs;
   const replicasInGit = findThirdCount(edits, live);
-  const sameAs = equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters);
+  const sameAs = [
+    ...equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters),
+    ...(await commandsForNewValues(input, git, { edits, objects: change.objects })),
+  ];
   const counted = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
   return {
     change: { ...change, asked, sameAs, ...(fromGit && { startsFromGit: true }) },

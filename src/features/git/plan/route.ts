@@ -16,6 +16,7 @@ import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
 import { type Deployed, findApp } from "./find-app.ts";
+import { formatNewValues } from "./new-to-git.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
 
 type Input = OwnerInput & Deployed;
@@ -79,6 +80,7 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
     ...(decided.draft.highlights ?? []),
     ...formatDifferences(decided, live, git.declared),
     ...formatKeptInGit(decided, live, git.declared),
+    ...formatNewValues(commit.change),
   ];
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
   if (isRefusal(direct) || isThere || direct.draft.isAtOnce !== true || !syncsByItself(app.object))

@@ -1,0 +1,72 @@
+// Decides a rollback that commits what already runs also as the verbs that set such values, unless Git once had them.
+// Anybody with rights in the cluster can make the running revision by hand, and the rules for `rollback` are often lighter.
+
+import { commandsFor } from "../../../changes/implied-verbs.ts";
+import { placesOfChange } from "../../../changes/object-places.ts";
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { StepQuestion } from "../../../core/policy/policy.ts";
+import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
+import { type Edit, podSpecPath } from "../../../core/records/edit.ts";
+import { type CommitChange, findCommit } from "../../../core/records/git.ts";
+import type { SameAs } from "../../../core/records/helm.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { isApplied } from "../../../kubernetes/edits.ts";
+import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import type { Checkout } from "./checkout.ts";
+import type { Deployed } from "./find-app.ts";
+
+type Input = OwnerInput & Deployed & { readonly decided: DryRunDraft };
+
+const sideEffect = "The commit gives Git values that it is not known to have had";
+
+/** Each costs a checkout and a render. */
+const maxCommits = 5;
+
+export async function commandsForNewValues(
+  input: Input,
+  git: Checkout,
+  { edits, objects }: Pick<CommitChange, "objects"> & { readonly edits: readonly Edit[] },
+): Promise<readonly (SameAs & Pick<StepQuestion, "typed" | "sideEffect">)[]> {
+  if (input.decided.draft.restores === undefined || !(await isNewToGit(input, git, edits))) return [];
+  const intent = edits.every(isImage) ? "set image" : "apply";
+  return objects.flatMap((change) => {
+    const places = placesOfChange(change, input.clusters.get(change.object.cluster)?.info.environment ?? "");
+    return commandsFor(change, intent, []).map((one) => ({ ...one, places, typed: one.verb, sideEffect }));
+  });
+}
+
+const isImage = ({ path }: Edit): boolean => path.at(-1) === "image" && path.length === podSpecPath.length + 3;
+
+const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((one) => "sideEffect" in one);
+
+export const formatNewValues = (change: CommitChange): readonly string[] =>
+  hasNewValues(change) ? [`${sideEffect}. They may have been set by hand.`] : [];
+
+async function isNewToGit(input: Input, git: Checkout, edits: readonly Edit[]): Promise<boolean> {
+  // A request commits the same values however often it is planned, while the cluster and the app's history move on.
+  const approved = findCommit(input.commandContext.approved ?? []);
+  if (approved !== undefined) return hasNewValues(approved);
+  if (!edits.some((edit) => isApplied(input.live.object, edit))) return false;
+  const { repository, commit: head } = git.branch;
+  const earlier = deployedCommits(input.source).filter((commit) => commit !== head);
+  for (const commit of earlier.slice(0, maxCommits)) {
+    // An app can be synced to a commit of any branch.
+    const unmerged = await repository.commitsBetween(head, commit);
+    if (isRefusal(unmerged) || unmerged.commits.length > 0) continue;
+    const object = await git.declaredAt(commit);
+    if (!isRefusal(object) && edits.every((edit) => isApplied(object, edit))) return false;
+  }
+  return true;
+}
+
+/** Newest first. Argo CD lists a revision for each source, and Flux writes `BRANCH@sha1:COMMIT`. */
+function deployedCommits({ app: { object }, index }: Deployed["source"]): readonly string[] {
+  const revisions = [
+    ...syncedRevisions(object)
+      .map((one) => one.split(",")[index] ?? "")
+      .toReversed(),
+    textAt(object, "status", "lastAppliedRevision"),
+    ...listAt(object, "status", "history").map((one) => textAt(one, "metadata", "revision")),
+  ];
+  return [...new Set(revisions.flatMap((one) => /\b[0-9a-f]{40}(?:[0-9a-f]{24})?$/.exec(one)?.[0] ?? []))];
+}
