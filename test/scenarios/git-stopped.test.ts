@@ -53,6 +53,11 @@ test("the commit of rollback --now can be tried again from its failed card", asy
   await approve(env, ben, card);
   await waitForCardText(env, card, /failed/);
   assert.deepEqual([env.image("urgent"), inGit("urgent")], [imageOf("urgent", "v1"), manifestOf("urgent", "v3")]);
+  const revisionWith = (tag: string) =>
+    env.cluster.objects.list("ReplicaSet", "marketing").find((one) => JSON.stringify(one).includes(`urgent:${tag}`))
+      ?.metadata.name;
+  const failed = env.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
+  assert.ok(JSON.stringify(failed).includes(`--to ${revisionWith("v1")} because`));
   await pressLabel(env, ana, card, "Try the commit again");
   const again = await env.card((one) => one.ts !== card.ts && /urgent.*by commit waits to be approved/.test(one.text));
   await env.idle();
@@ -61,6 +66,7 @@ test("the commit of rollback --now can be tried again from its failed card", asy
   assert.match(done, /is in main\. The app is suspended, and the cluster has the values/);
   assert.deepEqual([env.image("urgent"), inGit("urgent")], [imageOf("urgent", "v1"), manifestOf("urgent", "v1")]);
   assert.doesNotMatch(done, /Try the commit again/);
+  assert.match(await sendCommand(env, ana, `rollback marketing/urgent --to ${revisionWith("v2")}`), /does not run/);
 });
 
 test("a rollback commits a variable that the revision had, and removes a limit that it lacked", async () => {

@@ -28,15 +28,14 @@ export function leftCommitParts(request: Request): readonly Part[] {
 
 /** For `rollback --now` that has rolled the workload back, while Git still has the bad release. It makes a new request. */
 export function commitAgainButtons(request: Request): readonly Button[] {
-  const { id, plan, execution } = request;
+  const { id, invocation, plan, execution } = request;
   const isRolledBack = execution?.steps.some(
     ({ index, state }) => index === plan.changes.length - 2 && (state === "written" || state === "found-done"),
   );
   const isMissing = plan.end !== undefined && findCommit(plan.changes) !== undefined && !execution?.commit?.landed;
   const isReplaced = request.says.startsWith("superseded");
-  if (!isOver(request) || !isRolledBack || !isMissing || isReplaced || plan.undo.kind !== "command") return [];
-  // The undo names the revision that was left, and a rollback gives its pods the next number.
-  const { target, to } = plan.undo.invocation.args;
-  const value = `rollback ${target} --to ${Number(to) + 1} because the commit of ${id} is missing`;
+  if (!isOver(request) || !isRolledBack || !isMissing || isReplaced || plan.restored === undefined) return [];
+  // The rollback has given the revision a new number. Its name stays.
+  const value = `rollback ${invocation.args.target} --to ${plan.restored.name} because the commit of ${id} is missing`;
   return [{ action: "run-command", label: "Try the commit again", style: "primary", value }];
 }

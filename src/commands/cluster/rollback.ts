@@ -12,6 +12,7 @@ import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { onOff, parsedFlag, target, wholeNumber } from "../../core/verbs/params.ts";
 import { type Revision, templateImages, withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
@@ -37,6 +38,10 @@ const revision = {
   max: 999_999_999,
 };
 
+/** The name of a ReplicaSet or a ControllerRevision ends in a hash. */
+const numberOrName = (text: string): number | string | Refusal =>
+  /^[a-z0-9][a-z0-9.-]*-[a-z0-9]{5,10}$/.test(text) ? text : wholeNumber(revision)(text);
+
 interface Facts {
   readonly live: WorkloadWithRollouts;
   /** Oldest first. */
@@ -59,7 +64,7 @@ export const rollback = defineChange({
   ],
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
-    to: parsedFlag(revision, wholeNumber(revision)),
+    to: parsedFlag<number | string>(revision, numberOrName),
     now: onOff("with Git: suspend the app and roll back first, then commit"),
   },
   needs: ["clusters", "manifests", "pastChanges"],
@@ -69,7 +74,10 @@ export const rollback = defineChange({
     const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions: await markFailedInHelm(ports, live, revisions) };
   },
-  decide: ({ live, revisions }, args, commandContext) => {
+  decide: ({ live, revisions }, typed, commandContext) => {
+    const to = typeof typed.to === "string" ? findNamed({ live, revisions }, typed.to, commandContext) : typed.to;
+    if (isRefusal(to)) return to;
+    const args = { ...typed, to };
     if (isRollout(live.ref)) return asUndo(undo.decide({ live, revisions }, args, commandContext), args);
     const { approved = [], declared } = commandContext;
     const name = fullName(live.ref);
@@ -145,6 +153,13 @@ export const rollback = defineChange({
     });
   },
 });
+
+/** A new request may name only the revision that runs, so that a name can't bypass a rule about a number. */
+function findNamed({ live, revisions }: Facts, name: string, { approved }: CommandContext): number | Refusal {
+  const found = revisions.slice(approved === undefined ? -1 : 0).find((one) => one.name === name);
+  const hint = `Choose a revision by its number: \`/ops history ${fullName(live.ref)}\``;
+  return found?.revision ?? refuse("no-such-revision", `${fullName(live.ref)} does not run revision ${name}.`, hint);
+}
 
 /** Only the owner goes back. `left` is the revision that it has, if that ever ran. */
 function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision | undefined): Draft {
