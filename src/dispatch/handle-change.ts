@@ -24,6 +24,7 @@ import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { findCause } from "./lookups/find-cause.ts";
+import { withPatchOffer } from "./offer-patch.ts";
 import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
 import type { Invoked } from "./parse/invoke.ts";
@@ -108,11 +109,10 @@ export async function handleChange(
   const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
     return dryRun(commandDeps, understood, { plan, decision, frozen });
-  if (parsed.dryRun && decision.kind === "deny")
-    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, understood, decision), question);
   if (decision.kind === "deny") {
-    const denial = deniedCommand(commandDeps, understood, decision, plan.title);
-    return recordedRefusal(commandDeps, parsed, where, denial, question);
+    const denial = deniedCommand(commandDeps, understood, decision, parsed.dryRun ? undefined : plan.title);
+    const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun };
+    return recordedRefusal(commandDeps, parsed, where, await withPatchOffer(commandDeps, denial, denied), question);
   }
   // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.
   if (decision.kind === "allow" && input.origin.surface === "button") {

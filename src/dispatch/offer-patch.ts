@@ -1,0 +1,37 @@
+// Adds to the denial of an edit through Helm the command that patches the cluster, if the policy would take that.
+
+import { releaseIn } from "../core/records/helm.ts";
+import type { Plan } from "../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { viaParam } from "../core/verbs/via.ts";
+import { assessPlan } from "./decide/prospect.ts";
+import type { ExecutionDeps } from "./handling.ts";
+import { commandText } from "./parse/command-text.ts";
+import type { Invoked } from "./parse/invoke.ts";
+import { type PlanInput, preparePlan } from "./plan/prepare.ts";
+
+interface Denied extends Pick<PlanInput, "commandContext" | "digestKey"> {
+  readonly invoked: Invoked;
+  readonly plan: Plan;
+  readonly dryRun: boolean;
+}
+
+export async function withPatchOffer(
+  { deps, portsFor }: Pick<ExecutionDeps, "deps" | "portsFor">,
+  denial: Refusal,
+  { invoked: { action, ...typed }, plan: denied, dryRun, ...context }: Denied,
+): Promise<Refusal> {
+  if (!(viaParam in action.params) || releaseIn(denied.changes) === undefined) return denial;
+  const args = { ...(typed.args as object), [viaParam]: "cluster" };
+  const invocation = { ...typed.invocation, args: { ...typed.invocation.args, [viaParam]: "cluster" } };
+  const ports = portsFor(context.commandContext.person, action);
+  const plan = await preparePlan(deps, ports, { ...context, action, args, invocation });
+  if (isRefusal(await assessPlan(deps, { invoked: { action, invocation }, plan }, context.commandContext)))
+    return denial;
+  const command = commandText(action, invocation.args, { dryRun });
+  return {
+    ...denial,
+    hint: `${denial.hint}\nTo change only the cluster: \`/ops ${command}\``,
+    choices: [...(denial.choices ?? []), { label: "Change only the cluster", command }],
+  };
+}
