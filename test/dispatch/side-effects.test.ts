@@ -90,5 +90,5 @@ test("a promotion's upgrade is asked about all that it changes but the promoted 
     changes: [{ kind: "release", action: "upgrade", objects }],
     typedAs: { verb: "promotion", args: { target } },
   };
-  assert.deepEqual(commands(plan, "helm upgrade"), ["scale cart 3", "set image mail main=main:v2"]);
+  assert.deepEqual(commands(plan, "helm upgrade"), ["scale cart 3", "promotion mail", "set image mail main=main:v2"]);
 });

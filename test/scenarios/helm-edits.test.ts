@@ -143,7 +143,7 @@ test("edits of what Helm owns", async (t) => {
   });
 
   await t.test("a rule on helm upgrade holds, and the patch stays possible", async () => {
-    assert.match(await ask("scale pinned 3 --via helm"), /Not by Helm/);
+    assert.match(await ask("scale pinned 3 --via helm"), /Not by Helm.*--via cluster/s);
     assert.match(await ask("scale worded 3 --via helm"), /No upgrade is typed/);
     assert.match(await ask("scale pinned 3 --dry-run"), /from 2 to 3 replicas/);
   });
@@ -187,15 +187,27 @@ test("with helm.upgradeByDefault", async (t) => {
     quick: { cluster: "production", steps: [{ name: "grow", command: "scale stepped 3" }] },
     lasting: { cluster: "production", steps: lasting },
   };
+  const rules = [
+    { name: "no-upgrades", when: { verbs: "helm upgrade", args: { release: "held" } }, deny: "Not by Helm." },
+    { name: "no-zero", when: { risks: "scale-to-zero", names: "held" }, deny: "It stays up." },
+    { name: "by-hand", when: { verbs: "promotion", names: "duo-worker" }, deny: "It is never promoted." },
+    {
+      name: "staging-first",
+      when: { verbs: "promotion", environments: "production", names: "pair*", notHealthy: { in: "staging", for: "30m" } },
+      deny: "It must run in staging first.",
+    },
+  ];
   const testEnv = await startTestEnv(t, {
-    config: (text) => `${staging.config(withRunbooks(runbooks)(text))}helm: { upgradeByDefault: true }\n`,
+    config: (text) => `${staging.config(withRunbooks(runbooks, rules)(text))}helm: { upgradeByDefault: true }\n`,
   });
   makeBotAdmin(testEnv);
   grantAccountRights(testEnv);
   makeAdmin(testEnv, accountUser);
-  for (const name of ["typed", "stepped", "kept", "early"]) installRelease(testEnv, webChart(name));
-  installRelease(testEnv, webChart("pair", { hasWorker: true }));
-  for (const name of ["pair", "early"]) staging.cluster.objects.put(workload(name, { tag: "v2", namespace: "shop" }));
+  for (const name of ["typed", "stepped", "kept", "early", "held"]) installRelease(testEnv, webChart(name));
+  for (const name of ["pair", "duo"]) installRelease(testEnv, webChart(name, { hasWorker: true }));
+  for (const name of ["pair", "duo", "early"])
+    staging.cluster.objects.put(workload(name, { tag: "v2", namespace: "shop" }));
+  staging.cluster.objects.put(workload("pair-worker", { tag: "v2", namespace: "shop", repository: "pair" }));
   staging.cluster.advance(5_000);
   await testEnv.startBot({ pace: noRateLimit });
 
@@ -206,6 +218,11 @@ test("with helm.upgradeByDefault", async (t) => {
     assert.deepEqual(stateOf(testEnv, "typed").values, { replicaCount: 3 });
   });
 
+  await t.test("a denial offers the patch, unless that would be denied too", async () => {
+    assert.match(await sendCommand(testEnv, ana, "scale held 3"), /Not by Helm.*scale \S+held 3 --via cluster/s);
+    assert.match(await sendCommand(testEnv, ana, "scale held 0"), /^(?!.*--via cluster).*(Not by Helm|It stays up)/s);
+  });
+
   await t.test("a step goes through Helm only if its text says so, and its undo then does too", async () => {
     await waitForRunText(testEnv, await startApprovedRun(testEnv, "run runbook quick"), /is done \(run/);
     assert.deepEqual(stateOf(testEnv, "stepped"), { tag: "v1", replicas: 3, revision: 1, values: {} });
@@ -213,9 +230,10 @@ test("with helm.upgradeByDefault", async (t) => {
     assert.deepEqual(stateOf(testEnv, "kept"), { tag: "v1", replicas: 2, revision: 3, values: { replicaCount: 2 } });
   });
 
-  await t.test("a promotion takes along a worker that shares the image's value", async () => {
-    const plan = await sendCommand(testEnv, ana, "promote pair to production --dry-run");
-    assert.match(plan, /Promote pair:v2 .* by helm upgrade.*deployment\/pair-worker/s);
+  await t.test("a promotion takes along a worker that shares the image's value, as a target of its own", async () => {
+    const card = await requestChange(testEnv, ana, "promote pair to production");
+    assert.match(messageText(card), /Promote pair:v2 .* by helm upgrade.*also gives a new image to \S+pair-worker/s);
+    assert.match(await sendCommand(testEnv, ana, "promote duo to production"), /duo-worker.*It is never promoted/s);
   });
 
   await t.test("a promotion puts images into the release that the cluster has by a patch", async () => {

@@ -22,6 +22,8 @@ interface Context {
   readonly environmentOf: (cluster: string) => string;
 }
 
+type Caused = Invocation & { readonly cause: string };
+
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
   const commit = findCommit(context.plan.changes);
   if (commit === undefined) return ofUpgradeForEdits(context);
@@ -39,25 +41,28 @@ const waits = "The sync would also deploy commits that wait in the branch";
 /** A value in Git may reach several objects, or several containers of one. */
 function committedObjectQuestions(context: Context, change: PreviewedChange): readonly StepQuestion[] {
   const { asked } = context;
-  const target = exactName(change.object);
-  const cause = `The commit also changes ${change.object.name}`;
-  const direct = commandsFor(change, "scale", []).filter(({ verb }) => verb === "scale" || verb === "set image");
-  const isOther = target !== asked.args.target;
+  const typed = { ...asked, cause: `The commit also changes ${change.object.name}` };
+  const direct = releaseCommands(change);
+  const isOther = exactName(change.object) !== asked.args.target;
   const changesPods = fieldDifferences(change.before, change.after).some(({ path }) => /\btemplate\./.test(path));
-  const same = { verb: asked.verb, args: { ...asked.args, target } };
-  if (asked.verb === "rollback") {
-    if (!isOther || !(changesPods || direct.length > 0)) return [];
-    // The revision is the typed workload's, so the other one may get an image that it never ran.
-    const step = asTyped(context, change, { ...same, cause });
-    return [{ ...step, implied: direct.map((one) => ({ ...one, places: step.places })) }];
-  }
+  // The revision is the typed workload's, so the other one may get an image that it never ran.
+  if (asked.verb === "rollback")
+    return isOther && (changesPods || direct.length > 0) ? [asTarget(context, change, typed)] : [];
   // A promotion names no images: all that the typed workload gets are the promoted ones.
   if (asked.verb === promotionVerb && !isOther) return [];
-  const promoted = asked.verb === promotionVerb && direct.length > 0 ? [same] : [];
-  return [...promoted, ...direct.filter((one) => !isAskedFor(one, asked))].map((one) =>
-    asTyped(context, change, { ...one, cause }),
-  );
+  const promoted = asked.verb === promotionVerb && direct.length > 0 ? [asTarget(context, change, typed)] : [];
+  const others = direct.filter((one) => !isAskedFor(one, asked));
+  return [...promoted, ...others.map((one) => asTyped(context, change, { ...typed, ...one }))];
 }
+
+/** The typed command with another object as its target. What it implies gives the step the health of its images. */
+function asTarget(context: Context, change: PreviewedChange, typed: Caused): StepQuestion {
+  const step = asTyped(context, change, { ...typed, args: { ...typed.args, target: exactName(change.object) } });
+  return { ...step, implied: releaseCommands(change).map((one) => ({ ...one, places: step.places })) };
+}
+
+const releaseCommands = (change: PreviewedChange): readonly Invocation[] =>
+  commandsFor(change, "scale", []).filter(({ verb }) => verb === "scale" || verb === "set image");
 
 /** Leaves out the fields that the bot's own commit overwrites: they never reach the cluster. */
 function waitingQuestions(context: Context, commit: CommitChange, change: PreviewedChange): readonly StepQuestion[] {
@@ -71,11 +76,8 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
   return commandsFor(change, "apply", []).flatMap(({ verb, args }): readonly StepQuestion[] => {
     const images = args.images?.split(" ").filter((pair) => !containers.has(pair.split("=")[0] ?? ""));
     if (images?.length === 0 || (verb === "scale" && overwritten.includes("spec.replicas"))) return [];
-    const step = asTyped(context, change, {
-      verb,
-      args: images === undefined ? args : { ...args, images: images.join(" ") },
-      cause: waits,
-    });
+    const left = images === undefined ? args : { ...args, images: images.join(" ") };
+    const step = asTyped(context, change, { verb, args: left, cause: waits });
     const isBySync = verb === "apply" && fields.length > 0 && fields.every(isReleaseField);
     return [isBySync ? { ...step, typed: "sync" } : step];
   });
@@ -102,11 +104,13 @@ function ofUpgradeForEdits(context: Context): readonly StepQuestion[] {
   // A promotion names no images: all that the typed workload gets are the promoted ones.
   const asked =
     typedAs.verb === promotionVerb ? { verb: "set image", args: { target: typedAs.args.target ?? "" } } : typedAs;
-  return release.objects.flatMap((change) =>
-    commandsFor(change, "scale", [])
-      .filter((one) => one.verb !== "apply" && !isAskedFor(one, asked))
-      .map((one) => asTyped(context, change, { ...one, cause: `The upgrade also changes ${change.object.name}` })),
-  );
+  return release.objects.flatMap((change) => {
+    const cause = `The upgrade also changes ${change.object.name}`;
+    const others = commandsFor(change, "scale", []).filter((one) => one.verb !== "apply" && !isAskedFor(one, asked));
+    const isPromoted = typedAs.verb === promotionVerb && others.some(({ verb }) => verb === "set image");
+    const steps = others.map((one) => asTyped(context, change, { ...one, cause }));
+    return isPromoted ? [asTarget(context, change, { ...typedAs, cause }), ...steps] : steps;
+  });
 }
 
 /** What a rule relaxes for `typed == "scale"` must not let a chart's hooks run, so these are asked once more. */
@@ -117,11 +121,8 @@ export function asTypedUpgrade(plan: Pick<Plan, "typedAs">, asked: readonly Step
 const ofScaling: readonly RiskKind[] = ["scale-to-zero", "scale-down", "data-loss"];
 
 /** With its own places and risks, so that nothing else in the plan can relax it. */
-function asTyped(
-  { plan, environmentOf }: Context,
-  change: PreviewedChange,
-  { verb, args, cause }: Invocation & { readonly cause: string },
-): StepQuestion {
+function asTyped({ plan, environmentOf }: Context, change: PreviewedChange, typed: Caused): StepQuestion {
+  const { verb, args, cause } = typed;
   const isOfVerb = ({ kind }: RiskFact): boolean =>
     verb === "scale" ? ofScaling.includes(kind) : verb !== "set image" || !ofScaling.includes(kind);
   return {

@@ -1,7 +1,7 @@
 // Rewrites a verb's draft for the upgrade that takes the place of its call. The rules of both verbs then hold.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { impliedByPlan } from "../../changes/implied-verbs.ts";
+import { commandsFor, impliedByPlan } from "../../changes/implied-verbs.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -34,6 +34,7 @@ export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upg
     ...(own.draft.highlights ?? []),
     `${upgrade.title}.`,
     ...differenceLines(found, edit),
+    ...followerLine(edit, change),
     ...manualLine(manual),
     ...(upgrade.highlights ?? []),
   ];
@@ -68,6 +69,15 @@ function typedQuestion(
 function inverseEdit(undo: Undo): Undo {
   if (undo.kind === "none") return undo;
   return { ...undo, invocation: withVia(undo.invocation, "helm"), says: `${undo.says}, by helm upgrade` };
+}
+
+/** The card shortens a long list of changes, and these must not be lost there. */
+function followerLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly string[] {
+  const names = objects
+    .filter((change) => commandsFor(change, "set image", []).some(({ verb }) => verb === "set image"))
+    .map(({ object }) => fullName(object))
+    .filter((name) => name !== fullName(edits.object));
+  return names.length === 0 ? [] : [`The upgrade also gives a new image to ${names.join(", ")}.`];
 }
 
 function manualLine(manual: readonly ManualChange[]): readonly string[] {

@@ -1,16 +1,14 @@
 // Finds the values of a release that make a verb's edits, with the search and the proof that Git uses.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt } from "../../core/json/json.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
 import type { RenderedRelease } from "../../core/ports/helm.ts";
 import type { Assignment, ValuePath } from "../../core/records/helm.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
-import { applyEdits, valueAt } from "../../kubernetes/edits.ts";
 import { formatValuePath } from "../../kubernetes/helm-values.ts";
 import type { Assignment as Found } from "../../kubernetes/locate/assignments.ts";
 import { locateValues } from "../../kubernetes/locate/release.ts";
-import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
+import type { HelmEdit, OwningRelease } from "./edit.ts";
 import { formatValue } from "./model/set-syntax.ts";
 import type { Setting } from "./model/set-values.ts";
 
@@ -27,8 +25,9 @@ export async function findValues(
   if (isRefusal(unchanged)) return unchanged;
   const { values, defaults } = found.current;
   const { kind, namespace, name } = edit.live.ref;
-  const search = (seen: (objects: readonly KubeObject[]) => readonly KubeObject[]) =>
+  const search = (leeway: { readonly mayChangeMore: boolean }) =>
     locateValues({
+      ...leeway,
       workload: { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name },
       fields: edit.edits.fields.map(({ path, after }) => ({ path, value: after })),
       values,
@@ -37,26 +36,16 @@ export async function findValues(
       objects: unchanged.objects,
       async render(changes) {
         const rendered = await trial(asAssignments(values, changes));
-        return isRefusal(rendered) ? rendered : seen(rendered.objects);
+        return isRefusal(rendered) ? rendered : rendered.objects;
       },
     });
-  const exact = await search((objects) => objects);
-  // A promotion is about a release of the app, so whatever shares the image's value follows it.
+  const exact = await search({ mayChangeMore: false });
+  // A promotion is about a release of the app, so whatever shares the image's value follows it, as a target of its own.
   const mayChangeMore = isRefusal(exact) && edit.action.name === promotionVerb;
-  const located = mayChangeMore ? await search((objects) => onlyEditedFields(edit, unchanged.objects, objects)) : exact;
+  const located = mayChangeMore ? await search({ mayChangeMore }) : exact;
   if (!isRefusal(located)) return asAssignments(values, located.changes);
   const hint = `Name the values yourself: \`/ops helm upgrade ${found.words} --set KEY=VALUE\``;
   return located.code === "unsupported-strategy" ? { ...located, hint } : located;
-}
-
-function onlyEditedFields(
-  { edits, release }: HelmEdit,
-  before: readonly KubeObject[],
-  after: readonly KubeObject[],
-): readonly KubeObject[] {
-  const isEdited = (object: KubeObject): boolean => isManifestOf(object, edits.object, release.namespace);
-  const rendered = edits.fields.map(({ path }) => ({ path, after: valueAt(after.find(isEdited), path) }));
-  return before.map((one) => (isEdited(one) ? applyEdits(one, rendered) : one));
 }
 
 /** One for each scalar, so that each is checked for credentials, keeps its type and is seen by the rules on `set`. */

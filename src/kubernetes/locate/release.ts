@@ -25,6 +25,8 @@ interface ReleaseSearch extends Target {
   readonly templates: readonly string[];
   /** What the release has now. */
   readonly objects: readonly KubeObject[];
+  /** Other fields and objects may follow the values. The caller must show and check them. */
+  readonly mayChangeMore?: boolean;
   /** With these changes of the user's values, in order. */
   render(changes: readonly Assignment[]): Promise<readonly KubeObject[] | Refusal>;
 }
@@ -77,9 +79,13 @@ async function changeField(
     const after = await search.render(changes);
     renders.push(after);
     if (isRefusal(after)) return misses(`fails with “${oneLine(after.message, 160)}”`);
-    const own = await checkRender(after, async () => compare(search.objects, search.objects, after), search, due);
+    const compared = (objects: readonly KubeObject[]) =>
+      objects.filter((object) => !search.mayChangeMore || isNamed(object, search.workload));
+    const before = compared(search.objects);
+    const own = await checkRender(after, async () => compare(before, before, compared(after)), search, due);
     if (own.kind === "failed") return own;
-    if (own.extras[0] !== undefined) return doesMore(`also changes ${describe(own.extras[0])}`);
+    if (own.extras[0] !== undefined && !search.mayChangeMore)
+      return doesMore(`also changes ${describe(own.extras[0])}`);
     return { kind: "proved", changes, changed: own.comparison.changed, workload: own.workload };
   };
   const choice = await choose<ValuesCandidate<Layer>, Proved>(
