@@ -2,15 +2,15 @@
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { invertChange, ownedUndoDigest } from "../../changes/inverse.ts";
-import { canonicalJson } from "../../core/json/digest.ts";
+import type { Json } from "../../core/json/json.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import { ownerRisks } from "../../core/records/git.ts";
-import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { PreviewedChange, Shown } from "../../core/records/object-change.ts";
 import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
-import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { editsBetween, valueAt } from "../../kubernetes/edits.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
 interface Owned {
@@ -30,7 +30,10 @@ export async function undoByOwner(
   const [made] = plan.changes;
   const inverse = made === undefined ? "It changes nothing." : invertChange(made);
   if (typeof inverse === "string") return noExactUndo(inverse);
-  if (!restores(change, direct)) return noExactUndo("The undo would not restore the same fields.");
+  const [back] = objectChanges(direct.changes);
+  // The owner's change may also set what follows from the edits, such as a label with the version.
+  if (back?.object.uid !== change.object.uid || !onlyReverts(changeSides(back), changeSides(change)))
+    return noExactUndo("The undo would not restore the same fields.");
   if (made?.kind === "commit") {
     if (commitUndos === undefined) return noExactUndo("Nothing can check the repository for it.");
     const impossible = await commitUndos.checkPossible(clusters, made, windowMs);
@@ -51,13 +54,12 @@ export async function undoByOwner(
   };
 }
 
-/** The owner's change may also set what follows from the edits, such as a label with the version. */
-function restores(change: PreviewedChange, direct: Plan): boolean {
-  const [back] = objectChanges(direct.changes);
-  if (back?.object.uid !== change.object.uid) return false;
-  const fields = (from: PreviewedChange["before"], to: PreviewedChange["after"]): readonly string[] =>
-    fieldDifferences(from, to).map(({ path, before, after }) => canonicalJson([path, before ?? null, after ?? null]));
-  const [made, undone] = [changeSides(change), changeSides(back)];
-  const [inverse, wanted] = [fields(made.after, made.before), fields(undone.before, undone.after)];
-  return wanted.length > 0 && wanted.every((field) => inverse.includes(field));
+/** Whether each field that `undo` changes goes back to what it was before `made`. An empty list or map may be left out. */
+export function onlyReverts(undo: Shown, made: Shown): boolean {
+  const edits = editsBetween(undo.before, undo.after);
+  const isSame = (a?: Json, b?: Json) => editsBetween(a, b).length === 0 || editsBetween(a ?? {}, b ?? {}).length === 0;
+  const isReverted = edits.every(
+    ({ path, before, after }) => isSame(valueAt(made.after, path), before) && isSame(valueAt(made.before, path), after),
+  );
+  return edits.length > 0 && isReverted;
 }

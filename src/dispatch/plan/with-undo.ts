@@ -9,9 +9,8 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { knownBadUndo, noExactUndo } from "../../core/verbs/undo-if-worse.ts";
-import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { clustersAfter, stateAfter } from "../auto-undo/after.ts";
-import { undoByOwner } from "../auto-undo/by-owner.ts";
+import { onlyReverts, undoByOwner } from "../auto-undo/by-owner.ts";
 import { checkRestorable } from "../auto-undo/restorable.ts";
 import type { Deps } from "../deps.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
@@ -97,9 +96,6 @@ function findObstacle(plan: Plan): string | null {
 
 function asDirectUndo(change: PreviewedChange, plan: Plan): (Pick<PlannedUndo, "byOwner"> & { plan: Plan }) | Refusal {
   const [back] = objectChanges(plan.changes);
-  const fields = (from: PreviewedChange["before"], to: PreviewedChange["after"]): string =>
-    digestOf(fieldDifferences(from, to).map(({ path, before, after }) => [path, before ?? null, after ?? null]));
-  const isInverse =
-    back?.object.uid === change.object.uid && fields(change.after, change.before) === fields(back.before, back.after);
+  const isInverse = back?.object.uid === change.object.uid && onlyReverts(back, change) && onlyReverts(change, back);
   return isInverse ? { plan } : noExactUndo("The undo would not restore the same fields.");
 }

@@ -7,6 +7,10 @@ import { itemNames } from "../three-way-merge.ts";
 import { isEmptyCollection, withValue } from "./assignments.ts";
 import { hasValue, isOptionalMap, pathToWrite, valueIn, type WantedField } from "./fields.ts";
 
+/**
+ * The fields to write into a manifest. `editsBetween` says what differs in meaning, so it ignores the order of items and
+ * the spelling of quantities. This keeps both, and sets the keys of an optional map one by one.
+ */
 function fieldsBetween(
   before: Json | undefined,
   after: Json | undefined,

@@ -9,6 +9,7 @@ import type { Ports } from "../../../src/core/ports/index.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { onlyReverts } from "../../../src/dispatch/auto-undo/by-owner.ts";
 import { withUndo } from "../../../src/dispatch/plan/with-undo.ts";
 import { makePlan, minute } from "../../approvals/make.ts";
 import { commandContext, object, refTo } from "../../commands/make.ts";
@@ -115,6 +116,18 @@ const refused: readonly (readonly [string, Case, RegExp])[] = [
 
 for (const [name, given, says] of refused)
   test(`there is no automatic undo if ${name}`, async () => assert.match(await outcomeOf(given), says));
+
+test("the undo of the first item of a list or a map may leave it out or leave it empty", () => {
+  const pod = (more: JsonObject): JsonObject => ({ containers: [{ name: "app", ...more }] });
+  const added = pod({ env: [{ name: "MODE", value: "fast" }], labels: { tier: "web" } });
+  const reverts = (was: JsonObject, becomes: JsonObject): boolean =>
+    onlyReverts({ before: added, after: pod(becomes) }, { before: pod(was), after: added });
+  const empty = [{}, { env: [] }, { labels: {} }];
+  for (const was of empty)
+    for (const becomes of empty) assert.ok(reverts(was, becomes), JSON.stringify([was, becomes]));
+  assert.ok(!reverts({ env: [{ name: "MODE", value: "safe" }] }, {}));
+  assert.ok(!reverts({}, { env: [{ name: "MODE", value: "safe" }] }));
+});
 
 test("the undo is planned with the changed workload as it will be, and with others as they are", async () => {
   const replicas: number[] = [];
