@@ -6,7 +6,7 @@ import { chmodSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
-import { textAt } from "../../src/core/json/json.ts";
+import { listAt, textAt } from "../../src/core/json/json.ts";
 import { releaseIn } from "../../src/core/records/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { openVerbHarness } from "../commands/harness.ts";
@@ -71,6 +71,9 @@ export function helmContract(title: string, command: readonly string[]): void {
         "good-kept=small",
         "good-removed=small",
       ]);
+      const created = bench.sample.objects.get({ kind: "ConfigMap", namespace: "web", name: "good-removed" });
+      const managers = listAt(created, "metadata", "managedFields").map((one) => textAt(one, "manager"));
+      assert.deepEqual(managers, ["helm"]);
       assert.match(String(await run()), /changed after it was approved/);
       assert.deepEqual(await statuses("good"), ["deployed", "superseded", "superseded"]);
     });

@@ -10,10 +10,8 @@ import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { verbs, verbTraits } from "../../src/commands/index.ts";
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
-import { podSpecPath } from "../../src/core/records/edit.ts";
 import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import { viaParam } from "../../src/core/verbs/via.ts";
-import { applyEdits } from "../../src/kubernetes/edits.ts";
 import { approve, requestChange } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
@@ -45,7 +43,6 @@ interface Row {
   readonly isNeverByHelm?: true;
 }
 
-const imagePath = [...podSpecPath, "containers", 0, "image"];
 const release = "set image NAME app=registry.example/web:v2";
 const rows: Readonly<Record<string, readonly Row[]>> = {
   "set image": [{ command: release, gives: "v2 x2" }],
@@ -94,7 +91,8 @@ async function install(one: Case): Promise<void> {
   if (owner === "Helm") {
     const more = { env: "{{ toJson .Values.env }}" };
     const objects = [workload(one, { tag: "{{ .Values.tag }}", replicas: "{{ toJson .Values.replicas }}", more })];
-    const defaults = { tag: "v1", replicas: 2, env: [{ name: "MODE", value: "web" }] };
+    // One row adds the first variable, and the other removes one of two.
+    const defaults = { tag: "v1", replicas: 2, env: one.first === undefined ? [] : [{ name: "MODE", value: "web" }] };
     installRelease(env, { name, namespace: "shop", objects, defaults });
   }
   if (owner === "Git") {
@@ -150,11 +148,6 @@ for (const one of cases)
     // Each app that stays costs the fake Argo CD time in every round.
     if (one.owner === "Git")
       t.after(() => env.cluster.objects.delete({ kind: "Application", namespace: appsNamespace, name: one.name }));
-    // A rollback goes through Helm only where Helm wrote last, and the fake one does not name itself as the manager.
-    if (one.owner === "Helm" && one.verb === "rollback") {
-      const written = applyEdits(liveOf(one) ?? {}, [{ path: imagePath, after: "registry.example/web:v2" }]);
-      env.cluster.objects.put(written, "helm");
-    }
     if (one.first !== undefined) await run(typed(one, one.first));
     const before = statesOf(one);
     const card = await run(typed(one, one.command));

@@ -22,7 +22,8 @@ const secretName = (revision: number): string => `sh.helm.release.v1.${name}.v${
 
 async function send(method: string, path: string, body?: JsonObject): Promise<JsonObject> {
   const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
-  const response = await fetch(`${server}${path}`, { method, headers, body: body ? JSON.stringify(body) : null });
+  const url = `${server}${path}${body ? "?fieldManager=helm" : ""}`;
+  const response = await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null });
   const answer = mapAt((await response.json()) as Json);
   if (!response.ok) throw new Error(textAt(answer, "message"));
   return answer;
