@@ -1,4 +1,5 @@
-// Tests that the bot's Helm upgrade gives the same manifest and values as the real `helm` with the same flags.
+// Tests that the bot's Helm upgrade gives the same manifest and values as the real `helm` with the same flags,
+// and that its automatic undo does.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -9,11 +10,12 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
-import { createNamespace } from "../cluster/test-cluster.ts";
+import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
+import { cardSaying } from "../support/undo-if-worse.ts";
 
 const namespace = "helm-values";
 /** Prints each value under `v`, with its Go type where `types` is on. */
@@ -33,6 +35,16 @@ data:
   {{- if .Values.dice }}
   dice: {{ randAlpha 20 }}
   {{- end }}
+`;
+const workload = `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: cart }
+spec:
+  replicas: 2
+  selector: { matchLabels: { app: cart } }
+  template:
+    metadata: { labels: { app: cart } }
+    spec: { containers: [{ name: cart, image: "registry.test/cart:{{ .Values.image.tag }}" }] }
 `;
 
 test("Guarantee (delivery): Helm values keep their types and digits in an upgrade", async (t) => {
@@ -89,6 +101,23 @@ test("Guarantee (delivery): Helm values keep their types and digits in an upgrad
     const installed = "-f file.yaml --set v.build=20270317";
     await helm(`install both chart ${installed}`);
     await upgradesAsHelm("both", installed, "--set v.other=x");
+  });
+
+  await t.test("an upgrade to a crashing image is undone by another, and the other values stay", async () => {
+    mkdirSync(join(directory, "cart", "templates"), { recursive: true });
+    writeFileSync(join(directory, "cart", "Chart.yaml"), "apiVersion: v2\nname: cart\nversion: 1.0.0\n");
+    writeFileSync(join(directory, "cart", "templates", "all.yaml"), workload);
+    await helm("install cart cart --set image.tag=v1,build=20270318");
+    const kubectl = (words: string) => output(cluster.kubectl("admin", "-n", namespace, ...words.split(" ")));
+    await kubectl("rollout status deployment/cart --timeout=60s");
+    const before = [await helm("get manifest cart"), await helm("get values cart")];
+    const command = `set image ${namespace}/cart cart=registry.test/cart:v2-broken --via helm --undo-if-worse`;
+    const card = await requestChange(place, ana, command);
+    await approve(place, ben, card);
+    assert.match(await cardSaying(place, card, /Undone and verified|NOT undone|No undo/), /Undone and verified/);
+    assert.deepEqual([await helm("get manifest cart"), await helm("get values cart")], before);
+    assert.equal(JSON.parse(await helm("status cart -o json")).version, 3);
+    assert.equal(await kubectl("get deployment cart -o=jsonpath={..containers[0].image}"), "registry.test/cart:v1");
   });
 
   await t.test("a release that unchanged values do not reproduce is refused", async () => {

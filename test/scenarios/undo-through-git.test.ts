@@ -11,7 +11,7 @@ import { thread, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, eve } from "../support/test-env.ts";
 import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
 
-const automated = ["plain", "neighbour", "back", "field", "hooked", "late", "halted", "crash", "kept"];
+const automated = ["plain", "neighbour", "back", "field", "hooked", "late", "halted", "crash", "kept", "restarted"];
 const manual = ["manual", "waits", "behind"];
 const names = [...automated, ...manual];
 const hookPath = "apps/hooked/hook.yaml";
@@ -166,6 +166,22 @@ test("Guarantee (git): An undo whose window ends while the bot is down, between 
   await env.start();
   await assertNotUndone("crash", card, /is withdrawn/);
   await waitFor("the closed pull request", () => pull.state === "closed");
+});
+
+test("an undo that was due before a restart of the bot is committed once after it", async () => {
+  const card = await release("restarted");
+  await sendCommand(env, eve, "halt because something is wrong");
+  await soon(card, /is on hold/);
+  await env.stopBot();
+  const undos = () => repository.pullRequests.filter(({ body }) => body.includes(`Automatic-undo-of: ${idOf(card)}`));
+  assert.deepEqual([undos().length, inMain("restarted")], [0, "bad"]);
+  await env.start();
+  await requestAndComplete(env, eve, "unhalt because it is fine");
+  await soon(card, /Undone and verified by r-/);
+  assert.deepEqual(
+    [undos().length, inMain("restarted"), env.image("restarted")],
+    [1, "v1", imageOf("restarted", "v1")],
+  );
 });
 
 test("an undo can be called off until its pull request is merged", async () => {

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { numberAt, textAt } from "../../src/core/json/json.ts";
-import { approve, oneApproval, requestChange, sendCommand } from "../support/chat.ts";
+import { approve, oneApproval, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
 import { waitFor } from "../support/commit-runs.ts";
 import { installRelease, storedRelease, useFakeHelm, webChart } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
@@ -15,7 +15,7 @@ import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
 import { cardSaying, withRules } from "../support/undo-if-worse.ts";
 import { makeBotAdmin } from "./ways/stage.ts";
 
-const names = ["plain", "revised", "hooked", "halted", "ruled"];
+const names = ["plain", "revised", "hooked", "halted", "ruled", "restarted"];
 const imageOf = (name: string, tag: string): string => `registry.example/${name}:${tag}`;
 const command = (name: string): string => `set image ${name} app=${imageOf(name, "bad")} --via helm --undo-if-worse`;
 const noWayBack = {
@@ -94,6 +94,19 @@ test("the undo of a Helm upgrade", async (t) => {
 
   await t.test("the rules for `helm upgrade` hold for the undo, before the change is made", async () => {
     assert.match(await sendCommand(testEnv, ana, command("ruled")), /Only forwards/);
+  });
+
+  await t.test("an undo that was due before a restart of the bot is made once after it", async () => {
+    const card = await upgrade("restarted");
+    await sendCommand(testEnv, eve, "halt because something is wrong");
+    await soon(card, /is on hold/);
+    await testEnv.stopBot();
+    assert.equal(stored("restarted").version, 2);
+    await testEnv.startBot({ clock, pace: noRateLimit });
+    await requestAndComplete(testEnv, eve, "unhalt because it is fine");
+    await soon(card, /Undone and verified by r-/);
+    await testEnv.idle();
+    assert.deepEqual([stored("restarted").version, imageNow("restarted")], [3, imageOf("restarted", "v1")]);
   });
 
   await t.test("a halt holds the undo until its window ends", async () => {
