@@ -55,8 +55,8 @@ export async function handleChange(
   const reason = reasonOutside(understood.commandContext.incident, parsed.reason);
   const commandContext = { ...understood.commandContext, requestId: newRequestId(deps.random), reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const { invoked, plan: made } = await planTyped(commandDeps, understood.invoked, { commandContext, digestKey });
-  const plan = isRefusal(made) ? made : withTypedAs(parsed, made);
+  const { invoked, plan: planned } = await planTyped(commandDeps, understood.invoked, { commandContext, digestKey });
+  const plan = isRefusal(planned) ? planned : withTypedAs(parsed, planned);
   const where = { userId: person.account.userId, person, input };
   if (isRefusal(plan) && demandedBy !== undefined)
     return recordedRefusal(commandDeps, parsed, where, { ...plan, ...undoDemanded(demandedBy, plan.message) });
@@ -80,7 +80,7 @@ export async function handleChange(
   }
   if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
     return recordedRefusal(commandDeps, parsed, where, notForAgents(invoked.action.name));
-  const about = await buildQuestion(deps, invoked, plan, {
+  const baseQuestion = await buildQuestion(deps, invoked, plan, {
     person,
     now: commandContext.requestedAt,
     dryRun: parsed.dryRun,
@@ -89,7 +89,7 @@ export async function handleChange(
   const authors = await findAuthors(deps, input.document, person, plan);
   const question = await withIncidents(
     deps,
-    about,
+    baseQuestion,
     isRefusal(authors) ? undefined : typedIn(commandContext, invoked.action.name, authors),
   );
   if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
@@ -155,12 +155,12 @@ export async function handleChange(
     }
     const waiting = await findMissingApprovals(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
-    const said = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
+    const reply = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
     const mayVote = waiting.eligible.some(({ userId }) => userId === where.userId);
     const review = buttonRow(mayVote && person.agent === undefined ? reviewButtons(first) : []);
     return {
       kind: "message",
-      message: { ...said, parts: [...said.parts, ...review] },
+      message: { ...reply, parts: [...reply.parts, ...review] },
       audience: isPublic ? "channel" : "asker",
       request: first.id,
     };
@@ -215,10 +215,10 @@ function mayDiff(policy: Policy, question: Question): boolean {
 async function dryRun(
   commandDeps: CommandDeps,
   understood: ResolvedCommand,
-  made: { readonly plan: Plan; readonly decision: Decision; readonly frozen: Freeze | null },
+  planned: { readonly plan: Plan; readonly decision: Decision; readonly frozen: Freeze | null },
 ): Promise<Reply> {
   const { deps } = commandDeps;
-  const { plan, decision, frozen } = made;
+  const { plan, decision, frozen } = planned;
   const { person, commandContext, invoked } = understood;
   const details = {
     command: commandText(invoked.action, invoked.invocation.args),

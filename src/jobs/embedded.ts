@@ -53,20 +53,20 @@ export async function releaseAll({ store, clock, log }: JobsOptions, signal: Abo
 class PoolPoller {
   readonly #options: JobsOptions;
   readonly #work: JobRunner;
-  readonly #lane: JobPool;
-  #nap = new AbortController();
+  readonly #pool: JobPool;
+  #sleep = new AbortController();
   #nudged = false;
   #wakesAt = Number.POSITIVE_INFINITY;
 
   constructor(options: JobsOptions, work: JobRunner, pool: JobPool) {
     this.#options = options;
     this.#work = work;
-    this.#lane = pool;
+    this.#pool = pool;
   }
 
   nudge(): void {
     this.#nudged = true;
-    this.#nap.abort("nudged");
+    this.#sleep.abort("nudged");
   }
 
   /** Whether the clock passed the timer: the machine slept, or the clock was set. */
@@ -77,7 +77,7 @@ class PoolPoller {
   async loop(): Promise<void> {
     const { clock, log } = this.#options;
     while (!this.#work.signal.aborted) {
-      this.#nap = new AbortController();
+      this.#sleep = new AbortController();
       this.#nudged = false;
       let until = clock.now() + afterFaultMs;
       try {
@@ -86,8 +86,8 @@ class PoolPoller {
         log.warn("could not read due jobs", { error: error instanceof Error ? error : String(error) });
       }
       this.#wakesAt = until;
-      const napMs = until - clock.now();
-      if (!this.#nudged && napMs > 0) await clock.wait(napMs, this.#nap.signal);
+      const sleepMs = until - clock.now();
+      if (!this.#nudged && sleepMs > 0) await clock.wait(sleepMs, this.#sleep.signal);
       this.#wakesAt = Number.POSITIVE_INFINITY;
     }
   }
@@ -95,14 +95,14 @@ class PoolPoller {
   /** Starts the due, unclaimed jobs, and returns when to poll next. Each job that ends nudges the loop. */
   async #beginDue(): Promise<number> {
     const work = this.#work;
-    const room = work.room(this.#lane);
+    const room = work.room(this.#pool);
     const now = this.#options.clock.now();
     if (room <= 0) return now + sweepMs;
-    const queued = await work.startable(this.#lane, now + sweepMs, enoughRows);
+    const queued = await work.startable(this.#pool, now + sweepMs, enoughRows);
     const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const due = free.filter(({ dueAt }) => dueAt <= now).slice(0, room);
     await work.begin(
-      this.#lane,
+      this.#pool,
       due.map(({ id }) => id),
     );
     const held = queued.flatMap(({ id, claim }) => (claim === null || work.has(id) ? [] : [claim.until]));

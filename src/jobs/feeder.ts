@@ -35,15 +35,15 @@ export interface FeederParts {
 
 export class Feeder {
   readonly #parts: FeederParts;
-  readonly #lane: JobPool;
+  readonly #pool: JobPool;
   /** When each hint was added, so that a waiting hint is not added again at every sweep. */
-  readonly #given = new Map<string, number>();
+  readonly #addedAt = new Map<string, number>();
   /** A job does not inherit the trace or the priority of the command that stored it. */
   readonly #outside = AsyncLocalStorage.snapshot();
-  #toGive: Job[] = [];
-  #giving: Promise<void> | null = null;
-  #nap = new AbortController();
-  #isAsked = false;
+  #toAdd: Job[] = [];
+  #adding: Promise<void> | null = null;
+  #sleep = new AbortController();
+  #isNudged = false;
   /** A slot has become free while jobs were waiting, whose hints may be used up. */
   #hasFreedSlot = false;
   #hasWaitingJobs = false;
@@ -52,21 +52,21 @@ export class Feeder {
 
   constructor(parts: FeederParts, pool: JobPool) {
     this.#parts = parts;
-    this.#lane = pool;
+    this.#pool = pool;
   }
 
   /** Polls the store now. */
   look(): void {
-    this.#isAsked = true;
-    this.#nap.abort("nudged");
+    this.#isNudged = true;
+    this.#sleep.abort("nudged");
   }
 
   /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
     const { hintConsumer, connection, options } = this.#parts;
     this.#lastEndAt = options.clock.now();
-    const isMissed = hintConsumer.hasMissed(this.#lane);
-    if (this.#lane !== "executions" && !isMissed && !this.#hasWaitingJobs && connection.state.kind !== "away") return;
+    const isMissed = hintConsumer.hasMissed(this.#pool);
+    if (this.#pool !== "executions" && !isMissed && !this.#hasWaitingJobs && connection.state.kind !== "away") return;
     this.#hasFreedSlot = true;
     this.look();
   }
@@ -78,41 +78,41 @@ export class Feeder {
     if (now >= this.#wakesAt) this.look();
     for (const job of jobs) {
       if (job.dueAt <= now) void this.#outside(() => this.#startHere(job));
-      else if (job.dueAt <= now + times.horizonMs) this.#giveSoon(job);
+      else if (job.dueAt <= now + times.horizonMs) this.#addSoon(job);
     }
   }
 
   async #startHere(job: Job): Promise<void> {
     const { hintConsumer, work } = this.#parts;
-    const isStarted = work.room(this.#lane) > 0 && (await hintConsumer.start(this.#lane, job.id));
+    const isStarted = work.room(this.#pool) > 0 && (await hintConsumer.start(this.#pool, job.id));
     if (isStarted) return;
-    if (!this.#keepsDueJobs()) return this.#giveSoon(job);
+    if (!this.#keepsDueJobs()) return this.#addSoon(job);
     // The round sets a short timer, in case no further slot becomes free. A running round may have missed this job.
     const isInRound = this.#wakesAt === Number.POSITIVE_INFINITY;
-    if (isInRound || !this.#hasWaitingJobs || work.room(this.#lane) > 0) this.look();
+    if (isInRound || !this.#hasWaitingJobs || work.room(this.#pool) > 0) this.look();
   }
 
   #keepsDueJobs(): boolean {
-    return this.#lane === "people" && Math.abs(this.#parts.options.clock.now() - this.#lastEndAt) < turnoverMs;
+    return this.#pool === "people" && Math.abs(this.#parts.options.clock.now() - this.#lastEndAt) < turnoverMs;
   }
 
-  #giveSoon(job: Job): void {
-    this.#toGive.push(job);
-    this.#giving ??= this.#giveAll();
+  #addSoon(job: Job): void {
+    this.#toAdd.push(job);
+    this.#adding ??= this.#addAll();
   }
 
   /** Jobs that arrive during an add go together in the next one. */
-  async #giveAll(): Promise<void> {
+  async #addAll(): Promise<void> {
     await Promise.resolve();
-    while (this.#toGive.length > 0) await this.#give(this.#toGive.splice(0, rowsAtOnce));
-    this.#giving = null;
+    while (this.#toAdd.length > 0) await this.#add(this.#toAdd.splice(0, rowsAtOnce));
+    this.#adding = null;
   }
 
   async loop(): Promise<void> {
     const { options, work } = this.#parts;
     while (!work.signal.aborted) {
-      this.#nap = new AbortController();
-      this.#isAsked = false;
+      this.#sleep = new AbortController();
+      this.#isNudged = false;
       let until = options.clock.now() + afterFaultMs;
       try {
         until = await this.#round();
@@ -120,8 +120,8 @@ export class Feeder {
         options.log.warn("due jobs could not be read", { error: error instanceof Error ? error : String(error) });
       }
       this.#wakesAt = until;
-      const napMs = until - options.clock.now();
-      if (!this.#isAsked && napMs > 0) await options.clock.wait(napMs, this.#nap.signal);
+      const sleepMs = until - options.clock.now();
+      if (!this.#isNudged && sleepMs > 0) await options.clock.wait(sleepMs, this.#sleep.signal);
       this.#wakesAt = Number.POSITIVE_INFINITY;
     }
   }
@@ -131,60 +131,60 @@ export class Feeder {
     const now = options.clock.now();
     const startsAll = this.#hasFreedSlot || connection.state.kind === "away";
     this.#hasFreedSlot = false;
-    const queued = await work.startable(this.#lane, now + times.horizonMs, rowsAtOnce);
+    const queued = await work.startable(this.#pool, now + times.horizonMs, rowsAtOnce);
     const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const isKept = this.#keepsDueJobs();
     const due = free.filter(({ dueAt }) => dueAt <= now);
     const mine = due.filter(({ dueAt }) => startsAll || isKept || now - dueAt >= times.waitLimitMs);
-    this.#hasWaitingJobs = due.length > Math.min(mine.length, work.room(this.#lane));
+    this.#hasWaitingJobs = due.length > Math.min(mine.length, work.room(this.#pool));
     const begun = await work.begin(
-      this.#lane,
-      mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),
+      this.#pool,
+      mine.slice(0, Math.max(0, work.room(this.#pool))).map(({ id }) => id),
     );
     const rest = free.filter(({ id, dueAt }) => !begun.has(id) && !(isKept && dueAt <= now));
     this.#forget(queued, now);
-    await this.#give(rest.filter((job) => this.#isNew(job, now)));
-    const wakesAt = this.#wakes(queued, now);
+    await this.#add(rest.filter((job) => this.#isNew(job, now)));
+    const wakesAt = this.#nextPollAt(queued, now);
     return isKept && this.#hasWaitingJobs ? Math.min(wakesAt, now + turnoverMs) : wakesAt;
   }
 
   /** The time of the next poll. While the queue is down, that is when the next job is due. */
-  #wakes(queued: readonly QueuedJob[], now: number): number {
+  #nextPollAt(queued: readonly QueuedJob[], now: number): number {
     const { connection, times } = this.#parts;
     if (connection.state.kind !== "away") return now + times.sweepMs;
     const next = Math.min(...queued.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now));
     return Math.min(now + times.sweepMs, next);
   }
 
-  async #give(jobs: readonly Hint[]): Promise<void> {
+  async #add(jobs: readonly Hint[]): Promise<void> {
     if (jobs.length === 0) return;
     const { options, connection } = this.#parts;
     const now = options.clock.now();
-    for (const job of jobs) this.#given.set(hintKey(job), now);
+    for (const job of jobs) this.#addedAt.set(hintKey(job), now);
     const hints = jobs.map(({ id, dueAt }) => ({ id, dueAt }));
-    if (await connection.add(this.#lane, hints)) return;
-    for (const job of jobs) this.#given.delete(hintKey(job));
-    if (jobs.some(({ dueAt }) => dueAt <= now)) this.#lookOnceAway();
+    if (await connection.add(this.#pool, hints)) return;
+    for (const job of jobs) this.#addedAt.delete(hintKey(job));
+    if (jobs.some(({ dueAt }) => dueAt <= now)) this.#pollIfRoom();
   }
 
   /** Jobs that the queue did not take start here at once, but a full pool is not polled over and over. */
-  #lookOnceAway(): void {
-    if (this.#parts.work.room(this.#lane) > 0) this.look();
+  #pollIfRoom(): void {
+    if (this.#parts.work.room(this.#pool) > 0) this.look();
   }
 
   /** True if it was never added, or may be lost: due, added long ago, and not taken although slots are free. */
   #isNew(job: Hint, now: number): boolean {
-    const given = this.#given.get(hintKey(job));
-    if (given === undefined) return true;
+    const addedAt = this.#addedAt.get(hintKey(job));
+    if (addedAt === undefined) return true;
     const { times, work } = this.#parts;
-    return work.room(this.#lane) > 0 && job.dueAt <= now && now - Math.max(given, job.dueAt) >= times.sweepMs;
+    return work.room(this.#pool) > 0 && job.dueAt <= now && now - Math.max(addedAt, job.dueAt) >= times.sweepMs;
   }
 
   /** Forgets the hints of finished jobs. */
   #forget(queued: readonly Hint[], now: number): void {
-    const there = new Set(queued.map(hintKey));
-    for (const [key, at] of this.#given)
-      if (!there.has(key) && now - at > this.#parts.times.sweepMs) this.#given.delete(key);
+    const keys = new Set(queued.map(hintKey));
+    for (const [key, at] of this.#addedAt)
+      if (!keys.has(key) && now - at > this.#parts.times.sweepMs) this.#addedAt.delete(key);
   }
 }
 

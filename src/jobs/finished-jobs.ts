@@ -2,9 +2,9 @@
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { JobRetry } from "../core/ports/store.ts";
 
-const againMs = 1_000;
+const retryMs = 1_000;
 
-interface Ended {
+interface EndedJob {
   readonly id: string;
   readonly again: JobRetry | null;
   readonly putAway: () => void;
@@ -13,7 +13,7 @@ interface Ended {
 export class FinishedJobs {
   readonly #options: JobsOptions;
   readonly #stop: AbortSignal;
-  #waiting: Ended[] = [];
+  #waiting: EndedJob[] = [];
   #running: Promise<void> | null = null;
 
   constructor(options: JobsOptions, stop: AbortSignal) {
@@ -39,13 +39,13 @@ export class FinishedJobs {
       else {
         // The handlers are done and this process keeps the claims. Only the write is retried.
         this.#waiting.unshift(...ended);
-        await this.#options.clock.wait(againMs, this.#stop);
+        await this.#options.clock.wait(retryMs, this.#stop);
       }
     }
     this.#running = null;
   }
 
-  async #write(ended: readonly Ended[]): Promise<boolean> {
+  async #write(ended: readonly EndedJob[]): Promise<boolean> {
     const { store, log, runner } = this.#options;
     const done = ended.filter(({ again }) => again === null).map(({ id }) => id);
     try {

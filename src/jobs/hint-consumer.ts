@@ -33,12 +33,12 @@ export class HintConsumer {
     if (early > 0) await this.#options.clock.wait(early, this.#work.signal);
     if (this.#work.has(id) || this.#work.signal.aborted) return;
     if (this.#work.room(pool) <= 0) this.#missed.add(pool);
-    else await (await this.#begun(pool, id))?.ended;
+    else await (await this.#enqueue(pool, id))?.ended;
   }
 
   /** Claims a job together with those of the hints. Resolves to whether it was started, and never rejects. */
   async start(pool: JobPool, id: string): Promise<boolean> {
-    return (await this.#begun(pool, id)) !== undefined;
+    return (await this.#enqueue(pool, id)) !== undefined;
   }
 
   /** Whether a hint was dropped for lack of a free slot since the last call. */
@@ -46,15 +46,15 @@ export class HintConsumer {
     return this.#missed.delete(pool);
   }
 
-  async #begun(pool: JobPool, id: string): Promise<{ readonly ended: Promise<void> } | undefined> {
+  async #enqueue(pool: JobPool, id: string): Promise<{ readonly ended: Promise<void> } | undefined> {
     return new Promise((resolve) => {
-      const one = { id, begun: (ended: Promise<void> | undefined) => resolve(ended && { ended }) };
+      const entry = { id, begun: (ended: Promise<void> | undefined) => resolve(ended && { ended }) };
       const waiting = this.#waiting.get(pool);
       if (waiting !== undefined) {
-        waiting.push(one);
+        waiting.push(entry);
         return;
       }
-      this.#waiting.set(pool, [one]);
+      this.#waiting.set(pool, [entry]);
       if (!this.#claiming.has(pool)) setImmediate(() => void this.#claimAll(pool));
     });
   }
@@ -79,6 +79,6 @@ export class HintConsumer {
     } catch (error) {
       this.#options.log.warn("jobs could not be claimed", { error: error instanceof Error ? error : String(error) });
     }
-    for (const { id, begun: tell } of waiting) tell(begun.get(id));
+    for (const { id, begun: notify } of waiting) notify(begun.get(id));
   }
 }

@@ -1,5 +1,5 @@
 // Assigns each kind of job to a pool with its own concurrency limit.
-// So a thousand reminders delay no execution and no end of access.
+// That way a thousand reminders can't delay an execution or the end of a grant.
 import type { JobLimits } from "../core/ports/jobs.ts";
 import type { JobKind } from "../core/ports/store.ts";
 

@@ -9,7 +9,7 @@ const checkEveryMs = 3_000;
 
 export class QueueConnection {
   readonly #source: QueueSource;
-  readonly #needs: QueueDeps;
+  readonly #deps: QueueDeps;
   readonly #options: Pick<JobsOptions, "clock" | "log">;
   readonly #changed: () => void;
   #queue: Queue | null = null;
@@ -18,11 +18,11 @@ export class QueueConnection {
   /** `changed` is called when the queue goes down or comes up. */
   constructor(
     source: QueueSource,
-    needs: QueueDeps,
+    deps: QueueDeps,
     options: Pick<JobsOptions, "clock" | "log"> & { readonly changed: () => void },
   ) {
     this.#source = source;
-    this.#needs = needs;
+    this.#deps = deps;
     this.#options = options;
     this.#changed = options.changed;
     this.#state = { kind: "away", what: source.what, since: options.clock.now(), says: "it is connecting" };
@@ -32,16 +32,16 @@ export class QueueConnection {
     return this.#state;
   }
 
-  /** True when the queue took them. */
+  /** Returns whether the queue accepted the hints. */
   async add(pool: JobPool, hints: readonly Hint[]): Promise<boolean> {
     if (this.#queue === null) return false;
     try {
       await this.#queue.add(pool, hints, this.#options.clock.now());
-      this.#ready();
+      this.#markReady();
       return true;
     } catch (error) {
       // The bot's own stop has closed it.
-      if (this.#queue !== null) this.#away(error);
+      if (this.#queue !== null) this.#markDown(error);
       return false;
     }
   }
@@ -51,11 +51,11 @@ export class QueueConnection {
     const { clock } = this.#options;
     while (!signal.aborted) {
       try {
-        if (this.#queue === null) this.#queue = await this.#source.open(this.#needs);
+        if (this.#queue === null) this.#queue = await this.#source.open(this.#deps);
         else await this.#queue.check();
-        this.#ready();
+        this.#markReady();
       } catch (error) {
-        this.#away(error);
+        this.#markDown(error);
       }
       await clock.wait(this.#queue === null ? openAgainMs : checkEveryMs, signal);
     }
@@ -64,7 +64,7 @@ export class QueueConnection {
     await queue?.close();
   }
 
-  #ready(): void {
+  #markReady(): void {
     if (this.#state.kind === "ready") return;
     this.#state = { kind: "ready", what: this.#source.what };
     this.#options.log.info("job queue connected", { queue: this.#source.what });
@@ -72,12 +72,12 @@ export class QueueConnection {
   }
 
   /** Logs each problem once, not at every try. */
-  #away(error: unknown): void {
+  #markDown(error: unknown): void {
     const message = errorMessage(error);
-    const isNews = this.#state.kind !== "away" || this.#state.says !== message;
+    const isNew = this.#state.kind !== "away" || this.#state.says !== message;
     const since = this.#state.kind === "away" ? this.#state.since : this.#options.clock.now();
     this.#state = { kind: "away", what: this.#source.what, since, says: message };
-    if (!isNews) return;
+    if (!isNew) return;
     const fields = { queue: this.#source.what, says: message };
     this.#options.log.error("job queue is down: jobs are read from the database until it is back", fields);
     this.#changed();

@@ -26,10 +26,10 @@ export interface QueueDeps {
 }
 
 export interface QueueSource {
-  /** Where it is, without anything secret. */
+  /** The queue's address, without secrets. */
   readonly what: string;
   /** Throws when it cannot be reached or used now. */
-  open(needs: QueueDeps): Promise<Queue>;
+  open(deps: QueueDeps): Promise<Queue>;
 }
 
 /** Adds a timeout to a promise that may hang forever. */

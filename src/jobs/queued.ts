@@ -20,12 +20,12 @@ export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
   const pollAll = (): void => {
     for (const feeder of Object.values(feeders)) feeder.look();
   };
-  const needs = {
+  const deps = {
     take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => hintConsumer.take(pool, hint),
     limits,
     log,
   };
-  const connection: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
+  const connection: QueueConnection = new QueueConnection(queue, deps, { clock, log, changed: pollAll });
   const parts = { options, work, hintConsumer, connection, times };
   const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<
     JobPool,

@@ -13,7 +13,7 @@ export interface Signals {
   readonly stop: AbortSignal;
 }
 
-/** null: done. Never rejects. */
+/** Returns when to run the job again, or null if it is done. Never rejects. */
 export async function runJob(
   { handlers, clock, log }: JobsOptions,
   job: QueuedJob,

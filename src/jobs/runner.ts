@@ -25,10 +25,10 @@ export class JobRunner {
   readonly #options: JobsOptions;
   readonly #ended: (pool: JobPool) => void;
   readonly #stopping = new AbortController();
-  readonly #hands = new Map<string, RunningJob>();
+  readonly #running = new Map<string, RunningJob>();
   /** Claims that the store has not answered yet. */
-  readonly #asked = new Map<string, JobPool>();
-  readonly #queueing: WaitNotifier;
+  readonly #claiming = new Map<string, JobPool>();
+  readonly #notifier: WaitNotifier;
   readonly #ends: FinishedJobs;
   readonly #renewing: Promise<void>;
 
@@ -36,7 +36,7 @@ export class JobRunner {
   constructor(options: JobsOptions, ended: (pool: JobPool) => void) {
     this.#options = options;
     this.#ended = ended;
-    this.#queueing = new WaitNotifier(options);
+    this.#notifier = new WaitNotifier(options);
     this.#ends = new FinishedJobs(options, this.#stopping.signal);
     this.#renewing = this.#renew();
   }
@@ -45,14 +45,14 @@ export class JobRunner {
     return this.#stopping.signal;
   }
 
-  /** How many more may be begun now. */
+  /** Returns the number of free slots in the pool. */
   room(pool: JobPool): number {
-    const used = [...this.#hands.values(), ...[...this.#asked.values()].map((asked) => ({ lane: asked }))];
-    return poolConcurrency(pool, this.#options.limits) - used.filter((one) => one.lane === pool).length;
+    const used = [...this.#running.values(), ...[...this.#claiming.values()].map((lane) => ({ lane }))];
+    return poolConcurrency(pool, this.#options.limits) - used.filter((job) => job.lane === pool).length;
   }
 
   has(id: string): boolean {
-    return this.#hands.has(id) || this.#asked.has(id);
+    return this.#running.has(id) || this.#claiming.has(id);
   }
 
   /**
@@ -61,10 +61,10 @@ export class JobRunner {
    */
   async startable(pool: JobPool, by: number, limit: number): Promise<readonly QueuedJob[]> {
     const { store, clock } = this.#options;
-    if (pool !== "executions") return this.#seen(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit }));
-    const jobs = this.#seen(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit: maxInLine }));
-    const { blocked } = this.#turns(jobs);
-    this.#queueing.tell(blocked);
+    if (pool !== "executions") return this.#clearStale(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit }));
+    const jobs = this.#clearStale(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit: maxInLine }));
+    const { blocked } = this.#order(jobs);
+    this.#notifier.tell(blocked);
     const waiting = new Set(blocked.map(({ job }) => job.id));
     return jobs.filter(({ id, dueAt }) => dueAt > clock.now() || !waiting.has(id));
   }
@@ -74,14 +74,14 @@ export class JobRunner {
     const { store, clock } = this.#options;
     const now = clock.now();
     const { all, due } = await store.jobs.counts(now);
-    const executions = this.#seen(
+    const executions = this.#clearStale(
       await store.jobs.listDue({ kinds: poolKinds("executions"), by: now, limit: maxInLine }),
     );
     const kinds = jobPools.filter((pool) => pool !== "executions").flatMap(poolKinds);
-    const others = this.#seen(await store.jobs.listDue({ kinds, by: now, limit: this.#hands.size + 100 }));
+    const others = this.#clearStale(await store.jobs.listDue({ kinds, by: now, limit: this.#running.size + 100 }));
     const free = others.filter(({ id, claim }) => !this.has(id) && (claim === null || claim.until <= now));
-    const waiting = [...free, ...this.#turns(executions).go].map(({ dueAt }) => dueAt);
-    return { all, due, running: this.#hands.size, oldestDueAt: waiting.length === 0 ? null : Math.min(...waiting) };
+    const waiting = [...free, ...this.#order(executions).go].map(({ dueAt }) => dueAt);
+    return { all, due, running: this.#running.size, oldestDueAt: waiting.length === 0 ? null : Math.min(...waiting) };
   }
 
   /**
@@ -91,25 +91,25 @@ export class JobRunner {
   async begin(pool: JobPool, ids: readonly string[]): Promise<ReadonlyMap<string, Promise<void>>> {
     const chosen = [...new Set(ids)].filter((id) => !this.has(id)).slice(0, Math.max(0, this.room(pool)));
     if (chosen.length === 0 || this.#stopping.signal.aborted) return new Map();
-    for (const id of chosen) this.#asked.set(id, pool);
+    for (const id of chosen) this.#claiming.set(id, pool);
     try {
       const { store, runner } = this.#options;
       const claim = await store.transact((tx) => this.#claim(tx, pool, chosen));
       const claimed = await store.jobs.claimed(chosen, { by: runner, until: claim.until });
       return new Map(claimed.map((job) => [job.id, this.#start(pool, job)]));
     } finally {
-      for (const id of chosen) this.#asked.delete(id);
+      for (const id of chosen) this.#claiming.delete(id);
     }
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    for (const { abort } of this.#hands.values()) abort.abort();
-    while (this.#hands.size > 0 || this.#asked.size > 0) {
-      await Promise.all([...this.#hands.values()].map(({ ended }) => ended));
+    for (const { abort } of this.#running.values()) abort.abort();
+    while (this.#running.size > 0 || this.#claiming.size > 0) {
+      await Promise.all([...this.#running.values()].map(({ ended }) => ended));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await Promise.all([this.#renewing, this.#queueing.settle()]);
+    await Promise.all([this.#renewing, this.#notifier.settle()]);
   }
 
   async #claim(tx: Tx, pool: JobPool, ids: readonly string[]): Promise<{ readonly until: number }> {
@@ -127,8 +127,8 @@ export class JobRunner {
     const by = this.#options.clock.now();
     const queued = await reads.listDue({ kinds: poolKinds("executions"), by, limit: maxInLine });
     const wanted = new Set(ids);
-    const { go, blocked } = this.#turns(this.#seen(queued, wanted));
-    this.#queueing.tell(blocked);
+    const { go, blocked } = this.#order(this.#clearStale(queued, wanted));
+    this.#notifier.tell(blocked);
     return go.map(({ id }) => id).filter((id) => wanted.has(id));
   }
 
@@ -136,13 +136,13 @@ export class JobRunner {
    * Clears this process's claims on jobs that it is not running: the store went down between the commit and its answer.
    * Other processes must wait for such a claim to expire, but this one need not.
    */
-  #seen(jobs: readonly QueuedJob[], claiming: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
+  #clearStale(jobs: readonly QueuedJob[], claiming: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
     const { runner } = this.#options;
-    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !claiming.has(id));
-    return jobs.map((job) => (job.claim?.by === runner && !isInHand(job.id) ? { ...job, claim: null } : job));
+    const isActive = (id: string): boolean => this.#running.has(id) || (this.#claiming.has(id) && !claiming.has(id));
+    return jobs.map((job) => (job.claim?.by === runner && !isActive(job.id) ? { ...job, claim: null } : job));
   }
 
-  #turns(queued: readonly QueuedJob[]): TargetOrder {
+  #order(queued: readonly QueuedJob[]): TargetOrder {
     const { clock, limits } = this.#options;
     return orderByTarget(queued, { now: clock.now(), perCluster: limits.executionsPerCluster });
   }
@@ -153,15 +153,15 @@ export class JobRunner {
     const signals = { job: abort.signal, stop: this.#stopping.signal };
     const run = runJob(this.#options, job, signals);
     const noted = run.then((again) => {
-      const hand = this.#hands.get(job.id);
-      if (hand !== undefined) hand.isOver = true;
+      const running = this.#running.get(job.id);
+      if (running !== undefined) running.isOver = true;
       return this.#ends.put(job.id, again);
     });
     const ended = noted.then(() => {
-      this.#hands.delete(job.id);
+      this.#running.delete(job.id);
       this.#ended(pool);
     });
-    this.#hands.set(job.id, { lane: pool, abort, ended, isOver: false });
+    this.#running.set(job.id, { lane: pool, abort, ended, isOver: false });
     return ended;
   }
 
@@ -171,23 +171,23 @@ export class JobRunner {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       await clock.wait(renewEveryMs, signal);
-      const ids = [...this.#hands.keys()];
+      const ids = [...this.#running.keys()];
       if (ids.length === 0 || signal.aborted) continue;
       try {
         const until = clock.now() + leaseMs;
         const kept = new Set(await store.transact((tx) => tx.jobs.renew(ids, { by: runner, until })));
-        for (const id of ids) if (!kept.has(id)) this.#lost(id);
+        for (const id of ids) if (!kept.has(id)) this.#abortLost(id);
       } catch (error) {
         log.warn("claims could not be renewed", { error: error instanceof Error ? error : String(error) });
       }
     }
   }
 
-  #lost(id: string): void {
-    const hand = this.#hands.get(id);
+  #abortLost(id: string): void {
+    const running = this.#running.get(id);
     // It ended meanwhile: its row is gone, perhaps in the transaction just before this one.
-    if (hand === undefined || hand.isOver) return;
+    if (running === undefined || running.isOver) return;
     this.#options.log.warn("job was taken over by another process", { job: id });
-    hand.abort.abort();
+    running.abort.abort();
   }
 }

@@ -44,8 +44,8 @@ export function orderByTarget(
   return { go, blocked };
 }
 
-function byQueuePosition(one: QueuedJob, other: QueuedJob): number {
-  return one.since - other.since || (one.id < other.id ? -1 : 1);
+function byQueuePosition(a: QueuedJob, b: QueuedJob): number {
+  return a.since - b.since || (a.id < b.id ? -1 : 1);
 }
 
 /** A key `cluster:namespace/…` names a cluster; settings and memberships name none. */
@@ -53,16 +53,16 @@ function jobClusters({ targets = [] }: QueuedJob): ReadonlySet<string> {
   return new Set(targets.flatMap((key) => /^([^\s:/]+):/.exec(key)?.[1] ?? []));
 }
 
-interface Taker {
+interface Holder {
   readonly before: QueuedJob;
   readonly isUnderWay: boolean;
 }
 
 /** Keys nest as locks do: `a:shop` conflicts with `a:shop/deployment/checkout` and not with `a:shopping`. */
 class TakenTargets {
-  readonly #at = new Map<string, Taker>();
+  readonly #at = new Map<string, Holder>();
   /** The job that holds a key below each prefix. */
-  readonly #below = new Map<string, Taker>();
+  readonly #below = new Map<string, Holder>();
 
   add(before: QueuedJob, isUnderWay: boolean): void {
     for (const key of before.targets ?? []) {
@@ -72,9 +72,9 @@ class TakenTargets {
     }
   }
 
-  before({ targets = [] }: QueuedJob): Taker | null {
+  before({ targets = [] }: QueuedJob): Holder | null {
     for (const key of targets) {
-      const found = [key, ...parentKeys(key)].map((one) => this.#at.get(one)).find((taker) => taker !== undefined);
+      const found = [key, ...parentKeys(key)].map((path) => this.#at.get(path)).find((taker) => taker !== undefined);
       const taker = found ?? this.#below.get(key);
       if (taker !== undefined) return taker;
     }

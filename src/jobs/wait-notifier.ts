@@ -10,10 +10,10 @@ const maxRemembered = 10_000;
 
 export class WaitNotifier {
   readonly #options: Pick<JobsOptions, "waits" | "log">;
-  readonly #told = new BoundedMap<string, string>(maxRemembered, "clear");
+  readonly #reported = new BoundedMap<string, string>(maxRemembered, "clear");
   /** The order is computed inside a transaction, and reporting it needs a transaction of its own. */
   readonly #outside = AsyncLocalStorage.snapshot();
-  #telling: Promise<void> = Promise.resolve();
+  #reporting: Promise<void> = Promise.resolve();
 
   constructor(options: Pick<JobsOptions, "waits" | "log">) {
     this.#options = options;
@@ -23,11 +23,11 @@ export class WaitNotifier {
     const { waits, log } = this.#options;
     if (waits === undefined) return;
     for (const [index, { job, behind }] of blocked.entries()) {
-      const what = formatWait(behind);
-      const before = this.#told.get(job.id);
-      if (before === what || (before !== undefined && index >= firstInLine)) continue;
-      this.#told.set(job.id, what);
-      this.#telling = this.#telling
+      const cause = formatWait(behind);
+      const before = this.#reported.get(job.id);
+      if (before === cause || (before !== undefined && index >= firstInLine)) continue;
+      this.#reported.set(job.id, cause);
+      this.#reporting = this.#reporting
         .then(() => this.#outside(() => waits(job, behind)))
         .catch((error: unknown) =>
           log.warn("could not show what a job waits for", {
@@ -39,7 +39,7 @@ export class WaitNotifier {
   }
 
   settle(): Promise<void> {
-    return this.#telling;
+    return this.#reporting;
   }
 }
 

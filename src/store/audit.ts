@@ -20,10 +20,10 @@ export async function headQuery(database: Database): Promise<AuditHead> {
 export async function append(
   transaction: Transaction,
   event: AuditEvent,
-  by: { readonly seal: HashRecord; readonly now: number },
+  options: { readonly seal: HashRecord; readonly now: number },
 ): Promise<AuditRecord> {
   const head = await transaction.readHead();
-  const { record, line } = by.seal(event, head, by.now);
+  const { record, line } = options.seal(event, head, options.now);
   transaction.later(insertStatement(record, line));
   transaction.moveHead({ size: record.seq + 1, hash: record.hash });
   transaction.wrote.audit += 1;
@@ -60,7 +60,7 @@ export function prune(transaction: Transaction, lines: readonly StoredLine[]): v
   }
 }
 
-/** With `afterSeq` the records that follow it; without, the newest ones that match. Always in the log's order. */
+/** Lists the records after `afterSeq`, or else the newest ones that match, always in the log's order. */
 export function auditReads(database: Database): AuditReads {
   return {
     async list(filter: AuditFilter) {

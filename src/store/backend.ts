@@ -13,7 +13,7 @@ export interface Transaction {
   readonly rows: TransactionRows;
   /** The requests that the transactions behind this one will read. */
   waitingRequests(): readonly string[];
-  /** A write whose answer nobody needs; `mustChange` of the statement holds all the same. */
+  /** Queues writes whose results nobody needs. A statement's `mustChange` is still checked. */
   later(...statements: readonly Statement[]): void;
   /** The log's head as this transaction sees it. */
   readHead(): Promise<AuditHead>;
@@ -28,7 +28,7 @@ export interface Writes {
   settle(): Promise<void>;
 }
 
-/** How many records there are, and the newest one's hash; "" of an empty log. */
+/** The number of records and the newest one's hash, which is "" for an empty log. */
 export interface AuditHead {
   readonly size: number;
   readonly hash: string;

@@ -13,15 +13,15 @@ interface Member {
 }
 
 export class Batches {
-  readonly #link: WorkerClient;
+  readonly #worker: WorkerClient;
   readonly #failed: () => void;
   #members: Member[] = [];
   #running: Promise<void> | null = null;
   #generation = 0;
 
   /** `failed` is called when a batch was not committed, before any of its members hears of it. */
-  constructor(link: WorkerClient, failed: () => void) {
-    this.#link = link;
+  constructor(worker: WorkerClient, failed: () => void) {
+    this.#worker = worker;
     this.#failed = failed;
   }
 
@@ -54,7 +54,7 @@ export class Batches {
     while (this.#members.length > 0) {
       const members = this.#take();
       try {
-        await this.#link.send({
+        await this.#worker.send({
           to: "writer",
           begin: true,
           end: "commit",

@@ -46,19 +46,19 @@ const cacheMs = 1_000;
 export function cachedDelegations(database: Database): CachedDelegations {
   let cached: { readonly answer: Promise<readonly Delegation[]>; readonly at: number } | null = null;
   const ask = (at: number): Promise<readonly Delegation[]> => {
-    const asked = { answer: notOver(database, at), at };
-    cached = asked;
-    asked.answer.catch(() => {
-      if (cached === asked) cached = null;
+    const entry = { answer: readActive(database, at), at };
+    cached = entry;
+    entry.answer.catch(() => {
+      if (cached === entry) cached = null;
     });
-    return asked.answer;
+    return entry.answer;
   };
   return {
     async inForce(now) {
       // The age counts from the query. A query for an earlier time than the cached one is run again.
-      const isYoung = cached !== null && now >= cached.at && now - cached.at < cacheMs;
-      const all = await (cached !== null && isYoung ? cached.answer : ask(now));
-      return all.filter((one) => one.madeAt <= now && one.until > now);
+      const isFresh = cached !== null && now >= cached.at && now - cached.at < cacheMs;
+      const all = await (cached !== null && isFresh ? cached.answer : ask(now));
+      return all.filter((entry) => entry.madeAt <= now && entry.until > now);
     },
     forget() {
       cached = null;
@@ -66,7 +66,7 @@ export function cachedDelegations(database: Database): CachedDelegations {
   };
 }
 
-async function notOver(database: Database, now: number): Promise<readonly Delegation[]> {
+async function readActive(database: Database, now: number): Promise<readonly Delegation[]> {
   const rows = await database
     .selectFrom("delegations")
     .selectAll()

@@ -15,7 +15,7 @@ import type { SqlValue, Statement, StatementResult } from "./worker-messages.ts"
 
 export type Database = Kysely<Tables>;
 
-/** Runs one statement where it belongs: outside transactions, or within one. */
+/** Runs one statement, either inside a transaction or outside of any. */
 export type RunStatement = (statement: Statement) => Promise<StatementResult>;
 
 /** The parts of a Kysely dialect that differ between databases. */
@@ -27,7 +27,7 @@ const sqlite: DialectParts = {
   createQueryCompiler: () => new SqliteQueryCompiler(),
 };
 
-/** A Kysely whose every query goes through `run`. Transactions are the writer's matter, not Kysely's. */
+/** Returns a Kysely that runs every query through `run`. The writer manages transactions, not Kysely. */
 export function databaseOn(run: RunStatement, dialectParts: DialectParts = sqlite): Database {
   return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => driverOn(run) } });
 }

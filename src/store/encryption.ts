@@ -12,15 +12,15 @@ interface Secrets {
   readonly undo: Undo;
   readonly followUp: Invocation | null;
   /** One per change of the plan, in order; null for changes of settings. */
-  readonly changes: readonly (OfObject | OfEffect | null)[];
+  readonly changes: readonly (ObjectSecrets | EffectSecrets | null)[];
 }
 
-interface OfObject extends Shown {
+interface ObjectSecrets extends Shown {
   readonly body: Json;
   readonly shown?: Shown;
 }
 
-type OfEffect = Pick<EffectChange, "input" | "before" | "unshown">;
+type EffectSecrets = Pick<EffectChange, "input" | "before" | "unshown">;
 
 export interface EncryptedRequest {
   readonly body: Request;
@@ -37,7 +37,7 @@ export interface Encryptor {
  * Splits a request into its clear part and the encrypted rest (null if nothing is secret). After its end, the manifest,
  * the calls' bodies and all Secret objects are erased. What the card showed of other objects stays, as history.
  */
-export function encryptRequest(request: Request, sealer: Encryptor): EncryptedRequest {
+export function encryptRequest(request: Request, encryptor: Encryptor): EncryptedRequest {
   if (!request.plan.sensitive) return { body: request, secret: null };
   const isErased = isOver(request) && !awaitsFollowUp(request);
   if (request.isUnreadable === true) return { body: readable(request), secret: isErased ? null : "as-stored" };
@@ -49,7 +49,7 @@ export function encryptRequest(request: Request, sealer: Encryptor): EncryptedRe
   };
   const plan = withoutValues(request.plan, isErased ? isSecret : () => true);
   const body = { ...request, invocation: withoutArgs(request.invocation), plan };
-  return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), sealer) } };
+  return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), encryptor) } };
 }
 
 /** Restores the whole request. Erased values come back empty. So do undecryptable ones, and `isUnreadable` is set. */
@@ -80,7 +80,7 @@ function valuesIn(change: PlannedChange): Secrets["changes"][number] {
   }
 }
 
-function withValues(change: PlannedChange, values: OfObject | OfEffect): PlannedChange {
+function withValues(change: PlannedChange, values: ObjectSecrets | EffectSecrets): PlannedChange {
   if (change.kind === "effect" && "input" in values) return { ...change, ...values };
   if (change.kind !== "object" || !("body" in values)) return change;
   const { body, before, after } = values;
@@ -122,30 +122,30 @@ function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) =
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** `of` is the associated data: the result decrypts only with the same value. */
-function encrypt(of: string, text: string, { key, random }: Encryptor): string {
+/** `aad` is the associated data: the result decrypts only with the same value. */
+function encrypt(aad: string, text: string, { key, random }: Encryptor): string {
   const nonce = random(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
-  cipher.setAAD(Buffer.from(of));
+  cipher.setAAD(Buffer.from(aad));
   return Buffer.concat([nonce, cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()]).toString("base64");
 }
 
 /** Uses hexadecimal, so that a search of a dump for token prefixes never matches by chance. */
-export function encryptHex(of: string, text: string, sealer: Encryptor): string {
-  return Buffer.from(encrypt(of, text, sealer), "base64").toString("hex");
+export function encryptHex(aad: string, text: string, encryptor: Encryptor): string {
+  return Buffer.from(encrypt(aad, text, encryptor), "base64").toString("hex");
 }
 
-export function decryptHex(of: string, sealed: string, key: Uint8Array): string | null {
-  return decrypt(of, Buffer.from(sealed, "hex").toString("base64"), key);
+export function decryptHex(aad: string, sealed: string, key: Uint8Array): string | null {
+  return decrypt(aad, Buffer.from(sealed, "hex").toString("base64"), key);
 }
 
 /** Returns null if the associated data or the key does not match. */
-export function decrypt(of: string, sealed: string, key: Uint8Array): string | null {
+export function decrypt(aad: string, sealed: string, key: Uint8Array): string | null {
   const bytes = Buffer.from(sealed, "base64");
   const end = bytes.length - tagBytes;
   if (end < nonceBytes) return null;
   const decipher = createDecipheriv("aes-256-gcm", key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes });
-  decipher.setAAD(Buffer.from(of));
+  decipher.setAAD(Buffer.from(aad));
   decipher.setAuthTag(bytes.subarray(end));
   try {
     return `${decipher.update(bytes.subarray(nonceBytes, end), undefined, "utf8")}${decipher.final("utf8")}`;

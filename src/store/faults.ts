@@ -1,7 +1,7 @@
 // Classifies SQLite errors as an unavailable store or a bug, and checks the free disk space.
 import type { WorkerReply, WorkerSettings } from "./worker-messages.ts";
 
-/** SQLite's primary result codes that speak of the disk or the file (sqlite.org/rescode.html). */
+/** SQLite's primary result codes for problems with the disk or the file (sqlite.org/rescode.html). */
 const unavailableCodes: ReadonlySet<number> = new Set([
   3, // PERM
   5, // BUSY
@@ -23,13 +23,13 @@ export function classifyFailure(error: unknown): Extract<WorkerReply, { kind: "f
   return typeof code === "string" && /^E[A-Z]+$/.test(code) ? "unavailable" : "sql";
 }
 
-/** Why there is too little space to begin, or null. */
+/** Returns an error message if there is too little space to begin a transaction, or else null. */
 export function checkFreeSpace(
   space: { readonly bavail: number; readonly bsize: number },
-  orders: Pick<WorkerSettings, "minFreeBytes" | "directory">,
+  settings: Pick<WorkerSettings, "minFreeBytes" | "directory">,
 ): string | null {
   const free = space.bavail * space.bsize;
-  if (free >= orders.minFreeBytes) return null;
+  if (free >= settings.minFreeBytes) return null;
   const mib = (bytes: number) => `${Math.floor(bytes / 1024 / 1024)} MiB`;
-  return `only ${mib(free)} free under ${orders.directory}, but ${mib(orders.minFreeBytes)} are needed: free some space`;
+  return `only ${mib(free)} free under ${settings.directory}, but ${mib(settings.minFreeBytes)} are needed: free some space`;
 }

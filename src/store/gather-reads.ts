@@ -31,5 +31,5 @@ export function gatherReads<K, V>(read: ReadMany<K, V>): (key: K) => Promise<V |
   };
 }
 
-/** One query for each read, at once. For a database that is not across a network. */
+/** Runs one query per read, without batching. This suits a local database. */
 export const readEach: ReadByKey = (read) => async (key) => (await read([key])).get(key) ?? null;

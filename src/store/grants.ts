@@ -28,7 +28,7 @@ export function insertGrant(transaction: Transaction, grant: Grant): void {
   transaction.later(toStatement(transaction.database.insertInto("grants").values(toRow(grant)).compile()));
 }
 
-/** True, or false when the stored revision is another one. */
+/** Returns false if the stored revision is not the expected one. */
 export async function replaceGrant(
   transaction: Transaction,
   input: { readonly next: Grant; readonly expectedRevision: number },

@@ -11,7 +11,7 @@ import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 
-/** The database is asked for at each read, because a transaction begins only when it needs one. */
+/** Each read accesses `input.database` again, because a transaction begins only when it is first needed. */
 export function incidentReads(input: { readonly database: Database }): IncidentReads {
   const incidents = () => input.database.selectFrom("incidents").select("body");
   const entries = () => input.database.selectFrom("incident_entries").select("body");
@@ -44,11 +44,11 @@ export function incidentReads(input: { readonly database: Database }): IncidentR
     entries: async (key) => bodies(await entries().where("key", "=", key).execute()),
     async privateIncidentsFor(requests) {
       const found = new Map<RequestId, string>();
-      for (const some of chunks(requests)) {
+      for (const chunk of chunks(requests)) {
         const rows = await input.database
           .selectFrom("private_requests")
           .selectAll()
-          .where("request", "in", some)
+          .where("request", "in", chunk)
           .execute();
         for (const { request, incident } of rows) found.set(request as RequestId, incident);
       }
@@ -62,29 +62,29 @@ export function incidentReads(input: { readonly database: Database }): IncidentR
       return row === undefined ? null : { ...JSON.parse(row.body), ...JSON.parse(row.content) };
     },
     async firing(fingerprints) {
-      const known: KnownAlert[] = [];
-      for (const some of chunks(fingerprints)) {
-        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
-        known.push(...(await all.where("firing", "=", 1).execute()).map(toAlert));
+      const alerts: KnownAlert[] = [];
+      for (const chunk of chunks(fingerprints)) {
+        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", chunk);
+        alerts.push(...(await all.where("firing", "=", 1).execute()).map(toAlert));
       }
-      return known;
+      return alerts;
     },
     async inOngoing(fingerprints) {
       const ongoing = input.database.selectFrom("incidents").select("id").where("state", "in", ongoingStates);
-      const known: KnownAlert[] = [];
-      for (const some of chunks(fingerprints)) {
-        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
-        for (const row of await all.where("incident", "in", ongoing).execute()) known.push(toAlert(row));
+      const alerts: KnownAlert[] = [];
+      for (const chunk of chunks(fingerprints)) {
+        const all = input.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", chunk);
+        for (const row of await all.where("incident", "in", ongoing).execute()) alerts.push(toAlert(row));
       }
-      return known;
+      return alerts;
     },
     async alerts(keys) {
-      const known: KnownAlert[] = [];
-      for (const some of chunks(keys)) {
-        const rows = await input.database.selectFrom("incident_alerts").selectAll().where("key", "in", some).execute();
-        known.push(...rows.map(toAlert));
+      const alerts: KnownAlert[] = [];
+      for (const chunk of chunks(keys)) {
+        const rows = await input.database.selectFrom("incident_alerts").selectAll().where("key", "in", chunk).execute();
+        alerts.push(...rows.map(toAlert));
       }
-      return known;
+      return alerts;
     },
     alertsOf: async (id) =>
       (await input.database.selectFrom("incident_alerts").selectAll().where("incident", "=", id).execute()).map(
@@ -125,10 +125,10 @@ export function incidentsIn(transaction: Transaction): Tx["incidents"] {
         ],
       });
       putOwners(transaction, incident);
-      for (const some of chunks(incident.merged))
+      for (const chunk of chunks(incident.merged))
         transaction.later({
-          sql: `UPDATE incidents SET part_of = ? WHERE part_of <> ? AND id IN (${some.map(() => "?").join(", ")})`,
-          params: [id, id, ...some],
+          sql: `UPDATE incidents SET part_of = ? WHERE part_of <> ? AND id IN (${chunk.map(() => "?").join(", ")})`,
+          params: [id, id, ...chunk],
         });
       if (room.channelId === null) return;
       transaction.later({
@@ -156,13 +156,13 @@ export function incidentsIn(transaction: Transaction): Tx["incidents"] {
         ],
       }),
     async putAlerts(alerts) {
-      for (const some of chunks(alerts))
+      for (const chunk of chunks(alerts))
         transaction.later({
           sql: `INSERT INTO incident_alerts (key, fingerprint, incident, firing, name, heard_at, listed_by)
-            VALUES ${some.map(() => "(?, ?, ?, ?, ?, ?, ?)").join(", ")}
+            VALUES ${chunk.map(() => "(?, ?, ?, ?, ?, ?, ?)").join(", ")}
             ON CONFLICT (key) DO UPDATE SET incident = excluded.incident, firing = excluded.firing, name = excluded.name,
               heard_at = excluded.heard_at, listed_by = excluded.listed_by`,
-          params: some.flatMap(({ key, incident, isFiring, name, heardAt, listedBy }) => [
+          params: chunk.flatMap(({ key, incident, isFiring, name, heardAt, listedBy }) => [
             key,
             fingerprintOf({ key }),
             incident,

@@ -55,7 +55,7 @@ export function endJobs(transaction: Transaction, ids: readonly string[], by: st
   transaction.later({ sql: `DELETE FROM jobs WHERE id IN ${places} AND claimed_by = ?`, params: [...params, by] });
 }
 
-/** Ranges of the primary key, since the column `request` has no index. A semicolon is the character after the colon. */
+/** Deletes by ranges of the primary key, since `request` has no index. A semicolon is the character after the colon. */
 export function dropJobs(transaction: Transaction, request: RequestId, kinds: readonly JobKind[]): void {
   if (kinds.length === 0) return;
   transaction.later({

@@ -22,7 +22,7 @@ export interface KeyContext extends KeyLocation {
 
 export type Send = (statements: readonly Statement[]) => Promise<readonly StatementResult[]>;
 
-const page = 100;
+const pageSize = 100;
 
 /**
  * Returns the key. A store without a fingerprint creates a key or adopts the existing file. The fingerprint is saved
@@ -31,25 +31,25 @@ const page = 100;
  */
 export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Array> {
   const { directory, random, log } = place;
-  const known = await readFingerprint(send);
-  if (known !== null) mustHaveKeys(place, ["requests.key"]);
+  const stored = await readFingerprint(send);
+  if (stored !== null) mustHaveKeys(place, ["requests.key"]);
   const key = requestsKey(directory, random);
   const mine = fingerprintOf(key);
-  if (known === mine) return key;
+  if (stored === mine) return key;
   const isAccepted = acceptedKeys(directory).includes("requests.key");
-  if (known === null && !isAccepted && (await tryDecrypting(send, key)).has(false)) {
+  if (stored === null && !isAccepted && (await tryDecrypting(send, key)).has(false)) {
     log.warn("requests.key can't decrypt some waiting requests: they were encrypted with another key", {
       directory,
     });
     return key;
   }
   // If replicas initialize a database together, the first one's key wins.
-  const otherwise = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
-  const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${otherwise}`;
+  const onConflict = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
+  const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${onConflict}`;
   await send([{ sql, params: [mine] }]);
   if ((await readFingerprint(send)) === mine) return key;
-  const isOfTwo = (await tryDecrypting(send, key)).has(true);
-  throw new Error(`${anotherKeyText(place)} ${isOfTwo ? twoKeysText(place) : putBackText(place, ["requests.key"])}`);
+  const hasTwoKeys = (await tryDecrypting(send, key)).has(true);
+  throw new Error(`${anotherKeyText(place)} ${hasTwoKeys ? twoKeysText(place) : putBackText(place, ["requests.key"])}`);
 }
 
 function twoKeysText(location: KeyLocation): string {
@@ -74,15 +74,15 @@ async function readFingerprint(send: Send): Promise<string | null> {
 
 /** Tries the key on the encrypted requests and tokens: holds true if any decrypts, and false if any does not. */
 async function tryDecrypting(send: Send, key: Uint8Array): Promise<ReadonlySet<boolean>> {
-  const seen = new Set<boolean>();
+  const results = new Set<boolean>();
   for (const { sql, opens } of encryptedRows)
-    for (let after: string | null = ""; after !== null && seen.size < 2; ) {
-      const [read]: readonly StatementResult[] = await send([{ sql, params: [after, page] }]);
+    for (let after: string | null = ""; after !== null && results.size < 2; ) {
+      const [read]: readonly StatementResult[] = await send([{ sql, params: [after, pageSize] }]);
       const rows = (read?.rows ?? []).map(({ id, sealed }) => ({ id: String(id), sealed: String(sealed) }));
-      for (const { id, sealed } of rows) seen.add(opens(id, sealed, key));
-      after = rows.length < page ? null : (rows.at(-1)?.id ?? null);
+      for (const { id, sealed } of rows) results.add(opens(id, sealed, key));
+      after = rows.length < pageSize ? null : (rows.at(-1)?.id ?? null);
     }
-  return seen;
+  return results;
 }
 
 const encryptedRows = [

@@ -20,7 +20,7 @@ export function loadOrCreateKey(directory: string, name: string, random: RandomB
   throw new Error(`${file} is not a key of ${keyBytes} bytes: restore the file from the saved keys`);
 }
 
-/** Makes nothing: null where the file is not there, or does not hold a key. */
+/** Reads the key without creating it. Returns null if the file is missing or does not hold a key. */
 export function readKey(directory: string, name: string): Uint8Array | null {
   const file = keyFile(directory, name);
   return existsSync(file) ? parse(readFileSync(file, "utf8")) : null;

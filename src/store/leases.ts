@@ -28,6 +28,6 @@ export async function takeLease(transaction: Transaction, lease: LeaseQuestion):
 }
 
 export function freeLease(transaction: Transaction, name: string, holder: string): void {
-  const gone = transaction.database.deleteFrom("leases").where("name", "=", name).where("holder", "=", holder);
-  transaction.later(toStatement(gone.compile()));
+  const deletion = transaction.database.deleteFrom("leases").where("name", "=", name).where("holder", "=", holder);
+  transaction.later(toStatement(deletion.compile()));
 }

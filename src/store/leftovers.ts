@@ -16,10 +16,10 @@ const endedDelegations = (before: number) => sql`until < ${before} OR (ended_at 
 const unsent = (before: number) => sql`dropped IS NOT NULL AND created_at < ${before}`;
 
 /** The row of a request's card is kept as long as the request is stored. */
-const sentLong = (before: number) => sql`sent_at < ${before} AND NOT EXISTS (
+const oldSent = (before: number) => sql`sent_at < ${before} AND NOT EXISTS (
   SELECT 1 FROM requests WHERE requests.card_channel = sent.channel AND requests.card_ts = sent.ts)`;
 
-const page = 500;
+const pageSize = 500;
 
 export function leftoverReads(database: Database): LeftoverReads {
   const count = async (from: RawBuilder<unknown>): Promise<number> => {
@@ -34,7 +34,7 @@ export function leftoverReads(database: Database): LeftoverReads {
         delegations: await count(sql`delegations WHERE ${endedDelegations(before)}`),
         digests: (await oldDigests(database, before, Number.MAX_SAFE_INTEGER)).length,
         unsent: await count(sql`outbox WHERE ${unsent(before)}`),
-        sent: await count(sql`sent WHERE ${sentLong(before)}`),
+        sent: await count(sql`sent WHERE ${oldSent(before)}`),
         incidents: await count(oldIncidents(before)),
       };
     },
@@ -44,9 +44,9 @@ export function leftoverReads(database: Database): LeftoverReads {
 /** Prunes at most `limit` rows of each kind. Returns the total, so 0 means that none is left. */
 export async function pruneLeftovers(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
-  const gone = async (statement: RawBuilder<unknown>): Promise<number> =>
+  const remove = async (statement: RawBuilder<unknown>): Promise<number> =>
     Number((await statement.execute(database)).numAffectedRows ?? 0);
-  const delegations = await gone(
+  const delegations = await remove(
     sql`DELETE FROM delegations WHERE id IN (SELECT id FROM delegations WHERE ${endedDelegations(before)} LIMIT ${limit})`,
   );
   transaction.wrote.delegations += delegations;
@@ -55,14 +55,14 @@ export async function pruneLeftovers(transaction: Transaction, before: number, l
     (await pruneIncidents(transaction, before, limit)) +
     (await emptyLinks(transaction, before, limit)) +
     (await dropDigests(transaction, before, limit)) +
-    (await gone(sql`DELETE FROM outbox WHERE id IN (SELECT id FROM outbox WHERE ${unsent(before)} LIMIT ${limit})`)) +
-    (await gone(
-      sql`DELETE FROM sent WHERE key IN (SELECT key FROM sent WHERE ${sentLong(before)} ORDER BY sent_at LIMIT ${limit})`,
+    (await remove(sql`DELETE FROM outbox WHERE id IN (SELECT id FROM outbox WHERE ${unsent(before)} LIMIT ${limit})`)) +
+    (await remove(
+      sql`DELETE FROM sent WHERE key IN (SELECT key FROM sent WHERE ${oldSent(before)} ORDER BY sent_at LIMIT ${limit})`,
     ))
   );
 }
 
-/** Deletes the provider's claims and groups. That account and subject are one human is kept forever. */
+/** Deletes the provider's claims and groups. The link between account and subject is kept forever. */
 async function emptyLinks(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
   const { rows } = await sql<{ body: string }>`
@@ -91,11 +91,11 @@ async function oldDigests(database: Database, before: number, limit: number): Pr
   const old: string[] = [];
   for (let after = ""; old.length < limit; ) {
     const quiet = database.selectFrom("digests").selectAll().where("quiet", "=", 1).where("user_id", ">", after);
-    const rows = (await quiet.orderBy("user_id").limit(page).execute()).map(toSentDigest);
+    const rows = (await quiet.orderBy("user_id").limit(pageSize).execute()).map(toSentDigest);
     const found = rows.filter(({ openedAt, pingedAt }) => Math.max(openedAt, pingedAt) < before);
     old.push(...found.slice(0, limit - old.length).map(({ userId }) => userId));
     after = rows.at(-1)?.userId ?? after;
-    if (rows.length < page) break;
+    if (rows.length < pageSize) break;
   }
   return old;
 }

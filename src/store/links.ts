@@ -32,7 +32,7 @@ export async function insertLink(transaction: Transaction, link: AccountLink): P
   return inserted.numInsertedOrUpdatedRows === 1n;
 }
 
-/** True, or false when the stored revision is another one or the link has ended. */
+/** Returns false if the stored revision is not the expected one, or if the link has ended. */
 export async function replaceLink(
   transaction: Transaction,
   next: AccountLink,
@@ -55,7 +55,7 @@ export async function replaceLink(
     .executeTakeFirst();
   countChange(transaction, "links");
   if (changed.numUpdatedRows !== 1n) return false;
-  // Here, so that no way of ending a link can leave its token behind.
+  // The token is erased here, so that no way of ending a link can leave it behind.
   if (next.endedAt !== null || next.link.renewal !== "on") eraseRefreshToken(transaction, next.id);
   return true;
 }

@@ -9,8 +9,8 @@ interface HeldLock {
 }
 
 /** `a:shop` and `a:shop/deployment/checkout` conflict; `a:shop` and `a:shopping` do not. */
-function conflicts(one: string, other: string): boolean {
-  return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
+function conflicts(a: string, b: string): boolean {
+  return a === b || a.startsWith(`${b}/`) || b.startsWith(`${a}/`);
 }
 
 /** The other owner that blocks the first conflicting key, in the order given; or null. */
@@ -37,8 +37,8 @@ export async function takeLocks(
   const mine = new Set(held.map(({ key }) => key));
   const wanted = [...new Set(keys)].filter((key) => !mine.has(key)).sort();
   if (wanted.length === 0) return null;
-  const taking = transaction.database.insertInto("locks").values(wanted.map((key) => ({ key, owner })));
-  transaction.later(toStatement(taking.compile()));
+  const insert = transaction.database.insertInto("locks").values(wanted.map((key) => ({ key, owner })));
+  transaction.later(toStatement(insert.compile()));
   return null;
 }
 

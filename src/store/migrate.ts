@@ -2,7 +2,7 @@
 import type { WorkerClient } from "./worker-client.ts";
 
 export interface Migration {
-  /** e.g. `0001-first-tables`: the order and the identity. */
+  /** The name identifies the migration and sets its order, e.g. `0001-first-tables`. */
   readonly name: string;
   /** SQL that SQLite and PostgreSQL both know. */
   readonly statements: readonly string[];
@@ -17,13 +17,13 @@ export interface MigrateOptions {
 export const migrationsTable =
   "CREATE TABLE IF NOT EXISTS migrations (name TEXT NOT NULL PRIMARY KEY, applied_at BIGINT NOT NULL)";
 
-/** Doing it twice does nothing more. Throws when the database was written by a newer version. */
+/** Idempotent. Throws if the database was written by a newer version. */
 export async function migrate(
-  link: WorkerClient,
+  worker: WorkerClient,
   list: readonly Migration[],
   { now, requireFreeSpace }: MigrateOptions,
 ): Promise<void> {
-  const read = await link.send({
+  const read = await worker.send({
     to: "writer",
     begin: false,
     end: "none",
@@ -37,7 +37,7 @@ export async function migrate(
   const pending = list.filter(({ name }) => !applied.has(name));
   if (applied.size > 0 && pending.length > 0) requireFreeSpace();
   for (const migration of pending) {
-    await link.send({
+    await worker.send({
       to: "writer",
       begin: true,
       end: "commit",

@@ -64,11 +64,11 @@ function checkpointWal(file: string): void {
 
 /** Returns the last of the files NAME, NAME-2, NAME-3 and so on. */
 function findLastMoved(directory: string, name: string): { readonly name: string; readonly number: number } | null {
-  const found = (existsSync(directory) ? readdirSync(directory) : []).flatMap((one) => {
-    const [start, number = "1", ...more] = one.split("-");
+  const found = (existsSync(directory) ? readdirSync(directory) : []).flatMap((file) => {
+    const [start, number = "1", ...more] = file.split("-");
     return start === name && /^[0-9]+$/.test(number) && more.length === 0
-      ? [{ name: one, number: Number(number) }]
+      ? [{ name: file, number: Number(number) }]
       : [];
   });
-  return found.sort((one, other) => other.number - one.number)[0] ?? null;
+  return found.sort((a, b) => b.number - a.number)[0] ?? null;
 }

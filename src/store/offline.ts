@@ -32,10 +32,10 @@ export function hasStore(directory: string): boolean {
 /** Whether it is a snapshot or a copy: no bot runs on it, and it is read-only or another user's. */
 export function isSnapshot(directory: string): boolean {
   if (!hasStore(directory) || isInUse(directory)) return false;
-  return !may(directory, constants.W_OK) || statSync(join(directory, "store.db")).uid !== process.getuid?.();
+  return !canAccess(directory, constants.W_OK) || statSync(join(directory, "store.db")).uid !== process.getuid?.();
 }
 
-function may(path: string, mode: number): boolean {
+function canAccess(path: string, mode: number): boolean {
   try {
     accessSync(path, mode);
     return true;
@@ -45,7 +45,7 @@ function may(path: string, mode: number): boolean {
 }
 
 function mustBeReadable(file: string): void {
-  if (!may(file, constants.R_OK))
+  if (!canAccess(file, constants.R_OK))
     throw new Error(`No permission to read ${file}: run this command as the bot's user, or make the file readable.`);
 }
 
@@ -91,8 +91,8 @@ function storedRow(directory: string, table: string, sql: string, ...params: rea
   if (!hasStore(directory)) return null;
   const database = openOffline(directory);
   try {
-    const there = database.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?").get(table);
-    return there === undefined ? null : ((database.prepare(sql).get(...params) as Row | undefined) ?? null);
+    const found = database.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?").get(table);
+    return found === undefined ? null : ((database.prepare(sql).get(...params) as Row | undefined) ?? null);
   } finally {
     database.close();
   }
@@ -154,7 +154,7 @@ function readTable(database: DatabaseSync, name: string): StoredTable {
   const columns = info.map((column) => String(column.name));
   const keys = info
     .filter((column) => Number(column.pk) > 0)
-    .sort((one, other) => Number(one.pk) - Number(other.pk))
+    .sort((a, b) => Number(a.pk) - Number(b.pk))
     .map((column) => String(column.name));
   const order = keys.map((key) => `"${key}"`).join(", ");
   const list = columns.map((column) => `"${column}"`).join(", ");

@@ -14,7 +14,7 @@ import type { Statement, StatementResult } from "./worker-messages.ts";
 import { Writer } from "./writer.ts";
 
 export interface OpenStoreOptions extends StoreOptions {
-  /** Made with mode 0700 when it is not there. */
+  /** Created with mode 0700 if it is missing. */
   readonly directory: string;
   readonly random: RandomBytes;
   readonly log: Log;
@@ -22,7 +22,7 @@ export interface OpenStoreOptions extends StoreOptions {
   readonly deadlineMs?: number;
   /** No transaction begins with less free space. Default 64 MiB. */
   readonly minFreeBytes?: number;
-  /** For tests of a full disk: the database may not grow over so many pages. */
+  /** For tests of a full disk: the most pages that the database may have. */
   readonly maxPages?: number;
   /** For tests of a hanging disk: receives a function that pauses and resumes the database's thread. */
   readonly onHangSwitch?: (hang: (on: boolean) => void) => void;

@@ -6,15 +6,15 @@ import type { Transaction, Writes } from "./backend.ts";
 import { padded, toStatement } from "./dialect.ts";
 import type { OutboxOptions } from "./outbox-marks.ts";
 
-interface Wanted {
+interface Claim {
   readonly ids: readonly number[];
   readonly until: number;
 }
 
 export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxReads["claim"] {
-  let open: { readonly wanted: Wanted[]; readonly answers: Promise<readonly OutboxClaim[]> } | null = null;
+  let open: { readonly wanted: Claim[]; readonly answers: Promise<readonly OutboxClaim[]> } | null = null;
   const begin = (): NonNullable<typeof open> => {
-    const wanted: Wanted[] = [];
+    const wanted: Claim[] = [];
     const close = (): void => {
       if (open?.wanted === wanted) open = null;
     };
@@ -22,10 +22,10 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
       close();
       if (await claimUnclaimed(transaction, wanted, options.holder)) return wanted.map(() => "claimed");
       const answers: OutboxClaim[] = [];
-      for (const one of wanted) answers.push(await claimRows(transaction, one, options));
+      for (const claim of wanted) answers.push(await claimRows(transaction, claim, options));
       return answers;
     };
-    // After `open` is set, however soon the writer runs the work.
+    // The work is deferred, so that `open` is set before the writer runs it.
     const answers = Promise.resolve().then(() => writer.transact(claimAll));
     return { wanted, answers: answers.finally(close) };
   };
@@ -37,11 +37,11 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
   };
 }
 
-/** The usual case: all rows are there, and no other process has claimed any. Otherwise this claims none. */
-async function claimUnclaimed({ database }: Transaction, wanted: readonly Wanted[], holder: string): Promise<boolean> {
-  const ids = [...new Set(wanted.flatMap((one) => one.ids))];
+/** Handles the usual case: all rows exist, and no other process has claimed any. Otherwise this claims none. */
+async function claimUnclaimed({ database }: Transaction, wanted: readonly Claim[], holder: string): Promise<boolean> {
+  const ids = [...new Set(wanted.flatMap((claim) => claim.ids))];
   const list = sql.join(padded(ids));
-  const until = Math.max(...wanted.map((one) => one.until));
+  const until = Math.max(...wanted.map((claim) => claim.until));
   const { numAffectedRows } = await sql`
     UPDATE outbox SET claimed_by = ${holder}, claimed_until = ${until} WHERE id IN (${list}) AND ${ids.length} = (
       SELECT COUNT(*) FROM outbox WHERE id IN (${list}) AND dropped IS NULL AND (claimed_until = 0 OR claimed_by = ${holder})
@@ -52,16 +52,16 @@ async function claimUnclaimed({ database }: Transaction, wanted: readonly Wanted
 /** One statement counts and one updates, under the write lock, so nothing comes in between. */
 async function claimRows(
   transaction: Transaction,
-  { ids, until }: Wanted,
+  { ids, until }: Claim,
   { holder, exclusive, now }: OutboxOptions,
 ): Promise<OutboxClaim> {
-  const there = await transaction.database
+  const rows = await transaction.database
     .selectFrom("outbox")
     .select(["claimed_by", "claimed_until"])
     .where("id", "in", padded(ids))
     .where("dropped", "is", null)
     .execute();
-  const free = there.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
+  const free = rows.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
   if (free.length !== ids.length) return "refused";
   const take = transaction.database
     .updateTable("outbox")

@@ -10,11 +10,11 @@ import type { Statement } from "./worker-messages.ts";
 type Marks = Pick<OutboxReads, "markSent" | "markLater" | "markDropped">;
 
 export function outboxMarks(database: Database, writer: Writes, options: OutboxOptions): Marks {
-  const marked = (mark: (transaction: Transaction) => void): Promise<void> =>
+  const write = (mark: (transaction: Transaction) => void): Promise<void> =>
     writer.transact(async (transaction) => mark(transaction));
   return {
     markSent: (ids, sent, { living, again }) =>
-      marked((transaction) => {
+      write((transaction) => {
         const gone = ids.filter((id) => id !== again?.row);
         transaction.later(rememberSent(ids, sent));
         if (gone.length > 0) transaction.later(deleteSent(gone));
@@ -32,7 +32,7 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
         transaction.later(toStatement(kept.compile()), toStatement(doubted.compile()));
       }),
     markLater: ({ id, key, living }, { dueAt, doubtUntil }) =>
-      marked((transaction) => {
+      write((transaction) => {
         const doubt = doubtUntil === undefined ? {} : { doubt_until: doubtUntil };
         const change = database
           .updateTable("outbox")
@@ -46,7 +46,7 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
         transaction.later(toStatement(change.compile()));
       }),
     markDropped: (id, reason) =>
-      marked((transaction) => {
+      write((transaction) => {
         const change = database.updateTable("outbox").set({ dropped: reason }).where("id", "=", id);
         transaction.later(toStatement(change.compile()));
       }),
@@ -74,7 +74,7 @@ function deleteSent(ids: readonly number[]): Statement {
   return { sql: `DELETE FROM outbox WHERE id IN (${formatIds(ids)})`, params: padded(ids), writes: "outbox/sent" };
 }
 
-/** A newer form has taken over the claim on the row that it replaced. */
+/** Releases the claim that a newer version inherited from the row that it replaced. */
 function releaseNewer(ids: readonly number[], key: string, holder: string): Statement {
   return {
     sql: "UPDATE outbox SET claimed_until = 0 WHERE key = ? AND living = 1 AND dropped IS NULL AND claimed_by = ? AND id > ?",

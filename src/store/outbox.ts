@@ -20,7 +20,7 @@ const rowsPerStatement = 16;
  * another process sent the newer meanwhile, the older could reach Slack last and stay. `doubt_until` stays too.
  */
 export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
-  const rows = newestForms(messages);
+  const rows = newestVersions(messages);
   for (let first = 0; first < rows.length; first += rowsPerStatement)
     putSome(transaction, rows.slice(first, first + rowsPerStatement), now);
 }
@@ -54,9 +54,9 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], n
 }
 
 /** Keeps only the last version of each living message, at the position of its first. */
-function newestForms(messages: readonly OutboxMessage[]): readonly OutboxMessage[] {
+function newestVersions(messages: readonly OutboxMessage[]): readonly OutboxMessage[] {
   const lines = Map.groupBy(messages.entries(), ([index, { key, living }]) => (living ? key : index));
-  return [...lines.values()].flatMap((forms) => forms.at(-1)?.[1] ?? []);
+  return [...lines.values()].flatMap((versions) => versions.at(-1)?.[1] ?? []);
 }
 
 export function dropEdits(transaction: Transaction): void {

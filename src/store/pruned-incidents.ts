@@ -10,8 +10,8 @@ import { type Database, toStatement } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";
 
 /**
- * Merged incidents share a timeline and a report, so each keeps the others.
- * A request keeps its incident, which says who may see the request.
+ * Merged incidents share a timeline and a report, so none is deleted before all are old enough.
+ * An incident is also kept while one of its requests is, since it decides who may see the request.
  */
 export const oldIncidents = (before: number) => sql`incidents WHERE part_of NOT IN (
   SELECT part_of FROM incidents WHERE finished_at IS NULL OR finished_at >= ${before} OR EXISTS (
@@ -20,7 +20,7 @@ export const oldIncidents = (before: number) => sql`incidents WHERE part_of NOT 
 
 export async function pruneIncidents(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
-  // Each can have thousands of rows.
+  // The limit is low, since each incident can have thousands of rows.
   const { rows } = await sql<{ id: string; number: number; body: string }>`
     SELECT id, number, body FROM ${oldIncidents(before)} ORDER BY number LIMIT ${Math.min(limit, 5)}`.execute(database);
   if (rows.length === 0) return 0;

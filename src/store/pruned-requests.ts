@@ -5,7 +5,7 @@ import { endStates } from "../core/records/request.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, toStatement } from "./dialect.ts";
 
-/** Not a state that any request has. */
+/** The `state` column of a stub. No request has this state. */
 const prunedState = "pruned";
 
 export function prunedRequestReads(database: Database): PrunedRequestReads {
@@ -24,25 +24,25 @@ export function prunedRequestReads(database: Database): PrunedRequestReads {
         .execute();
       return new Set(rows.map(({ id }) => id as RequestId));
     },
-    over: ({ createdBefore, after, limit }) => overIn(database, { createdBefore, after, limit }),
+    over: ({ createdBefore, after, limit }) => listPrunable(database, { createdBefore, after, limit }),
   };
 }
 
 /** Skips requests that are still in use: by a grant that has not ended, an open review, a job or a token. */
-async function overIn(
+async function listPrunable(
   database: Database,
-  of: Parameters<PrunedRequestReads["over"]>[0],
+  filter: Parameters<PrunedRequestReads["over"]>[0],
 ): Promise<readonly OldRequest[]> {
   let query = database
     .selectFrom("requests")
     .select(["id", "created_at", "body"])
     .where("state", "in", [...endStates])
-    .where("created_at", "<", of.createdBefore)
+    .where("created_at", "<", filter.createdBefore)
     .where("id", "not in", (eb) => eb.selectFrom("grants").select("id").where("state", "<>", "ended"))
     .where("id", "not in", (eb) => eb.selectFrom("reviews").select("request").where("state", "=", "open"))
     .where("id", "not in", (eb) => eb.selectFrom("jobs").select("request"))
     .where("id", "not in", (eb) => eb.selectFrom("grant_tokens").select("request"));
-  const { after } = of;
+  const { after } = filter;
   if (after !== null)
     query = query.where(({ eb, or, and }) =>
       or([
@@ -50,12 +50,12 @@ async function overIn(
         and([eb("created_at", "=", after.createdAt), eb("id", ">", after.id)]),
       ]),
     );
-  const rows = await query.orderBy("created_at").orderBy("id").limit(of.limit).execute();
+  const rows = await query.orderBy("created_at").orderBy("id").limit(filter.limit).execute();
   return rows.map(({ id, created_at, body }) => ({ id: id as RequestId, createdAt: created_at, body }));
 }
 
 /** Also deletes its grant, reviews, runs and schedule. The revision goes up, so a concurrent writer notices. */
-export function pruneRequest(transaction: Transaction, left: PrunedRequest): void {
+export function pruneRequest(transaction: Transaction, stub: PrunedRequest): void {
   const { database } = transaction;
   const change = database
     .updateTable("requests")
@@ -68,19 +68,19 @@ export function pruneRequest(transaction: Transaction, left: PrunedRequest): voi
       asked_ts: null,
       body: "",
       secret: null,
-      pruned: JSON.stringify(left),
+      pruned: JSON.stringify(stub),
     })
     .set(({ eb }) => ({ revision: eb("revision", "+", 1) }))
-    .where("id", "=", left.id)
+    .where("id", "=", stub.id)
     .where("pruned", "is", null);
-  transaction.rows.set("requests", left.id, null);
+  transaction.rows.set("requests", stub.id, null);
   transaction.later(
     toStatement(change.compile()),
-    toStatement(database.deleteFrom("request_objects").where("request_id", "=", left.id).compile()),
-    toStatement(database.deleteFrom("runs").where("request", "=", left.id).compile()),
-    toStatement(database.deleteFrom("run_steps").where("request", "=", left.id).compile()),
-    toStatement(database.deleteFrom("schedules").where("id", "=", left.id).compile()),
-    toStatement(database.deleteFrom("grants").where("id", "=", left.id).where("state", "=", "ended").compile()),
-    toStatement(database.deleteFrom("reviews").where("request", "=", left.id).where("state", "<>", "open").compile()),
+    toStatement(database.deleteFrom("request_objects").where("request_id", "=", stub.id).compile()),
+    toStatement(database.deleteFrom("runs").where("request", "=", stub.id).compile()),
+    toStatement(database.deleteFrom("run_steps").where("request", "=", stub.id).compile()),
+    toStatement(database.deleteFrom("schedules").where("id", "=", stub.id).compile()),
+    toStatement(database.deleteFrom("grants").where("id", "=", stub.id).where("state", "=", "ended").compile()),
+    toStatement(database.deleteFrom("reviews").where("request", "=", stub.id).where("state", "<>", "open").compile()),
   );
 }

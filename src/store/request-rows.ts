@@ -6,7 +6,7 @@ import type { RequestRow } from "./tables.ts";
 
 export type CachedRequestRow = Pick<RequestRow, "revision" | "body" | "secret">;
 
-/** Without `secret` where that is to stay as it is stored. */
+/** If `secret` is left out, the stored value stays. */
 export type NextRequestRow = Omit<RequestRow, "secret" | "pruned"> & Partial<Pick<RequestRow, "secret">>;
 
 /** This many requests of waiting transactions are read together with the requested one. */

@@ -95,10 +95,10 @@ export async function readRequestIn(transaction: Transaction, id: string, key: U
 
 export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
   await insertRequestRow(transaction, toRow(request, sealer));
-  nameObjects(transaction, request);
+  indexObjects(transaction, request);
 }
 
-/** True, or false when the stored revision is another one. */
+/** Returns false if the stored revision is not the expected one. */
 export async function replaceRequest(
   transaction: Transaction,
   input: {
@@ -116,15 +116,15 @@ export async function replaceRequest(
   const stored = await readRequestRow(transaction, next.id);
   if (stored?.revision !== expectedRevision) return false;
   updateRequestRow(transaction, stored, toRow(next, sealer));
-  const isNamed = before?.revision === expectedRevision && objectNames(before).join() === objectNames(next).join();
-  if (isNamed) return true;
+  const isIndexed = before?.revision === expectedRevision && objectNames(before).join() === objectNames(next).join();
+  if (isIndexed) return true;
   transaction.later({ sql: "DELETE FROM request_objects WHERE request_id = ?", params: [next.id] });
-  nameObjects(transaction, next);
+  indexObjects(transaction, next);
   return true;
 }
 
 /** Indexes the names that the `object` filter finds it by. */
-function nameObjects(transaction: Transaction, request: Request): void {
+function indexObjects(transaction: Transaction, request: Request): void {
   const rows = objectNames(request).map((object) => ({ request_id: request.id as string, object }));
   if (rows.length > 0)
     transaction.later(toStatement(transaction.database.insertInto("request_objects").values(rows).compile()));

@@ -24,7 +24,7 @@ export function insertReview(transaction: Transaction, review: Review): void {
   transaction.later(toStatement(transaction.database.insertInto("reviews").values(row).compile()));
 }
 
-/** True, or false when the stored revision is another one. */
+/** Returns false if the stored revision is not the expected one. */
 export async function replaceReview(
   transaction: Transaction,
   next: Review,

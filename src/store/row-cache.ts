@@ -1,5 +1,5 @@
 // Caches rows for as long as no other process can write them, so that transactions need not read them again.
-// So a halt or a freeze from another replica counts at once.
+// A halt or a freeze from another replica therefore still applies at once.
 import type { Row } from "./worker-messages.ts";
 
 /** null: there is no such row. undefined: it is not known. */
@@ -51,7 +51,7 @@ export class TransactionRows {
     this.#own.set(`${table}:${id}`, row);
   }
 
-  /** A write that came between the query and its answer is newer, and stays. */
+  /** Caches a row that was read, unless it was written between the query and its answer. */
   read(table: CachedTable, id: string, row: Row | null): void {
     if (this.get(table, id) === undefined) this.set(table, id, row);
   }

@@ -2,7 +2,7 @@
 
 import type { Transaction } from "./backend.ts";
 
-/** True the first time, and again once the mark has run out; the mark then holds until `until`. */
+/** Marks the key until `until`. Returns true the first time, and again once the mark has expired. */
 export async function markSeen(
   transaction: Transaction,
   input: { readonly key: string; readonly until: number; readonly now: number },
@@ -10,7 +10,7 @@ export async function markSeen(
   const sql = `INSERT INTO seen (key, until) VALUES (?, ?)
     ON CONFLICT (key) DO UPDATE SET until = excluded.until WHERE seen.until <= ?`;
   const { changes } = await transaction.ask({ sql, params: [input.key, input.until, input.now] });
-  // The table stays as small as what is still needed.
+  // Deleting expired marks keeps the table small.
   transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [input.now], writes: "seen" });
   return changes === 1;
 }

@@ -44,7 +44,7 @@ function openDatabase(file: string, settings: WorkerSettings): DatabaseSync {
   return db;
 }
 
-/** Held as long as the process lives, and given back by the kernel when it is killed. */
+/** The lock is held as long as the process lives. The kernel releases it if the process is killed. */
 export function lockDirectory(directory: string): DatabaseSync {
   const file = join(directory, "store.lock");
   closeSync(openSync(file, "a", 0o600));
@@ -54,8 +54,8 @@ export function lockDirectory(directory: string): DatabaseSync {
 }
 
 function prepare(connection: Connection, sql: string): Prepared {
-  const known = connection.prepared.get(sql);
-  if (known !== undefined) return known;
+  const cached = connection.prepared.get(sql);
+  if (cached !== undefined) return cached;
   const statement = connection.db.prepare(sql);
   const prepared = { statement, gives: statement.columns().length > 0 };
   connection.prepared.set(sql, prepared);

@@ -63,7 +63,7 @@ export function removeSignIns(transaction: Transaction): void {
   transaction.later(toStatement(transaction.database.deleteFrom("sign_ins").compile()));
 }
 
-/** True, or false when the stored revision is another one. */
+/** Returns false if the stored revision is not the expected one. */
 export async function replaceSignIn(
   transaction: Transaction,
   { next, expected, sealer }: { readonly next: SignIn; readonly expected: number; readonly sealer: Encryptor },

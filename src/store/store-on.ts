@@ -264,13 +264,13 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
   };
 }
 
-/** Most transactions that append never ask for a request: the reads are made when they are used. */
+/** Creates the queries on first use, since most transactions that append to the audit log never read a request. */
 function lazyReads(transaction: Transaction, key: Uint8Array): ReturnType<typeof requestSearches> {
   const reads = () => requestSearches(transaction.database, key);
   return {
     list: (filter) => reads().list(filter),
     count: (filter) => reads().count(filter),
-    unplaced: (of) => reads().unplaced(of),
+    unplaced: (filter) => reads().unplaced(filter),
     pruned: (id) => reads().pruned(id),
     unpruned: (ids) => reads().unpruned(ids),
     over: (filter) => reads().over(filter),

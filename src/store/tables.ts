@@ -115,7 +115,7 @@ export interface RequestRow {
   created_at: number;
   /** The request's JSON, without what `secret` holds. */
   body: string;
-  /** AES-256-GCM, base64: what a sensitive plan must not leave in the clear; null otherwise, and after the end. */
+  /** A sensitive plan's secrets, as AES-256-GCM in base64. It is null for other plans, and after the request's end. */
   secret: string | null;
   /** The stub of a pruned request, as JSON. Its other columns are empty then. */
   pruned: string | null;

@@ -12,11 +12,11 @@ export class Transaction {
   /** For the store's `committed` listener, and for clearing cached reads. */
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
   readonly rows: TransactionRows;
-  readonly #link: WorkerClient;
+  readonly #worker: WorkerClient;
   readonly #batches: Batches;
   readonly #epoch: number;
   readonly #generation: number;
-  #kept: Statement[] = [];
+  #buffered: Statement[] = [];
   #open = false;
   #over = false;
   #broken = false;
@@ -24,16 +24,16 @@ export class Transaction {
   #firstHead: AuditHead | null = null;
   #database: Database | null = null;
 
-  constructor(link: WorkerClient, batches: Batches, head: AuditHead | null, cache: RowCache) {
+  constructor(worker: WorkerClient, batches: Batches, head: AuditHead | null, cache: RowCache) {
     this.rows = new TransactionRows(cache);
-    this.#link = link;
+    this.#worker = worker;
     this.#batches = batches;
-    this.#epoch = link.epoch;
+    this.#epoch = worker.epoch;
     this.#generation = batches.generation;
     this.#head = head;
   }
 
-  /** The database has begun it. */
+  /** Whether the database has begun this transaction. */
   get isOpen(): boolean {
     return this.#open;
   }
@@ -48,10 +48,10 @@ export class Transaction {
     return this.#database;
   }
 
-  /** A write whose answer nobody needs; `mustChange` of the statement holds all the same. */
+  /** Queues writes whose results nobody needs. A statement's `mustChange` is still checked. */
   later(...statements: readonly Statement[]): void {
     this.#mustBeUnderWay();
-    this.#kept.push(...statements);
+    this.#buffered.push(...statements);
   }
 
   /** The log's head as this transaction sees it. */
@@ -81,16 +81,16 @@ export class Transaction {
   async commit(): Promise<null> {
     this.#mustBeUnderWay();
     this.#over = true;
-    await this.#link.send({ to: "writer", begin: false, end: "commit", statements: this.#lastWrites() });
+    await this.#worker.send({ to: "writer", begin: false, end: "commit", statements: this.#lastWrites() });
     this.#open = false;
     return null;
   }
 
-  /** Never throws: what cannot be rolled back is rolled back by the worker when it answers again. */
+  /** Never throws. If the rollback fails, the worker rolls back when it answers again. */
   async rollBack(): Promise<void> {
     this.#over = true;
-    if (!this.#open || this.#epoch !== this.#link.epoch) return;
-    await this.#link.send({ to: "writer", begin: false, end: "rollback", statements: [] }).catch(() => undefined);
+    if (!this.#open || this.#epoch !== this.#worker.epoch) return;
+    await this.#worker.send({ to: "writer", begin: false, end: "rollback", statements: [] }).catch(() => undefined);
   }
 
   async ask(statement: Statement): Promise<StatementResult> {
@@ -98,27 +98,29 @@ export class Transaction {
     if (!this.#open) await this.#batches.settle();
     this.#mustBeUnderWay();
     const begin = !this.#open;
-    const statements = [...this.#kept, statement];
-    this.#kept = [];
+    const statements = [...this.#buffered, statement];
+    this.#buffered = [];
     this.#open = true;
-    const results = await this.#link.send({ to: "writer", begin, end: "none", statements }).catch((error: unknown) => {
-      // The worker has rolled all of it back: going on would write the rest outside any transaction.
-      this.#broken = true;
-      throw error;
-    });
+    const results = await this.#worker
+      .send({ to: "writer", begin, end: "none", statements })
+      .catch((error: unknown) => {
+        // The worker has rolled all of it back: going on would write the rest outside any transaction.
+        this.#broken = true;
+        throw error;
+      });
     const last = results.at(-1);
     if (last === undefined) throw new Error("the database gave no result");
     return last;
   }
 
   #lastWrites(): readonly Statement[] {
-    return [...this.#kept, ...moveHeadStatements(this.#firstHead, this.#head)];
+    return [...this.#buffered, ...moveHeadStatements(this.#firstHead, this.#head)];
   }
 
   #mustBeUnderWay(): void {
     if (this.#over) throw new Error("the transaction is over");
     if (this.#broken) throw new Error("the transaction was rolled back after a failed statement");
-    if (this.#epoch !== this.#link.epoch || this.#generation !== this.#batches.generation) {
+    if (this.#epoch !== this.#worker.epoch || this.#generation !== this.#batches.generation) {
       throw new StoreUnavailable("the transaction was given up: what came before it could not be written");
     }
   }

@@ -44,17 +44,17 @@ export class WorkerClient {
     this.#shared = shared;
     this.#options = options;
     this.#exited = new Promise((resolve) => worker.once("exit", () => resolve()));
-    worker.on("message", (reply: WorkerReply) => this.#hear(reply));
+    worker.on("message", (reply: WorkerReply) => this.#onReply(reply));
     worker.on("error", (error) => this.#fail(`the database's thread failed: ${error.message}`));
     worker.on("exit", () => this.#fail("the database's thread has ended"));
   }
 
   /** Opens the database. Throws `StoreInUse` when another process holds it, `StoreUnavailable` when it can't be opened. */
   static async open(options: WorkerClientOptions): Promise<WorkerClient> {
-    const { deadlineMs: _, log: __, ...orders } = options;
+    const { deadlineMs: _, log: __, ...settings } = options;
     const shared = new SharedArrayBuffer(8);
     const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
-    const workerData: WorkerSettings = { ...orders, shared };
+    const workerData: WorkerSettings = { ...settings, shared };
     const worker = new Worker(new URL(file, import.meta.url), { workerData });
     const first = await new Promise<WorkerReply>((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -85,14 +85,14 @@ export class WorkerClient {
     return this.#epoch;
   }
 
-  /** Throws `StoreUnavailable`, or an Error for a fault of ours. */
+  /** Throws `StoreUnavailable`, or a plain Error for a bug. */
   send(workerMessage: WorkerMessage): Promise<readonly StatementResult[]> {
     if (this.#down !== null) return Promise.reject(new StoreUnavailable(this.#down));
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
       // Wait one more turn of the loop, so that a busy main thread is not mistaken for a hanging disk.
-      const timer = setTimeout(() => setImmediate(() => this.#late(id)), this.#options.deadlineMs);
+      const timer = setTimeout(() => setImmediate(() => this.#onDeadline(id)), this.#options.deadlineMs);
       timer.unref();
       this.#waiting.set(id, { resolve, reject, timer });
       this.#worker.postMessage({ ...workerMessage, id, epoch: this.#epoch });
@@ -114,7 +114,7 @@ export class WorkerClient {
     clearTimeout(timer);
   }
 
-  #hear(reply: WorkerReply): void {
+  #onReply(reply: WorkerReply): void {
     if (reply.kind !== "done" && reply.kind !== "failed") return;
     const waiting = this.#waiting.get(reply.id);
     if (waiting === undefined) {
@@ -128,7 +128,7 @@ export class WorkerClient {
     else waiting.reject(new Error(`the database refused a statement: ${reply.message}`));
   }
 
-  #late(id: number): void {
+  #onDeadline(id: number): void {
     if (!this.#waiting.has(id)) return;
     this.#fail(`the disk did not answer within ${this.#options.deadlineMs} ms`);
   }

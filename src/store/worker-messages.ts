@@ -12,7 +12,7 @@ export interface Statement {
    * with its neighbours. Only for plain SQL with `?`, whose answer nobody needs.
    */
   readonly writes?: string;
-  /** What such a write reads besides, named in the same way. */
+  /** What else such a write reads, named in the same way. */
   readonly reads?: string;
 }
 
@@ -46,7 +46,7 @@ export type WorkerReply =
   | {
       readonly kind: "failed";
       readonly id: number;
-      /** unavailable: disk, space, rights; stale: the epoch is over; conflict: `mustChange`; sql: a fault of ours. */
+      /** `unavailable`: disk, space or permissions. `stale`: the epoch is over. `conflict`: `mustChange` failed. `sql`: a bug. */
       readonly why: "unavailable" | "stale" | "conflict" | "sql";
       readonly message: string;
     };

@@ -13,18 +13,18 @@ import type { WorkerClient } from "./worker-client.ts";
  * that commit.
  */
 export class Writer {
-  readonly #link: WorkerClient;
+  readonly #worker: WorkerClient;
   readonly #batches: Batches;
   readonly #inside = new AsyncLocalStorage<{ over: boolean }>();
   #last: Promise<void> = Promise.resolve();
   /** The log's head as the last transaction leaves it, once its batch is committed; null when it must be read. */
   #head: AuditHead | null = null;
-  /** Kept as long as the head is: no other process has the file open. */
+  /** Cached as long as the head is, which is safe since no other process has the file open. */
   readonly #rows = new RowCache();
 
-  constructor(link: WorkerClient) {
-    this.#link = link;
-    this.#batches = new Batches(link, () => this.#forget());
+  constructor(worker: WorkerClient) {
+    this.#worker = worker;
+    this.#batches = new Batches(worker, () => this.#forget());
   }
 
   async transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
@@ -33,7 +33,7 @@ export class Writer {
     let committed: Promise<void> | null = null;
     let value: T;
     const mark = { over: false };
-    const transaction = new Transaction(this.#link, this.#batches, this.#head, this.#rows);
+    const transaction = new Transaction(this.#worker, this.#batches, this.#head, this.#rows);
     try {
       value = await this.#inside.run(mark, () => work(transaction));
       mark.over = true;
@@ -64,8 +64,8 @@ export class Writer {
     const leave = await this.#enter();
     try {
       await this.#batches.settle();
-      const cut = { sql: "PRAGMA wal_checkpoint(TRUNCATE)", params: [] };
-      const [done] = await this.#link.send({ to: "writer", begin: false, end: "none", statements: [cut] });
+      const checkpoint = { sql: "PRAGMA wal_checkpoint(TRUNCATE)", params: [] };
+      const [done] = await this.#worker.send({ to: "writer", begin: false, end: "none", statements: [checkpoint] });
       if (done?.rows[0]?.busy !== 0)
         throw new Error("the journal could not be emptied: something else reads the database");
     } finally {

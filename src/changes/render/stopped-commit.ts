@@ -26,7 +26,7 @@ export function leftCommitParts(request: Request): readonly Part[] {
   return [{ kind: "text", icon: "warn", text: [visible(text)] }];
 }
 
-/** For `rollback --now` that has rolled the workload back, while Git still has the bad release. It makes a new request. */
+/** Offers a new request after `rollback --now` has rolled the workload back while Git still has the bad release. */
 export function commitAgainButtons(request: Request): readonly Button[] {
   const { id, invocation, plan, execution } = request;
   const isRolledBack = execution?.steps.some(

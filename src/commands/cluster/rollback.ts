@@ -91,46 +91,46 @@ export const rollback = defineChange({
         )
       );
     }
-    const asked = objectChanges(approved).find(({ object }) => fullName(object) === name);
-    const isPrevious = asked === undefined && args.to === undefined;
+    const planned = objectChanges(approved).find(({ object }) => fullName(object) === name);
+    const isPrevious = planned === undefined && args.to === undefined;
     const running = isPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
-    const wanted =
-      running ?? (asked === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(asked, revisions));
+    const chosen =
+      running ?? (planned === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(planned, revisions));
     // The owner may have a release that the cluster's history does not know.
     const forOwner = isPrevious ? { edits: { object: live.ref, fields: [] } } : {};
-    if (isRefusal(wanted)) {
-      const hint = `${wanted.hint} Details: \`/ops history ${name}\``.trim();
+    if (isRefusal(chosen)) {
+      const hint = `${chosen.hint} Details: \`/ops history ${name}\``.trim();
       // A Rollout keeps revisions of its own, with other numbers.
       const redirect = args.to === undefined ? redirectToRollout(live, "rollback") : null;
-      return redirect ?? { ...refuse(wanted.code, `${name}: ${wanted.message}`, hint), ...forOwner };
+      return redirect ?? { ...refuse(chosen.code, `${name}: ${chosen.message}`, hint), ...forOwner };
     }
     const current = revisions.at(-1);
-    const edits = editsToRevision({ live, revisions }, wanted, declared);
-    if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
+    const edits = editsToRevision({ live, revisions }, chosen, declared);
+    if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), chosen.template)) {
       if (declared !== undefined && edits.fields.length > 0)
-        return { ...toRunning(live, wanted, findDeclared(revisions, declared)), edits };
+        return { ...toRunning(live, chosen, findDeclared(revisions, declared)), edits };
       const refusal =
         checkRolledOut(live) ??
         refuse(
-          asked === undefined ? "already-so" : "already-done",
-          `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
+          planned === undefined ? "already-so" : "already-done",
+          `${name} already runs revision ${args.to ?? chosen.revision}${(args.to ?? chosen.revision) === chosen.revision ? "" : `, as revision ${chosen.revision}`}.`,
           `To choose another one: \`/ops history ${name}\``,
         );
-      return asked === undefined ? { ...refusal, edits } : refusal;
+      return planned === undefined ? { ...refusal, edits } : refusal;
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));
     // Switching between two revisions that differ only by a restart would fix nothing.
-    if (isPrevious && better !== null && isOnlyRestarted(live, wanted))
-      return { ...onlyRestarted(name, wanted, better), ...forOwner };
+    if (isPrevious && better !== null && isOnlyRestarted(live, chosen))
+      return { ...onlyRestarted(name, chosen, better), ...forOwner };
     const facts = templateFacts(live);
     const read = rolloutGoalsAndNotes(live.object, live.ref);
     const from = current === undefined ? "" : ` from revision ${current.revision}`;
     return draft({
-      title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
-      changes: [changeTo(live, wanted)],
+      title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
+      changes: [changeTo(live, chosen)],
       edits,
       goals: read.goals,
-      restores: { object: live.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
+      restores: { object: live.ref, revision: chosen.revision, name: chosen.name, template: chosen.template },
       undo:
         current === undefined
           ? { kind: "none", because: "not possible, the current revision is not in the history." }
@@ -140,13 +140,13 @@ export const rollback = defineChange({
               says: `Go forward to revision ${current.revision} again`,
             },
       ...facts,
-      risks: [...badRevisionRisks(name, wanted.revision, wanted.problem), ...facts.risks],
+      risks: [...badRevisionRisks(name, chosen.revision, chosen.problem), ...facts.risks],
       ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
       ...(args.now && { isAtOnce: true }),
-      ...(args.to === undefined && lastHealthy(revisions, wanted, better)),
+      ...(args.to === undefined && lastHealthy(revisions, chosen, better)),
       notes: [
         ...read.notes,
-        ...imageNotes(live, wanted, better),
+        ...imageNotes(live, chosen, better),
         `${onlyTemplateNote} Replicas, ConfigMaps, Secrets and autoscalers stay as they are.`,
         ...facts.notes,
       ],
@@ -156,12 +156,12 @@ export const rollback = defineChange({
 
 /** A new request may name only the revision that runs, so that a name can't bypass a rule about a number. */
 function findNamed({ live, revisions }: Facts, name: string, { approved }: CommandContext): number | Refusal {
-  const found = revisions.slice(approved === undefined ? -1 : 0).find((one) => one.name === name);
+  const found = revisions.slice(approved === undefined ? -1 : 0).find((entry) => entry.name === name);
   const hint = `Choose a revision by its number: \`/ops history ${fullName(live.ref)}\``;
   return found?.revision ?? refuse("no-such-revision", `${fullName(live.ref)} does not run revision ${name}.`, hint);
 }
 
-/** Only the owner goes back. `left` is the revision that it has, if that ever ran. */
+/** Drafts a rollback that changes only the owner. `left` is the owner's revision, if that ever ran. */
 function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision | undefined): Draft {
   const name = fullName(live.ref);
   const { revision, template } = running;
@@ -190,8 +190,8 @@ function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | u
 function findRequestedRevision({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
   const template = mapAt(listAt(body)[0], "value");
   return (
-    revisions.findLast((one) =>
-      one.data === null ? isSameNormalized(one.template, template) : isSameNormalized(one.data, mapAt(body)),
+    revisions.findLast((entry) =>
+      entry.data === null ? isSameNormalized(entry.template, template) : isSameNormalized(entry.data, mapAt(body)),
     ) ?? refuse("no-such-revision", "The revision that was requested is no longer in the history.", "")
   );
 }
@@ -199,20 +199,20 @@ function findRequestedRevision({ call: { body } }: ObjectChange, revisions: read
 /** Returns a revision that still has ready pods, or else the last one without a known problem. */
 function lastHealthy(
   revisions: readonly Revision[],
-  wanted: Revision,
+  chosen: Revision,
   better: Revision | null,
 ): Pick<Draft, "lastHealthy"> {
-  const serving = (better?.readyPods ?? 0) > 0 && wanted.readyPods === 0 ? better : null;
+  const serving = (better?.readyPods ?? 0) > 0 && chosen.readyPods === 0 ? better : null;
   const found =
-    serving ?? revisions.findLast(({ revision, problem }) => revision <= wanted.revision && problem === undefined);
-  return found === undefined || found === wanted ? {} : { lastHealthy: found.revision };
+    serving ?? revisions.findLast(({ revision, problem }) => revision <= chosen.revision && problem === undefined);
+  return found === undefined || found === chosen ? {} : { lastHealthy: found.revision };
 }
 
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>
   startsTheSame(mapAt(object, "spec", "template"), template);
 
-function onlyRestarted(name: string, wanted: Revision, better: Revision): Refusal {
-  const message = `Revision ${wanted.revision} of ${name} has the same images as now (${formatImages(wanted)}). It only differs by a restart.`;
+function onlyRestarted(name: string, chosen: Revision, better: Revision): Refusal {
+  const message = `Revision ${chosen.revision} of ${name} has the same images as now (${formatImages(chosen)}). It only differs by a restart.`;
   const command = `rollback ${name} --to ${better.revision}`;
   const label = `Roll back to ${better.revision} (${formatImages(better)})`.slice(0, 70);
   return refuse("already-so", message, `${formatBetterRevision(better)}. Type \`/ops ${command}\``, [
@@ -221,12 +221,12 @@ function onlyRestarted(name: string, wanted: Revision, better: Revision): Refusa
 }
 
 /** Notes what differs if the images are the same, and names a healthier revision if there is one. */
-function imageNotes(live: Workload, wanted: Revision, better: Revision | null): readonly string[] {
+function imageNotes(live: Workload, chosen: Revision, better: Revision | null): readonly string[] {
   const now = mapAt(live.object, "spec", "template");
-  const differs = isOnlyRestarted(live, wanted) ? "it only differs by a restart" : "other fields change";
+  const differs = isOnlyRestarted(live, chosen) ? "it only differs by a restart" : "other fields change";
   const same =
-    templateImages(now).join() === templateImages(wanted.template).join() ? [`Same images as now: ${differs}.`] : [];
-  const isBetter = better !== null && better !== wanted && (better.readyPods ?? 0) > 0 && wanted.readyPods === 0;
+    templateImages(now).join() === templateImages(chosen.template).join() ? [`Same images as now: ${differs}.`] : [];
+  const isBetter = better !== null && better !== chosen && (better.readyPods ?? 0) > 0 && chosen.readyPods === 0;
   return isBetter
     ? [...same, `${formatBetterRevision(better)}: \`/ops rollback ${fullName(live.ref)} --to ${better.revision}\``]
     : same;
@@ -237,8 +237,8 @@ const formatImages = (revision: Revision): string => revision.images.map(shortIm
 const formatBetterRevision = (better: Revision): string =>
   `${(better.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${better.revision} (${formatImages(better)})`;
 
-function changeTo(live: Workload, wanted: Revision): ObjectChange {
-  const byTemplate = wanted.data === null;
+function changeTo(live: Workload, chosen: Revision): ObjectChange {
+  const byTemplate = chosen.data === null;
   return {
     kind: "object",
     object: live.ref,
@@ -248,7 +248,7 @@ function changeTo(live: Workload, wanted: Revision): ObjectChange {
       path: pathOf(live.ref),
       query: { fieldManager },
       contentType: byTemplate ? jsonPatch : strategicMerge,
-      body: wanted.data ?? deploymentPatch(live.object, wanted),
+      body: chosen.data ?? deploymentPatch(live.object, chosen),
       guard: byTemplate ? "json-patch-test" : "body-metadata",
     },
     before: normalizeObject(live.object),
@@ -256,10 +256,10 @@ function changeTo(live: Workload, wanted: Revision): ObjectChange {
 }
 
 /** kubectl: DeploymentRollbacker, getDeploymentPatch (pkg/polymorphichelpers/rollback.go). */
-function deploymentPatch(deployment: KubeObject, wanted: Revision): Json {
-  const has = Object.keys(mapAt(deployment, "metadata", "annotations")).length > 0;
+function deploymentPatch(deployment: KubeObject, chosen: Revision): Json {
+  const hasAny = Object.keys(mapAt(deployment, "metadata", "annotations")).length > 0;
   return [
-    { op: "replace", path: "/spec/template", value: wanted.template },
-    { op: has ? "replace" : "add", path: "/metadata/annotations", value: undoneAnnotations(deployment, wanted) },
+    { op: "replace", path: "/spec/template", value: chosen.template },
+    { op: hasAny ? "replace" : "add", path: "/metadata/annotations", value: undoneAnnotations(deployment, chosen) },
   ];
 }

@@ -13,7 +13,7 @@ import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
 import { editsBetween, valueAt } from "../../kubernetes/edits.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
-interface Owned {
+interface OwnedChange {
   readonly plan: Plan;
   /** What `plan` does to the edited workload. */
   readonly change: PreviewedChange;
@@ -25,18 +25,18 @@ interface Owned {
 
 export async function undoByOwner(
   { clusters, commitUndos }: Ports,
-  { plan, change, direct, invocation, windowMs }: Owned,
+  { plan, change, direct, invocation, windowMs }: OwnedChange,
 ): Promise<(Required<Pick<PlannedUndo, "byOwner">> & { readonly plan: Plan }) | Refusal> {
-  const [made] = plan.changes;
-  const inverse = made === undefined ? "It changes nothing." : invertChange(made);
+  const [forward] = plan.changes;
+  const inverse = forward === undefined ? "It changes nothing." : invertChange(forward);
   if (typeof inverse === "string") return noExactUndo(inverse);
   const [back] = objectChanges(direct.changes);
   // The owner's change may also set what follows from the edits, such as a label with the version.
   if (back?.object.uid !== change.object.uid || !onlyReverts(changeSides(back), changeSides(change)))
     return noExactUndo("The undo would not restore the same fields.");
-  if (made?.kind === "commit") {
+  if (forward?.kind === "commit") {
     if (commitUndos === undefined) return noExactUndo("Nothing can check the repository for it.");
-    const impossible = await commitUndos.checkPossible(clusters, made, windowMs);
+    const impossible = await commitUndos.checkPossible(clusters, forward, windowMs);
     if (impossible !== null) return impossible;
   }
   const all = [
@@ -54,12 +54,13 @@ export async function undoByOwner(
   };
 }
 
-/** Whether each field that `undo` changes goes back to what it was before `made`. An empty list or map may be left out. */
-export function onlyReverts(undo: Shown, made: Shown): boolean {
+/** Whether each field that `undo` changes goes back to its value before `forward`. An empty list or map may be left out. */
+export function onlyReverts(undo: Shown, forward: Shown): boolean {
   const edits = editsBetween(undo.before, undo.after);
   const isSame = (a?: Json, b?: Json) => editsBetween(a, b).length === 0 || editsBetween(a ?? {}, b ?? {}).length === 0;
   const isReverted = edits.every(
-    ({ path, before, after }) => isSame(valueAt(made.after, path), before) && isSame(valueAt(made.before, path), after),
+    ({ path, before, after }) =>
+      isSame(valueAt(forward.after, path), before) && isSame(valueAt(forward.before, path), after),
   );
   return edits.length > 0 && isReverted;
 }

@@ -21,7 +21,7 @@ import { type RisksAsked, risksAsked } from "./risks-asked.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlaces } from "./step-questions.ts";
 
-/** The part of an invocation that the policy needs. A stored one has no more than this once its verb is gone. */
+/** The part of an invocation that the policy needs. A stored invocation has only this part once its verb is removed. */
 export interface Verb {
   readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs">;
   readonly invocation: Invocation;
@@ -48,37 +48,37 @@ export async function buildQuestion(
   { clusters, people, effects }: QuestionDeps,
   invoked: Verb,
   plan: Plan,
-  asked: QuestionContext,
+  context: QuestionContext,
 ): Promise<Question | Refusal> {
-  const gains = plan.access?.beneficiary;
-  const isRequester = gains === undefined || isHuman(asked.person, gains.human);
-  const beneficiary = isRequester ? null : await known(people, gains.userId);
+  const grantee = plan.access?.beneficiary;
+  const isRequester = grantee === undefined || isHuman(context.person, grantee.human);
+  const beneficiary = isRequester ? null : await known(people, grantee.userId);
   if (isRefusal(beneficiary)) return beneficiary;
   const procedure = findRunbookChange(plan);
   const where = placeContext({ clusters, effects });
-  const about = aboutPlan(plan, where);
-  const named = asked.runbook === undefined ? {} : { runbook: asked.runbook };
+  const scope = aboutPlan(plan, where);
+  const named = context.runbook === undefined ? {} : { runbook: context.runbook };
   const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
-  const command = { verb: decided.invocation.verb, args: base(decided, asked).args };
+  const command = { verb: decided.invocation.verb, args: base(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
-  const withName = (one: StepQuestion): StepQuestion => ({ ...one, args: { ...one.args, ...named } });
-  const ofOthers = alsoAsked(invoked, plan, about);
+  const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...named } });
+  const ofOthers = alsoAsked(invoked, plan, scope);
   const marked = ofOthers.filter(({ sideEffect }) => sideEffect !== undefined);
   const sideEffects = [...sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf }), ...marked];
   const also = [
-    ...ofOthers.filter((one) => !marked.includes(one)).map((one) => withName({ ...one, typed })),
+    ...ofOthers.filter((step) => !marked.includes(step)).map((step) => withName({ ...step, typed })),
     // A runbook's rules restrict its side effects, and relax none.
     ...sideEffects,
-    ...(asked.runbook === undefined ? [] : sideEffects.map(withName)),
+    ...(context.runbook === undefined ? [] : sideEffects.map(withName)),
   ];
   const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
   const ofUndo = plan.undoIfWorse?.questions ?? [];
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
-  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((one) => ({
-    ...one,
-    args: { ...one.args, ...named },
+  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((step) => ({
+    ...step,
+    args: { ...step.args, ...named },
   }));
-  const own = { ...command, ...about, step: command.verb, verbKind: "change", implied: ofPlan } as const;
+  const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: ofPlan } as const;
   const ofTyped = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...ofOthers])].flat().map(withName);
   const steps = [...also, ...ofTyped, ...ofRunbook, ...ofUndo];
   // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
@@ -86,16 +86,16 @@ export async function buildQuestion(
   const implied = [
     ...ofPlan,
     ...withTypedPlaces([], command, typedPlaces(procedure?.steps ?? [])),
-    ...typedWordQuestions(words, { ...command, ...about }, base(invoked, asked).args),
+    ...typedWordQuestions(words, { ...command, ...scope }, base(invoked, context).args),
   ];
   const repository = findCommit(plan.changes)?.repository;
   return toQuestion({
-    ...base(decided, asked),
+    ...base(decided, context),
     ...(repository !== undefined && { repository }),
     verb: command.verb,
     typed,
     beneficiary,
-    ...about,
+    ...scope,
     ...(steps.length === 0 ? {} : { steps }),
     ...(implied.length === 0 ? {} : { implied }),
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
@@ -106,17 +106,17 @@ export async function buildQuestion(
 export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, plan: Plan): readonly StepQuestion[] {
   const { verb, args } = undo.invocation;
   const where = placeContext(deps);
-  const about = aboutPlan(plan, where);
+  const scope = aboutPlan(plan, where);
   const implied = impliedByPlan(plan, { verb, args, intent: undo.action.intent }, where.environmentOf);
-  const own = { ...about, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
-  return [own, ...alsoAsked(undo, plan, about)].map((one) => ({ ...one, step: "undo", typed: verb }));
+  const own = { ...scope, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
+  return [own, ...alsoAsked(undo, plan, scope)].map((step) => ({ ...step, step: "undo", typed: verb }));
 }
 
-/** The questions under the other verbs that a rule must allow too: those that the plan names, and those that only the verb does. */
+/** Returns the questions for the other verbs that a rule must also allow, whether the plan or only the verb names them. */
 export function alsoAsked(
   { action, invocation }: Verb,
   plan: Pick<Plan, "alsoDecidedAs" | "changes">,
-  about: ReturnType<typeof aboutPlan>,
+  scope: ReturnType<typeof aboutPlan>,
 ): readonly StepQuestion[] {
   const planned = [
     plan.alsoDecidedAs ?? [],
@@ -124,9 +124,9 @@ export function alsoAsked(
   ].flat();
   const { target } = invocation.args;
   const declared = (action.alsoDecidedAs ?? [])
-    .filter((verb) => !planned.some((one) => one.verb === verb))
+    .filter((verb) => !planned.some((other) => other.verb === verb))
     .map((verb) => ({ verb, args: verb === "apply" || target === undefined ? {} : { target } }));
-  return [...planned, ...declared].map((one) => ({ ...about, ...one, step: one.verb, verbKind: "change" }));
+  return [...planned, ...declared].map((other) => ({ ...scope, ...other, step: other.verb, verbKind: "change" }));
 }
 
 export function placeContext({
@@ -162,8 +162,8 @@ function placeOfBinding({ changes }: Pick<Plan, "changes">): string | null | und
   return objectChanges(changes).at(-1)?.object.namespace;
 }
 
-export function base(invoked: Verb, asked: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
-  const { person, now, dryRun, reason, runbook } = asked;
+export function base(invoked: Verb, context: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
+  const { person, now, dryRun, reason, runbook } = context;
   return {
     verb: invoked.action.name,
     verbKind: invoked.action.kind,
@@ -176,11 +176,11 @@ export function base(invoked: Verb, asked: QuestionContext): Omit<Question, "pla
 }
 
 /**
- * No rule looks into a manifest's text: what it would do stands in the places and the risk facts. Nor into what a form brings,
+ * Leaves out a manifest's text, since the places and risk facts say what it would do, and a form's fields,
  * which may hold a right. A change is decided the same with `--undo-if-worse`; its undo is a step.
  */
 export function withoutDocuments({ action, invocation }: Verb): Question["args"] {
-  const isSaid = (name: string) =>
+  const isKept = (name: string) =>
     name !== undoIfWorseParam && !["document", "field"].includes(action.params[name]?.place ?? "");
-  return Object.fromEntries(Object.entries(invocation.args).filter(([name]) => isSaid(name)));
+  return Object.fromEntries(Object.entries(invocation.args).filter(([name]) => isKept(name)));
 }

@@ -22,11 +22,11 @@ interface Context {
   readonly environmentOf: (cluster: string) => string;
 }
 
-type Caused = Invocation & { readonly cause: string };
+type CausedCommand = Invocation & { readonly cause: string };
 
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
   const commit = findCommit(context.plan.changes);
-  if (commit === undefined) return ofUpgradeForEdits(context);
+  if (commit === undefined) return upgradeQuestions(context);
   const waiting = commit.waiting.objects.flatMap((change) => waitingQuestions(context, commit, change));
   const syncs = waiting.length === 0 ? [] : commit.sameAs.filter(({ verb }) => verb === "sync");
   return [
@@ -36,7 +36,7 @@ export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
   ];
 }
 
-const waits = "The sync would also deploy commits that wait in the branch";
+const waitingCause = "The sync would also deploy commits that wait in the branch";
 
 /** A value in Git may reach several objects, or several containers of one. */
 function committedObjectQuestions(context: Context, change: PreviewedChange): readonly StepQuestion[] {
@@ -51,14 +51,14 @@ function committedObjectQuestions(context: Context, change: PreviewedChange): re
   // A promotion names no images: all that the typed workload gets are the promoted ones.
   if (asked.verb === promotionVerb && !isOther) return [];
   const promoted = asked.verb === promotionVerb && direct.length > 0 ? [asTarget(context, change, typed)] : [];
-  const others = direct.filter((one) => !isAskedFor(one, asked));
-  return [...promoted, ...others.map((one) => asTyped(context, change, { ...typed, ...one }))];
+  const others = direct.filter((call) => !isAskedFor(call, asked));
+  return [...promoted, ...others.map((call) => asTyped(context, change, { ...typed, ...call }))];
 }
 
-/** The typed command with another object as its target. What it implies gives the step the health of its images. */
-function asTarget(context: Context, change: PreviewedChange, typed: Caused): StepQuestion {
+/** Asks about the typed command with another object as its target. The implied commands add the health of its images. */
+function asTarget(context: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
   const step = asTyped(context, change, { ...typed, args: { ...typed.args, target: exactName(change.object) } });
-  return { ...step, implied: releaseCommands(change).map((one) => ({ ...one, places: step.places })) };
+  return { ...step, implied: releaseCommands(change).map((call) => ({ ...call, places: step.places })) };
 }
 
 const releaseCommands = (change: PreviewedChange): readonly Invocation[] =>
@@ -77,7 +77,7 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
     const images = args.images?.split(" ").filter((pair) => !containers.has(pair.split("=")[0] ?? ""));
     if (images?.length === 0 || (verb === "scale" && overwritten.includes("spec.replicas"))) return [];
     const left = images === undefined ? args : { ...args, images: images.join(" ") };
-    const step = asTyped(context, change, { verb, args: left, cause: waits });
+    const step = asTyped(context, change, { verb, args: left, cause: waitingCause });
     const isBySync = verb === "apply" && fields.length > 0 && fields.every(isReleaseField);
     return [isBySync ? { ...step, typed: "sync" } : step];
   });
@@ -85,9 +85,9 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
 
 /** The questions that a typed `sync` of the app raises. */
 function syncQuestions({ plan }: Context, { apps }: CommitChange, { args, places }: SameAs): readonly StepQuestion[] {
-  const app = apps.find((one) => exactName(one.app) === args.target)?.app;
+  const app = apps.find((call) => exactName(call.app) === args.target)?.app;
   const risks = plan.risks.filter(({ object }) => app === undefined || object === fullName(app));
-  const shared = { verbKind: "change", typed: "sync", places, ...risksAsked(risks), sideEffect: waits } as const;
+  const shared = { verbKind: "change", typed: "sync", places, ...risksAsked(risks), sideEffect: waitingCause } as const;
   const cluster = places[0]?.cluster ?? "";
   const implied = [{ verb: "apply", args: { cluster, namespace: app?.namespace ?? "" }, places }];
   return [
@@ -97,7 +97,7 @@ function syncQuestions({ plan }: Context, { apps }: CommitChange, { args, places
 }
 
 /** The upgrade that makes a verb's edits may also take back a manual `scale`, or delete an object. */
-function ofUpgradeForEdits(context: Context): readonly StepQuestion[] {
+function upgradeQuestions(context: Context): readonly StepQuestion[] {
   const { changes, typedAs } = context.plan;
   const release = releaseIn(changes);
   if (typedAs === undefined || release?.action !== "upgrade") return [];
@@ -106,25 +106,25 @@ function ofUpgradeForEdits(context: Context): readonly StepQuestion[] {
     typedAs.verb === promotionVerb ? { verb: "set image", args: { target: typedAs.args.target ?? "" } } : typedAs;
   return release.objects.flatMap((change) => {
     const cause = `The upgrade also changes ${change.object.name}`;
-    const others = commandsFor(change, "scale", []).filter((one) => one.verb !== "apply" && !isAskedFor(one, asked));
+    const others = commandsFor(change, "scale", []).filter((call) => call.verb !== "apply" && !isAskedFor(call, asked));
     const isPromoted = typedAs.verb === promotionVerb && others.some(({ verb }) => verb === "set image");
-    const steps = others.map((one) => asTyped(context, change, { ...one, cause }));
+    const steps = others.map((call) => asTyped(context, change, { ...call, cause }));
     return isPromoted ? [asTarget(context, change, { ...typedAs, cause }), ...steps] : steps;
   });
 }
 
-/** What a rule relaxes for `typed == "scale"` must not let a chart's hooks run, so these are asked once more. */
+/** Repeats the questions as a typed upgrade, so that a rule relaxed for `typed == "scale"` can't let a chart's hooks run. */
 export function asTypedUpgrade(plan: Pick<Plan, "typedAs">, asked: readonly StepQuestion[]): readonly StepQuestion[] {
-  return isEditViaHelm(plan) ? asked.map((one) => ({ ...one, typed: helmUpgradeVerb })) : [];
+  return isEditViaHelm(plan) ? asked.map((step) => ({ ...step, typed: helmUpgradeVerb })) : [];
 }
 
-const ofScaling: readonly RiskKind[] = ["scale-to-zero", "scale-down", "data-loss"];
+const scalingRisks: readonly RiskKind[] = ["scale-to-zero", "scale-down", "data-loss"];
 
-/** With its own places and risks, so that nothing else in the plan can relax it. */
-function asTyped({ plan, environmentOf }: Context, change: PreviewedChange, typed: Caused): StepQuestion {
+/** Builds a step with its own places and risks, so that nothing else in the plan can relax it. */
+function asTyped({ plan, environmentOf }: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
   const { verb, args, cause } = typed;
   const isOfVerb = ({ kind }: RiskFact): boolean =>
-    verb === "scale" ? ofScaling.includes(kind) : verb !== "set image" || !ofScaling.includes(kind);
+    verb === "scale" ? scalingRisks.includes(kind) : verb !== "set image" || !scalingRisks.includes(kind);
   return {
     step: verb,
     verb,

@@ -71,7 +71,7 @@ function editedIn({ changes, edits }: Plan): PreviewedChange | undefined {
   return objectChanges(changes)[0] ?? all.find(({ object }) => edits && fullName(object) === fullName(edits.object));
 }
 
-/** Without an owner's own goals, and those for its other objects. */
+/** Returns the edited object's goals, without the owner's own goals and those for its other objects. */
 function goalsFor(plan: Plan): readonly Goal[] {
   const change = editedIn(plan);
   if (change === undefined || plan.changes[0] === change) return plan.goals;

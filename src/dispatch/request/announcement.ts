@@ -22,7 +22,7 @@ export async function recordAnnouncement(deps: Deps, { channelId, ts }: CardOrig
   deps.nudge();
 }
 
-/** The result has a message of its own. A request that has moved to a private channel says no more in the old one. */
+/** The result has its own message. Nothing is updated for a request that has moved to a private channel. */
 export async function closeAnnouncement(tx: Tx, request: Request): Promise<void> {
   const { id, incident, askedIn, moves, plan, card } = request;
   if (!isOver(request) || moves !== undefined || (incident === undefined && askedIn.ts === null)) return;

@@ -8,7 +8,7 @@ import type { Deps } from "../deps.ts";
 import { whoTriggered } from "./deployments.ts";
 
 /**
- * Lists all but the requester. Refuses for an author who is unknown or no member: they could not be kept from
+ * Lists all authors but the requester. Refuses if one is unknown or not a member, since they could not be kept from
  * approving.
  */
 export async function findAuthors(

@@ -1,4 +1,4 @@
-// Calls approvers by direct message without waiting for an escalation level: looks up whom, and stores the call.
+// Notifies approvers by direct message without waiting for an escalation level, and stores whom it notified.
 
 import { approversToCall } from "../../approvals/lifecycle/approvers-to-call.ts";
 import { checkRemind } from "../../approvals/lifecycle/call.ts";
@@ -48,7 +48,7 @@ async function ownIncident({ store }: Deps, request: Request): Promise<Incident 
 async function findIncident(deps: Deps, request: Request): Promise<Incident | null> {
   const own = await ownIncident(deps, request);
   if (own?.isPrivate === true || isUrgent(own) || changedObjects(request.plan.changes).length === 0) return own;
-  return (await ongoingIncidents(deps.store)).find((one) => isUrgent(one) && isAboutService(one, request)) ?? own;
+  return (await ongoingIncidents(deps.store)).find((other) => isUrgent(other) && isAboutService(other, request)) ?? own;
 }
 
 async function readSituation(deps: Deps, request: Request, incident: Incident | null): Promise<Situation | Refusal> {
@@ -114,7 +114,7 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
 }
 
 /**
- * Calls those whom the first call could not know of. `change`: other approvals are needed than at that call.
+ * Calls the approvers that the first call could not know of. `change` means that the required approvals have changed.
  * Returns when to try again, or null. Idempotent.
  */
 export async function callMissing(
@@ -178,16 +178,16 @@ export async function remind(deps: Deps, request: Request, by: Person): Promise<
   return isRefusal(done) ? done : people;
 }
 
-/** More requests than this do not wait at once. The oldest of them would be reached by their escalation levels. */
+/** Fewer requests than this wait at once. Any older ones would still be reached by their escalation levels. */
 const maxWaiting = 500;
 
 /** Runs in the transaction that stores the incident, so that a crash loses no call. */
 export async function callIfRaised(deps: Deps, tx: Tx, before: Incident | null, after: Incident): Promise<void> {
   if (!isUrgent(after) || (isUrgent(before) && before?.merged.length === after.merged.length)) return;
   for (const request of await tx.requests.list({ states: ["planned", "pending"], limit: maxWaiting })) {
-    const isIts =
+    const isRelated =
       [after.id, ...after.merged].includes(requestIncidentId(request) ?? "") || isAboutService(after, request);
-    if (!isIts) continue;
+    if (!isRelated) continue;
     const id = escalationJobId(request, `raised-${after.id}-${after.revision}`);
     await tx.jobs.put({ id, kind: "remind", request: request.id, dueAt: deps.clock.now() });
   }

@@ -24,7 +24,7 @@ export async function cardStatus(
   const candidates = await listCandidates(deps.people, request, requirement);
   if (isRefusal(candidates)) return plain;
   const { eligible, easiest, message, needed, isAnybody, unsure } = waitingFor(request, candidates);
-  // Where anybody can nobody is named.
+  // If anybody can approve, the card lists no names.
   if (isAnybody) return { ...plain, missing: message };
   const shifts = await onCallByGroup(deps, request);
   const onShift = new Set([...shifts.values()].flatMap((users) => [...(users ?? [])]));

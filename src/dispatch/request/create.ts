@@ -77,67 +77,67 @@ export interface DeliverySeen {
 /** Durable when it resolves: the record, its audit event, its card and its jobs, or none of them. */
 export async function createRequest(
   deps: Deps,
-  asked: NewRequest,
+  input: NewRequest,
 ): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
-  const lacking = asked.undoes === undefined ? checkDemandedUndo(deps.policy(), asked.question, asked.plan) : null;
+  const lacking = input.undoes === undefined ? checkDemandedUndo(deps.policy(), input.question, input.plan) : null;
   if (lacking !== null) return lacking;
-  const requirement = asked.decision.kind === "approvals" ? asked.decision.requirement : null;
+  const requirement = input.decision.kind === "approvals" ? input.decision.requirement : null;
   const people = requirement === null ? [] : await votersFor(deps.people, requirement);
   if (isRefusal(people)) return people;
-  const { step } = asked;
-  if (step !== undefined && asked.plan.triggeredBy !== undefined) return notAsStep();
+  const { step } = input;
+  if (step !== undefined && input.plan.triggeredBy !== undefined) return notAsStep();
   // A request without approvals keeps its card where it was typed. Others go to the approvals channel.
-  const staysHere = asked.commandContext.incident?.isPrivate === true || (requirement === null && step === undefined);
-  const channelId = staysHere ? asked.askedIn.channelId : deps.channels.approvals;
-  const incident = asked.incident ?? asked.commandContext.incident?.id;
+  const staysHere = input.commandContext.incident?.isPrivate === true || (requirement === null && step === undefined);
+  const channelId = staysHere ? input.askedIn.channelId : deps.channels.approvals;
+  const incident = input.incident ?? input.commandContext.incident?.id;
   const opened = openRequest({
-    id: asked.commandContext.requestId ?? newRequestId(deps.random),
+    id: input.commandContext.requestId ?? newRequestId(deps.random),
     nonce: newNonce(deps.random),
-    digestKey: asked.digestKey,
-    now: asked.commandContext.requestedAt,
-    invocation: asked.invoked.invocation,
-    plan: asked.commandContext.incident?.isDrill === true ? markedAsInDrill(asked.plan) : asked.plan,
-    requester: asked.commandContext.person,
-    authors: asked.authors,
-    reason: asked.reason,
-    policyDigest: asked.decision.policy,
-    rules: asked.decision.rules,
-    question: asked.question,
+    digestKey: input.digestKey,
+    now: input.commandContext.requestedAt,
+    invocation: input.invoked.invocation,
+    plan: input.commandContext.incident?.isDrill === true ? markedAsInDrill(input.plan) : input.plan,
+    requester: input.commandContext.person,
+    authors: input.authors,
+    reason: input.reason,
+    policyDigest: input.decision.policy,
+    rules: input.decision.rules,
+    question: input.question,
     requirement,
     people,
-    askedIn: asked.askedIn,
+    askedIn: input.askedIn,
     card: { channelId, ts: null },
-    deliveryKey: asked.deliveryKey,
+    deliveryKey: input.deliveryKey,
     under: step?.under,
-    undoes: asked.undoes,
+    undoes: input.undoes,
     incident,
-    powers: "powers" in asked.decision ? asked.decision.powers : undefined,
-    endsWith: await boundIncidentId(deps, asked.plan, incident),
+    powers: "powers" in input.decision ? input.decision.powers : undefined,
+    endsWith: await boundIncidentId(deps, input.plan, incident),
   });
   if (isRefusal(opened)) return opened;
   const withCall = await withFirstCall(deps, opened.request);
-  const context = await cardContext(deps, opened.request, asked);
+  const context = await cardContext(deps, opened.request, input);
   const stored = await deps.store.transact(async (tx): Promise<AlreadyRequested | DeliverySeen | Request | Refusal> => {
-    if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, asked.deliveryKey, deps.clock))))
+    if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, input.deliveryKey, deps.clock))))
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
     const hiding = await findPrivateIncident(tx, opened.request);
-    const own = await firstOf(deps, tx, opened.request, asked);
+    const own = await findRepeated(deps, tx, opened.request, input);
     if (isRefusal(own)) return own;
     const isShown = own !== null && (await findPrivateIncident(tx, own))?.id === hiding?.id;
-    const decided = { policy: deps.policy(), question: asked.question };
+    const decided = { policy: deps.policy(), question: input.question };
     // An agent is always answered with its own earlier plan, which has counted the repetition.
-    if (isShown && (asked.proposal !== undefined || !isStricter(own, opened.request)))
+    if (isShown && (input.proposal !== undefined || !isStricter(own, opened.request)))
       return { kind: "asked-before", first: own };
-    const first = asked.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
+    const first = input.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
     if (first !== null) return { kind: "asked-before", first };
     const taken =
-      (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
+      (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await input.admits?.(tx)) ?? null;
     if (taken !== null) return taken;
-    const { reason: reasonInPlan } = asked.commandContext;
+    const { reason: reasonInPlan } = input.commandContext;
     const request =
       hiding === null
-        ? asProposed({ ...withCall, ...context.known }, asked.proposal)
+        ? asProposed({ ...withCall, ...context.known }, input.proposal)
         : { ...inIncidentChannel(hiding, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
     if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
     await tx.requests.insert(request);
@@ -147,7 +147,7 @@ export async function createRequest(
     await onTransition(deps, tx, request);
     return request;
   });
-  if ("first" in stored && asked.proposal !== undefined) {
+  if ("first" in stored && input.proposal !== undefined) {
     await refreshCard(deps, stored.first, null);
     deps.nudge();
   }
@@ -158,7 +158,7 @@ export async function createRequest(
 }
 
 /** The request that this one repeats, or null. */
-function firstOf(
+function findRepeated(
   deps: Deps,
   tx: Tx,
   next: Request,

@@ -17,34 +17,34 @@ export function delegationsPort(deps: Deps): Delegations {
   const { clock, store, channels } = deps;
   const inForce = async (): Promise<readonly Delegation[]> => {
     const now = clock.now();
-    return (await store.delegations.inForce(now)).filter((one) => isInForce(one, now));
+    return (await store.delegations.inForce(now)).filter((entry) => isInForce(entry, now));
   };
   return {
     get maxMs() {
       return deps.inForce().limits.delegationMs;
     },
     inForce,
-    async delegate(lend) {
-      const to = await deps.people.person(lend.toUserId);
+    async delegate(request) {
+      const to = await deps.people.person(request.toUserId);
       if (isRefusal(to)) return to;
-      const wrong = checkDelegation(lend, to, { maxMs: deps.inForce().limits.delegationMs, known: await inForce() });
+      const wrong = checkDelegation(request, to, { maxMs: deps.inForce().limits.delegationMs, known: await inForce() });
       if (wrong !== null) return wrong;
-      const delegation = made(lend, to, deps);
+      const delegation = newDelegation(request, to, deps);
       const { from, groups, until, reason } = delegation;
       const details = { delegation: delegation.id, from: from.userId, to: to.account.userId, groups, until, reason };
       await store.transact(async (tx) => {
-        await appendAudit(tx, plainEvent("delegation.made", { actor: lend.from, details }), channels.audit);
+        await appendAudit(tx, plainEvent("delegation.made", { actor: request.from, details }), channels.audit);
         await tx.delegations.insert(delegation);
         await notifyBoth(tx, delegation, "made");
       });
       deps.nudge();
       return delegation;
     },
-    async revoke(id, by) {
-      const delegation = (await inForce()).find((one) => one.id === id);
+    async revoke(id, actor) {
+      const delegation = (await inForce()).find((entry) => entry.id === id);
       if (delegation === undefined) return noDelegation(id);
       const { from, to, groups } = delegation;
-      if (by.account.userId !== from.userId && by.account.userId !== to.userId && !isHuman(by, from.human))
+      if (actor.account.userId !== from.userId && actor.account.userId !== to.userId && !isHuman(actor, from.human))
         return refuse(
           "not-yours",
           `You can't end ${id}: only ${from.name} and ${to.name} can.`,
@@ -53,7 +53,7 @@ export function delegationsPort(deps: Deps): Delegations {
       const details = { delegation: id, from: from.userId, to: to.userId, groups };
       const isEnded = await store.transact(async (tx) => {
         if (!(await tx.delegations.end(id, clock.now()))) return false;
-        await appendAudit(tx, plainEvent("delegation.ended", { actor: by, details }), channels.audit);
+        await appendAudit(tx, plainEvent("delegation.ended", { actor, details }), channels.audit);
         await notifyBoth(tx, delegation, "taken back");
         return true;
       });
@@ -63,7 +63,7 @@ export function delegationsPort(deps: Deps): Delegations {
   };
 }
 
-function made(
+function newDelegation(
   { from, groups, forMs, reason }: DelegationRequest,
   to: Person,
   { random, clock }: Pick<Deps, "random" | "clock">,
@@ -105,10 +105,10 @@ function checkDelegation(
       "Add one at the end of the command, for example: because I am on holiday",
     );
   const same = known.find(
-    (one) =>
-      one.from.human === from.human &&
-      one.to.userId === to.account.userId &&
-      groups.some((group) => one.groups.includes(group)),
+    (entry) =>
+      entry.from.human === from.human &&
+      entry.to.userId === to.account.userId &&
+      groups.some((group) => entry.groups.includes(group)),
   );
   if (same === undefined) return null;
   return refuse(
@@ -122,7 +122,7 @@ function noDelegation(id: string): Refusal {
   return refuse("no-delegation", `There is no active delegation ${id}.`, "See the active ones: `/ops delegations`");
 }
 
-/** Both in their own direct messages. */
+/** Sends each of the two people a direct message. */
 async function notifyBoth(tx: Tx, delegation: Delegation, what: "made" | "taken back"): Promise<void> {
   const { from, to, id } = delegation;
   for (const person of [from, to])
@@ -140,13 +140,13 @@ function delegationMessage(
   { id, from, to, groups, until, reason }: Delegation,
   { isDelegate, what }: { readonly isDelegate: boolean; readonly what: "made" | "taken back" },
 ): Message {
-  const lent = groups.join(", ");
+  const groupList = groups.join(", ");
   const [who, whose] = isDelegate ? ["You stand", `${from.name}'s`] : [`${to.name} stands`, "your"];
   if (what === "taken back") {
-    const text = `${isDelegate ? "You no longer stand" : `${to.name} no longer stands`} in for ${isDelegate ? from.name : "you"} in ${lent}.`;
+    const text = `${isDelegate ? "You no longer stand" : `${to.name} no longer stands`} in for ${isDelegate ? from.name : "you"} in ${groupList}.`;
     return message(text, [{ kind: "text", icon: "undo", text: [text, " (", code(id), ")"] }]);
   }
-  const text = `${who} in for ${isDelegate ? from.name : "you"} in ${lent}`;
+  const text = `${who} in for ${isDelegate ? from.name : "you"} in ${groupList}`;
   const parts: Part[] = [
     {
       kind: "text",

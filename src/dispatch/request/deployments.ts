@@ -8,20 +8,21 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 
 type Reads = Pick<RequestReads, "list">;
 
-/** Everybody who had the bot run this workflow on this commit counts: a lost answer leaves open whose run it is. */
-export async function whoTriggered(requests: Reads, by: TriggeredBy): Promise<readonly string[]> {
-  const found = await requests.list({ object: by.requests, limit: 1_000 });
+/** Counts everybody who had the bot run this workflow on this commit: after a lost response, the run could be any of theirs. */
+export async function whoTriggered(requests: Reads, trigger: TriggeredBy): Promise<readonly string[]> {
+  const found = await requests.list({ object: trigger.requests, limit: 1_000 });
   const counts = ({ execution, plan }: Request): boolean =>
     execution !== null &&
-    (by.workflow === undefined || effectChanges(plan.changes)[0]?.on.toLowerCase() === by.workflow.toLowerCase());
-  return [...by.userIds, ...found.filter(counts).map(({ requester }) => requester.userId)];
+    (trigger.workflow === undefined ||
+      effectChanges(plan.changes)[0]?.on.toLowerCase() === trigger.workflow.toLowerCase());
+  return [...trigger.userIds, ...found.filter(counts).map(({ requester }) => requester.userId)];
 }
 
 export async function requestFor(requests: Reads, key: string): Promise<Request | undefined> {
   return (await requests.list({ object: key, limit: 1 }))[0];
 }
 
-/** It is over, and its approval has surely not reached GitHub. */
+/** Whether the request is over and its approval has certainly not reached GitHub. */
 export function endedUnapproved(request: Request): boolean {
   const last = request.execution?.steps.at(-1)?.state ?? "not-started";
   return isOver(request) && (last === "not-started" || last === "refused");

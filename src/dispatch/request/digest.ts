@@ -16,17 +16,17 @@ import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 /** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
 export const gatherMs = 2 * minuteMs;
 
-/** A message lists none of the waiting requests beyond the newest this many. */
+/** A message lists at most this many waiting requests, the newest ones. */
 const maxRequests = 100;
 
 /** Records that this transaction notifies these people. Throws on a concurrent write, and must then be retried. */
 export async function markNotified(tx: Tx, people: readonly PersonRef[], now: number): Promise<void> {
   const userIds = new Set(people.map(({ userId }) => userId));
-  for (const known of await readDigests(tx, userIds)) await put(tx, { ...known, pingedAt: now });
+  for (const digest of await readDigests(tx, userIds)) await put(tx, { ...digest, pingedAt: now });
 }
 
 async function readDigests(tx: Tx, userIds: ReadonlySet<string>): Promise<readonly SentDigest[]> {
-  const stored = new Map((await tx.digests.several([...userIds])).map((one) => [one.userId, one]));
+  const stored = new Map((await tx.digests.several([...userIds])).map((digest) => [digest.userId, digest]));
   return [...userIds].map((userId) => stored.get(userId) ?? emptyDigest(userId));
 }
 
@@ -73,15 +73,15 @@ export async function updateDigestsNow(deps: DigestDeps, request: Request): Prom
 
 interface Readers {
   readonly waitsFor: readonly string[];
-  /** Those, and everybody whose message lists the request. */
+  /** The people in `waitsFor`, and everybody whose message lists the request. */
   readonly userIds: ReadonlySet<string>;
 }
 
 async function findReaders(deps: DigestDeps, request: Request): Promise<Readers | Refusal> {
-  const waitsFor = await askedAndAble(deps, request);
+  const waitsFor = await eligibleAskedUsers(deps, request);
   if (isRefusal(waitsFor)) return waitsFor;
-  const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(request.id));
-  return { waitsFor, userIds: new Set([...waitsFor, ...shown.map((one) => one.userId)]) };
+  const shown = (await deps.store.digests.loud()).filter((digest) => digest.requests.includes(request.id));
+  return { waitsFor, userIds: new Set([...waitsFor, ...shown.map((digest) => digest.userId)]) };
 }
 
 /** Returns false, and writes nothing, if the request has changed since it was read. */
@@ -97,7 +97,7 @@ async function writeDigests(deps: DigestDeps, tx: Tx, request: Request, readers:
 
 const mayWait = ({ state }: Request): boolean => state === "planned" || state === "pending" || state === "approved";
 
-async function askedAndAble(deps: DigestDeps, request: Request): Promise<readonly string[] | Refusal> {
+async function eligibleAskedUsers(deps: DigestDeps, request: Request): Promise<readonly string[] | Refusal> {
   const { state, requirement, asked } = request;
   if (state !== "pending" || requirement === null || asked === undefined || hasExpired(request, deps.clock.now()))
     return [];
@@ -135,7 +135,7 @@ async function updateDigest(deps: DigestDeps, tx: Tx, { known, request, waits, o
   if (waits === isListed && !isAlert && (!waits || request.version === 1)) return;
   const rest = known.requests.filter((id) => id !== request.id);
   const kept =
-    rest.length === 0 ? [] : (await others()).filter((one) => rest.includes(one.id) && !hasExpired(one, now));
+    rest.length === 0 ? [] : (await others()).filter((other) => rest.includes(other.id) && !hasExpired(other, now));
   const requests = waits ? [request, ...kept] : kept;
   const ids = requests.map(({ id }) => id);
   const message = requests.length === 0 ? quietMessage(now) : digestMessage(requests, deps.linkTo);
@@ -158,12 +158,12 @@ function emptyDigest(userId: string): SentDigest {
   return { userId, revision: 0, key: null, openedAt: 0, pingedAt: 0, requests: [] };
 }
 
-async function put(tx: Tx, known: SentDigest): Promise<void> {
-  const isPut = await tx.digests.put({ ...known, revision: known.revision + 1 });
-  if (!isPut) throw new Error(`what ${known.userId} was told changed within its own transaction`);
+async function put(tx: Tx, digest: SentDigest): Promise<void> {
+  const isPut = await tx.digests.put({ ...digest, revision: digest.revision + 1 });
+  if (!isPut) throw new Error(`what ${digest.userId} was told changed within its own transaction`);
 }
 
-/** To the person's own channel with the bot. */
+/** Posts to the person's direct messages with the bot. */
 async function post(
   tx: Tx,
   { userId, ...form }: { readonly userId: string } & Pick<OutboxMessage, "key" | "message" | "routine">,

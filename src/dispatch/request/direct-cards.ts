@@ -12,10 +12,12 @@ import { buildCard } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
 
 /** People with a veto get it too. While they can't be looked up, this sends nothing and returns false. Idempotent. */
-export async function sendDirectCards(deps: Deps, request: Request, able: readonly PersonRef[]): Promise<boolean> {
+export async function sendDirectCards(deps: Deps, request: Request, people: readonly PersonRef[]): Promise<boolean> {
   const vetoes = await Promise.all((request.requirement?.vetoGroups ?? []).map((group) => deps.people.members(group)));
   if (vetoes.some((found) => isRefusal(found))) return false;
-  const userIds = [...able, ...vetoes.flatMap((found) => (isRefusal(found) ? [] : found))].map(({ userId }) => userId);
+  const userIds = [...people, ...vetoes.flatMap((found) => (isRefusal(found) ? [] : found))].map(
+    ({ userId }) => userId,
+  );
   await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(request.id);
     if (now === null || userIds.every((userId) => now.directTo?.includes(userId))) return;

@@ -10,7 +10,7 @@ import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";
 import { requestsLike, waitingStates } from "./similar-requests.ts";
 
-interface Decided {
+interface PolicyInput {
   readonly policy: Policy;
   readonly question: Question;
 }
@@ -19,10 +19,10 @@ interface Decided {
  * Call it in the transaction that would store `next`, so that of two at the same moment one finds the other. A request that has
  * written everything is left out: if there is still something to change, that is a new change.
  */
-export async function duplicatedBy(tx: Tx, next: Request, decided: Decided): Promise<Request | null> {
+export async function duplicatedBy(tx: Tx, next: Request, input: PolicyInput): Promise<Request | null> {
   const open = await requestsLike(tx.requests, next, [...waitingStates, "approved", "executing"]);
   for (const first of open.toReversed()) {
-    if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, decided)) continue;
+    if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, input)) continue;
     // A restart that has begun does not pick up what the second requester has changed since.
     if (first.execution !== null && isRepeatable(next)) continue;
     if ((await findPrivateIncident(tx, first))?.id !== (await findPrivateIncident(tx, next))?.id) continue;
@@ -32,7 +32,7 @@ export async function duplicatedBy(tx: Tx, next: Request, decided: Decided): Pro
 }
 
 /** Whether `next` could run sooner as a request of its own. */
-function wouldHoldUp(first: Request, next: Request, { policy, question }: Decided): boolean {
+function wouldHoldUp(first: Request, next: Request, { policy, question }: PolicyInput): boolean {
   if (first.execution !== null) return false;
   // Break-glass can't start a proposal, and a halt of agents holds it.
   if (first.requester.agent !== undefined && next.requester.agent === undefined) return true;

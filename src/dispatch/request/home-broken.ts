@@ -66,12 +66,12 @@ export function mayRead(deps: Deps, person: Person, verb: string, object: Object
   if (action === undefined) return false;
   const target: Target = { kind: "object", object };
   const invocation = { verb, args: { target: exactTarget(target) ?? "" } };
-  const asked = { person, now: deps.clock.now(), dryRun: false };
-  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: { target } }, asked);
+  const context = { person, now: deps.clock.now(), dryRun: false };
+  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: { target } }, context);
   return decidePolicy(deps.policy(), question).kind !== "deny";
 }
 
-/** From the watch caches, which show only what the person may list. Null while they know nothing of the cluster. */
+/** Reads the watch caches, which show only what the person may list. Returns null while they have no data for the cluster. */
 async function workloadRows(commandDeps: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
   const { deps } = commandDeps;
   const status = deps.verbs.get("status");
@@ -110,7 +110,7 @@ function findUnhealthyPod({ object }: WorkloadRow, { troubled }: Overview): Unhe
   return troubled.find(({ namespace, workload }) => namespace === object.namespace && workload === name);
 }
 
-/** The rows of the verb `alerts`, so its rules hold. Null if Alertmanager does not answer. */
+/** Runs the verb `alerts`, so that its rules apply. Returns null if Alertmanager does not answer. */
 async function alertRows(commandDeps: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
   const { deps } = commandDeps;
   if (deps.systems.instances("alertmanager").length === 0) return [];

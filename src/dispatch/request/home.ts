@@ -45,7 +45,7 @@ const maxTargets = 5;
 export async function renderHome(commandDeps: CommandDeps, person: Person): Promise<Message> {
   const { deps } = commandDeps;
   const me = person.account.userId;
-  const [pending, mine, access, lately, broken] = await Promise.all([
+  const [pending, mine, access, recent, broken] = await Promise.all([
     deps.store.requests.list({ states: ["pending"], limit: 100 }),
     deps.store.requests.list({ requesterUserId: me, limit: 20 }),
     deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
@@ -53,7 +53,7 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
     brokenParts(commandDeps, person),
   ]);
   const unseen = await new Visibility(deps, { person, channelId: "" }).hidden(
-    [...pending, ...lately].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
+    [...pending, ...recent].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
   );
   const lineOrId = (request: Request): readonly Part[] => {
     const incident = unseen.get(request.id);
@@ -67,12 +67,12 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
   const mayUse = (verb: string): boolean => isAllowed(deps, person, verb);
   const ofFeatures = (await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayUse) ?? []))).flat();
   const shownMine = mine.toSorted((a, b) => Number(isOver(a)) - Number(isOver(b))).slice(0, maxMine);
-  const ofOthers = mayUse("approvals") ? lately.filter(({ id }) => !shownMine.some((own) => own.id === id)) : [];
+  const ofOthers = mayUse("approvals") ? recent.filter(({ id }) => !shownMine.some((own) => own.id === id)) : [];
   const sections = [
     section("warn", "Broken now", [...ofFeatures.filter(({ kind }) => kind !== "buttons"), ...broken]),
     section("wait", "Waiting for me", [
-      ...forMe.slice(0, maxWaiting).flatMap((one) => waitingParts(deps, one)),
-      ...uncounted(forMe.length),
+      ...forMe.slice(0, maxWaiting).flatMap((item) => waitingParts(deps, item)),
+      ...moreNote(forMe.length),
     ]),
     section("info", "My recent targets", buttonRow(targetButtons(deps, person, mine))),
     section("info", "My requests", shownMine.flatMap(ownParts)),
@@ -105,30 +105,30 @@ function targetButtons(deps: Deps, person: Person, mine: readonly Request[]): re
   return [...byName]
     .slice(0, maxTargets)
     .filter(([, object]) => mayRead(deps, person, "status", object))
-    .map(([name, one]) => ({
+    .map(([name, ref]) => ({
       action: "run-command",
-      label: `${cluster(one.cluster)}${one.namespace}/${one.name}`,
+      label: `${cluster(ref.cluster)}${ref.namespace}/${ref.name}`,
       value: `status ${name}`,
     }));
 }
 
 /** Everybody has a Home, so general sections need a rule that allows the same read. */
 function isAllowed(deps: Deps, person: Person, verb: string): boolean {
-  const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: toPolicyRequester(person) });
+  const base = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
+  const decision = decidePolicy(deps.policy(), { ...base, verb, verbKind: "read", who: toPolicyRequester(person) });
   return decision.kind !== "deny";
 }
 
-interface ForMe {
+interface WaitingItem {
   readonly request: Request;
   readonly isOnShift: boolean;
 }
 
 /** Lists what this person could approve now: those of a P0 or P1 first, then on-call requests, then by expiry. */
-async function waitingFor(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly ForMe[]> {
+async function waitingFor(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly WaitingItem[]> {
   const me = person.account.userId;
   const found = await Promise.all(
-    pending.map(async (request): Promise<readonly ForMe[]> => {
+    pending.map(async (request): Promise<readonly WaitingItem[]> => {
       const { eligible } = await findMissingApprovals(deps.people, request, person);
       if (!eligible.some(({ userId }) => userId === me)) return [];
       const shifts = await onCallByGroup(deps, request);
@@ -139,11 +139,11 @@ async function waitingFor(deps: Deps, person: Person, pending: readonly Request[
       return [{ request: { ...request, card: direct ?? request.card }, isOnShift }];
     }),
   );
-  const rank = ({ request, isOnShift }: ForMe): number => (isUrgent(request) ? 0 : isOnShift ? 1 : 2);
+  const rank = ({ request, isOnShift }: WaitingItem): number => (isUrgent(request) ? 0 : isOnShift ? 1 : 2);
   return found.flat().toSorted((a, b) => rank(a) - rank(b) || a.request.expiresAt - b.request.expiresAt);
 }
 
-function waitingParts(deps: Deps, { request, isOnShift }: ForMe): readonly Part[] {
+function waitingParts(deps: Deps, { request, isOnShift }: WaitingItem): readonly Part[] {
   const text = requestLine(request, deps.linkTo);
   return [
     { kind: "text", text: isOnShift ? [...text, " You are on call."] : text },
@@ -162,7 +162,7 @@ function section(icon: Icon, title: string, rows: readonly Part[]): readonly Par
   return rows.length === 0 ? [] : [{ kind: "heading", icon, text: title }, ...rows, { kind: "line" }];
 }
 
-function uncounted(all: number): readonly Part[] {
+function moreNote(all: number): readonly Part[] {
   if (all <= maxWaiting) return [];
   return [{ kind: "small", text: [`And ${all - maxWaiting} more. See all: `, code("/ops approvals")] }];
 }
@@ -175,10 +175,10 @@ function unreadableText(request: Request): Text {
 
 function line(request: Request): Part {
   const { agent } = request.requester;
-  const by = agent === undefined ? "" : `, proposed by an agent (${agent.title})`;
+  const byAgent = agent === undefined ? "" : `, proposed by an agent (${agent.title})`;
   return {
     kind: "text",
     icon: stateIcons[request.state],
-    text: [code(request.id), ` ${formatState(request)}: ${request.plan.title}${by}`, ...unreadableText(request)],
+    text: [code(request.id), ` ${formatState(request)}: ${request.plan.title}${byAgent}`, ...unreadableText(request)],
   };
 }

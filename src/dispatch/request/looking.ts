@@ -18,7 +18,7 @@ interface ButtonPress {
   readonly kind: "look" | "look-away";
 }
 
-/** Refused presses are events too. */
+/** A refused press is written to the audit log too. */
 export async function handleLookingButton(deps: Deps, { person, origin, id, kind }: ButtonPress): Promise<Reply> {
   const { userId } = person.account;
   const also = (tx: Tx) => checkFirstDelivery(tx, origin.deliveryKey, deps.clock);

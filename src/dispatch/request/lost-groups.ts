@@ -10,14 +10,14 @@ const everyRounds = 12;
 /** No installation has more waiting requests: each is open for hours at most. */
 const maxRequests = 5_000;
 
-/** At the start, after each change of the policy, and every minute. */
+/** Checks the requests at startup, after each change of the policy, and every minute. */
 export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise<void> {
-  let looked: Digest | null = null;
+  let lastDigest: Digest | null = null;
   for (let round = 0; !signal.aborted; round += 1) {
     const { digest } = deps.policy();
     try {
-      if (digest !== looked || round % everyRounds === 0) await checkRequests(deps, signal);
-      looked = digest;
+      if (digest !== lastDigest || round % everyRounds === 0) await checkRequests(deps, signal);
+      lastDigest = digest;
     } catch (error) {
       deps.log.warn("requests could not be held to the groups of the policy", {
         error: error instanceof Error ? error : undefined,
@@ -28,9 +28,9 @@ export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise
 }
 
 async function checkRequests(deps: Deps, signal: AbortSignal): Promise<void> {
-  const known = new Set(deps.policy().groups.map(({ name }) => name));
+  const groups = new Set(deps.policy().groups.map(({ name }) => name));
   for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: maxRequests })) {
-    const lost = request.requirement === null ? [] : lostGroups(request.requirement.need, known);
+    const lost = request.requirement === null ? [] : lostGroups(request.requirement.need, groups);
     if (lost.length === 0 || signal.aborted) continue;
     const message = `the policy no longer has the group ${lost.join(" or ")}: request it again`;
     await transition(deps, request.id, { kind: "groups-lost", message });

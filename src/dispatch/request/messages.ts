@@ -35,13 +35,13 @@ export function requestMessages(
       return effect.recipients.map(({ userId }) => threadNotification(request, userId, effect.message));
     case "ask": {
       // If there is nobody to name, the approvals channel itself is notified.
-      const isAnybody = effect.mentioned.length + effect.named.length > 0;
-      const asks = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
-      const message = { ...asks, parts: [...asks.parts, ...buttonRow(isAnybody ? [reviewButton(request)] : [])] };
+      const hasApprovers = effect.mentioned.length + effect.named.length > 0;
+      const base = hasApprovers ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
+      const message = { ...base, parts: [...base.parts, ...buttonRow(hasApprovers ? [reviewButton(request)] : [])] };
       return [
         {
           ...inThread(request, `ask:${request.id}:${request.revision}`, message),
-          ...(isAnybody ? {} : atTop(request)),
+          ...(hasApprovers ? {} : atTop(request)),
         },
       ];
     }
@@ -74,8 +74,8 @@ export function buildCard(
 }
 
 /**
- * The card after a step of its request. It is held for the next step, unless people wait for it: the complete card that
- * they can first vote on, break-glass, a halt, and the end.
+ * Builds the card after a step of its request. It is held for the next step, unless people wait for it: when voting
+ * opens, after break-glass, during a halt, and at the end.
  */
 export function buildStepCard(deps: CardDeps, request: Request, state: CardState): OutboxMessage {
   const opensVote = request.state === "pending" && request.votes.length === 0 && state.missing !== undefined;
@@ -90,7 +90,7 @@ export function buildReplacedCard(request: Request, changed: readonly string[]):
 
 export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
   const { undo } = request.plan;
-  // Neither the undo of an automatic undo is offered, nor one that has run.
+  // No undo is offered for an automatic undo, or for a change that was already undone.
   const state = request.autoUndo?.state;
   if (undo.kind === "none" || request.undoes !== undefined || state === "requested" || state === "undone") return null;
   if (request.execution !== null && isUnmerged(request)) return null;

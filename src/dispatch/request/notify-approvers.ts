@@ -27,7 +27,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   if (request === null || request.requirement === null || hasExpired(request, deps.clock.now())) return undefined;
   if (due === null) return isRaisedJob(job.id) ? callOthers(deps, request, "raise") : undefined;
   const isPrivate = (await findPrivateIncident(deps.store, request)) !== null;
-  // It can be vetoed until it starts.
+  // An approved request can be vetoed until it starts.
   if (isPrivate && request.state === "approved" && !(await sendDirectCards(deps, request, [])))
     return { againAt: deps.clock.now() + retryDelayMs };
   if (request.state !== "pending" || request.version !== due.version) return undefined;
@@ -42,7 +42,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   const { people, why } = await toAsk(deps, request, { ring: due.ring, candidates });
   const { mentioned, named } = await splitByRecentPing(deps, people);
   const event = { kind: "ring", version: due.version, ring: due.ring, mentioned, named, why } as const;
-  const rung = await transition(deps, request.id, event, {
+  const updated = await transition(deps, request.id, event, {
     also: async (tx, next) => {
       if (isPrivate && (due.ring === 2 || due.ring === 3) && next.asked?.rung === due.ring)
         await remindDirectly(tx, next, people);
@@ -53,7 +53,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   if (due.ring === 2 || due.ring === 3) return undefined;
   return callOthers(
     deps,
-    isRefusal(rung) ? request : rung,
+    isRefusal(updated) ? request : updated,
     due.ring === "turn" || request.version > 1 ? "change" : "posting",
   );
 }
@@ -74,14 +74,14 @@ async function splitByRecentPing(
   people: readonly PersonRef[],
 ): Promise<{ readonly mentioned: readonly PersonRef[]; readonly named: readonly PersonRef[] }> {
   const now = deps.clock.now();
-  const rang = await Promise.all(
+  const isRecent = await Promise.all(
     people.map(async ({ userId }) => {
-      const known = await deps.store.digests.get(userId);
-      return known !== null && now >= known.pingedAt && now - known.pingedAt < gatherMs;
+      const digest = await deps.store.digests.get(userId);
+      return digest !== null && now >= digest.pingedAt && now - digest.pingedAt < gatherMs;
     }),
   );
   return {
-    mentioned: people.filter((_, index) => rang[index] !== true),
-    named: people.filter((_, index) => rang[index] === true),
+    mentioned: people.filter((_, index) => isRecent[index] !== true),
+    named: people.filter((_, index) => isRecent[index] === true),
   };
 }

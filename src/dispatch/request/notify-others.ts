@@ -50,7 +50,7 @@ async function findRecipients(deps: Pick<Deps, "people" | "log">, request: Reque
       deps.log.warn("a group is not told of a request", { request: request.id, group: tellGroups[index] });
   const people = [
     ...tellPeople,
-    ...members.flatMap((found) => (isRefusal(found) ? [] : found.map((one) => one.userId))),
+    ...members.flatMap((found) => (isRefusal(found) ? [] : found.map((member) => member.userId))),
   ];
   const others = people.filter((userId) => userId !== request.requester.userId);
   const found = channels.flatMap((id) => (id === null || id === "unknown" ? [] : [id]));
@@ -89,7 +89,7 @@ async function notifyOne(tx: Tx, request: Request, channelId: string): Promise<v
   });
 }
 
-/** It may have gone on while the names were looked up. */
+/** The request's state may have changed while the names were looked up. */
 function notificationMessage(request: Request): Message {
   const waits = request.state === "pending";
   return message(formatNotice(request), [

@@ -23,7 +23,7 @@ export async function haltFor({ settings }: Settings, { agent }: Requester): Pro
   return all !== null || agent === undefined ? all : settings.get("agents-halted");
 }
 
-/** Which of the two a stored halt is. */
+/** Returns whether a stored halt stops all changes or only agents. */
 export function haltSetting(halted: Json): HaltSetting {
   return textAt(halted, "of") === "agents" ? "agents-halted" : "halted";
 }
@@ -57,7 +57,7 @@ export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<
   return formatHalt(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
 }
 
-/** Why no agent is answered now. A halt of all changes is not among the reasons: reads and votes go on under it. */
+/** Returns the refusal for agents while they are halted. A halt of all changes doesn't count: it allows reads and votes. */
 export async function agentsHalted({ settings }: Settings): Promise<Refusal | null> {
   const halted = await settings.get("agents-halted");
   return halted === null ? null : haltRefusal(halted);

@@ -48,7 +48,7 @@ export async function repostDeletedCard(
 }
 
 /** Requests in memory at once: each may hold a large manifest. */
-const page = 50;
+const pageSize = 50;
 const retryDelayMs = 5_000;
 const sweepMs = 15_000;
 /** More requests wait for their card only while Slack accepts none. */
@@ -62,9 +62,9 @@ export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void
   let after: Pick<Request, "id" | "createdAt"> | null = null;
   while (!signal.aborted) {
     try {
-      const found: readonly Request[] = await deps.store.requests.unplaced({ after, limit: page });
+      const found: readonly Request[] = await deps.store.requests.unplaced({ after, limit: pageSize });
       for (const request of found) if (!signal.aborted) await adopt(deps, request).catch(ignoreError(deps, request));
-      if (found.length < page) return;
+      if (found.length < pageSize) return;
       after = found.at(-1) ?? null;
     } catch (error) {
       deps.log.warn("cards that were posted could not be looked for", {

@@ -9,9 +9,9 @@ import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";
 
 /** Denials that neither a sign-in nor waiting can fix. */
-const lasting: ReadonlySet<string> = new Set(["no-rule", "denied-by-policy", "over-limit"]);
+const finalDenials: ReadonlySet<string> = new Set(["no-rule", "denied-by-policy", "over-limit"]);
 
-/** Answers the request as it is afterwards. Where nothing can be decided now, the decision before execution still holds it. */
+/** Returns the updated request. If nothing can be decided now, the policy is still checked before execution. */
 export async function recheckIncidentPowers(deps: Deps, request: Request): Promise<Request> {
   const { id, powers, state, plan, isUnreadable } = request;
   const waits = state === "pending" || state === "approved";
@@ -19,7 +19,7 @@ export async function recheckIncidentPowers(deps: Deps, request: Request): Promi
   // A freeze would hide which approvals it needs.
   const decision = await decideAgain(deps, request, plan, { throughFreezes: true });
   if (isRefusal(decision)) return request;
-  const isDenied = decision.kind === "deny" && lasting.has(decision.code);
+  const isDenied = decision.kind === "deny" && finalDenials.has(decision.code);
   if (!isDenied && powersAfter(request, decision) === null) return request;
   const next = await transition(
     deps,

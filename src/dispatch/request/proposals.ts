@@ -19,7 +19,7 @@ import { waitingStates } from "./similar-requests.ts";
 /** Each is stored with the request. An agent that needs more is in a loop. */
 const maxKeys = 100;
 
-/** null where the key is new. */
+/** Returns the request that was proposed with this idempotency key, or null if the key is new. */
 export async function proposedWith(
   requests: Pick<RequestReads, "list">,
   { key, manifest }: ProposalOptions,
@@ -59,15 +59,15 @@ export async function proposedBefore(
   const limits = deps.inForce().agents?.limits;
   if (limits === undefined) return agentsOff();
   if (next.requirement === null) throw new Error("an agent's proposal must never run without an approval");
-  const known = await proposedWith(tx.requests, proposalOptions);
-  if (known !== null) return known;
-  const first = await repeated(tx.requests, next, limits);
+  const byKey = await proposedWith(tx.requests, proposalOptions);
+  if (byKey !== null) return byKey;
+  const first = await findRepeated(tx.requests, next, limits);
   if (first === null) return checkProposalLimits(tx.requests, next, limits);
   const counted = withOneMore(first, proposalOptions.key);
   if (isRefusal(counted)) return counted;
   if (!(await tx.requests.replace(counted, first.revision)))
     throw new Error(`request ${first.id} changed within its own transaction`);
-  // The card of one that waits is refreshed afterwards, with who can approve.
+  // A waiting request's card is refreshed afterwards, with its possible approvers.
   if (isTurnedDown(counted)) await tx.outbox.put(buildCard(deps, counted, { halted: null }));
   return counted;
 }
@@ -76,7 +76,7 @@ export async function proposedBefore(
  * A model words its reason differently each time, so reasons are not compared. A denial lasts an hour, so that nobody
  * is asked twice.
  */
-async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
+async function findRepeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
   const object = proposalsKey(next.requester.userId);
   const open = await requests.list({
     object,
@@ -86,8 +86,10 @@ async function repeated(requests: RequestReads, next: Request, limits: Limits): 
   const ended = await requests.list({ object, states: ["denied", "cancelled"], limit: limits.proposalsPerHour });
   const isLike = (request: Request) =>
     request.requester.agent?.client === next.requester.agent?.client && isSameProposal(request, next);
-  for (const one of open.filter(isLike)) if (await isStillMeant(requests, one, next)) return one;
-  return ended.filter(isTurnedDown).find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
+  for (const other of open.filter(isLike)) if (await isStillMeant(requests, other, next)) return other;
+  return (
+    ended.filter(isTurnedDown).find((other) => isLike(other) && next.createdAt - (other.endedAt ?? 0) < hourMs) ?? null
+  );
 }
 
 const isTurnedDown = ({ state, proposed }: Request): boolean => state === "denied" || proposed?.isTurnedDown === true;

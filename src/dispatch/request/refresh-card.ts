@@ -23,13 +23,13 @@ async function putCard(deps: RefreshCardDeps, request: Request, progress: Progre
   const missing = progress === null ? (await cardStatus(deps, request)).missing : undefined;
   await deps.store.transact(
     async (tx) => {
-      const now = await tx.requests.get(request.id);
-      if (now === null) return;
-      // A heartbeat may have come between: progress is shown on the request as it is, so that it is not lost.
-      const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
+      const current = await tx.requests.get(request.id);
+      if (current === null) return;
+      // A heartbeat may have changed the revision, so progress compares only the state and is not lost.
+      const isCurrent = progress === null ? current.revision === request.revision : current.state === request.state;
       if (!isCurrent) return;
-      const halted = await haltFor(tx, now.requester);
-      await tx.outbox.put(buildStepCard(deps, now, { halted, progress, missing }));
+      const halted = await haltFor(tx, current.requester);
+      await tx.outbox.put(buildStepCard(deps, current, { halted, progress, missing }));
     },
     { request: request.id },
   );

@@ -24,7 +24,7 @@ const maxSearched = 50;
 
 type Reads = Pick<RequestReads, "list">;
 
-/** The request of the same person for the very same change that is not over, or null. */
+/** Finds the same person's open request for the very same change, or returns null. */
 export async function findRepeatedRequest(requests: Reads, next: Request): Promise<Request | null> {
   const [change] = requestObjects(next);
   const alike = await requests.list({
@@ -33,7 +33,7 @@ export async function findRepeatedRequest(requests: Reads, next: Request): Promi
     ...(change === undefined ? {} : { object: fullName(change.object) }),
     limit: maxCompared,
   });
-  const first = alike.find((one) => isSame(one, next)) ?? null;
+  const first = alike.find((other) => isSame(other, next)) ?? null;
   return first !== null && (await isStillMeant(requests, first, next)) ? first : null;
 }
 
@@ -56,7 +56,7 @@ export async function waitingBy(requests: Reads, next: Request): Promise<Request
   return own.find(({ deliveryKey }) => deliveryKey === next.deliveryKey)?.id ?? null;
 }
 
-/** Something newer was asked for one of its objects: whoever types the first command again then wants it after that. */
+/** Whether one of its objects has a newer request. Repeating the first command then means to run it after that one. */
 async function isOvertaken(requests: Reads, first: Request): Promise<boolean> {
   for (const object of changedObjects(first.plan.changes)) {
     const [newest] = await requests.list({ object: fullName(object), limit: 1 });
@@ -77,26 +77,26 @@ function isSame(first: Request, next: Request): boolean {
   );
 }
 
-/** The title and the fields too: the same words may mean another change by now, such as a rollback to another revision. */
+/** Also compares the title and fields: the same command may mean another change by now, such as another rollback target. */
 function isSameChange(first: Request, next: Request): boolean {
   return (
     first.isUnreadable !== true &&
     first.plan.title === next.plan.title &&
-    JSON.stringify(sorted(first)) === JSON.stringify(sorted(next)) &&
+    JSON.stringify(sortedCommand(first)) === JSON.stringify(sortedCommand(next)) &&
     canonicalJson(requestObjects(first).map(comparableMeaning)) ===
       canonicalJson(requestObjects(next).map(comparableMeaning))
   );
 }
 
 /**
- * For agents the command and the title count, not the fields: many plans hold their own id, time or reason. Of a manifest only what
- * its card showed outlasts the request's end, and of a Secret nothing.
+ * Compares the command and the title, not the fields: many plans hold their own id, time or reason. After a request ends,
+ * only what its card showed of a manifest is kept, and nothing of a Secret.
  */
 export function isSameProposal(first: Request, next: Request): boolean {
   if (first.isUnreadable === true || first.plan.title !== next.plan.title.replaceAll(next.id, first.id)) return false;
-  if (!isErased(first)) return JSON.stringify(sorted(first)) === JSON.stringify(sorted(next));
+  if (!isErased(first)) return JSON.stringify(sortedCommand(first)) === JSON.stringify(sortedCommand(next));
   const shown = (request: Request) =>
-    requestObjects(request).map((one) => comparableMeaning({ ...one, ...displayedChange(one) }));
+    requestObjects(request).map((change) => comparableMeaning({ ...change, ...displayedChange(change) }));
   return requestObjects(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
 }
 
@@ -104,8 +104,8 @@ export function isSameProposal(first: Request, next: Request): boolean {
 export const isErased = ({ plan, invocation }: Request): boolean =>
   plan.sensitive && Object.keys(invocation.args).length === 0;
 
-function sorted({ invocation }: Request): readonly unknown[] {
-  return [invocation.verb, ...Object.entries(invocation.args).sort(([one], [other]) => (one < other ? -1 : 1))];
+function sortedCommand({ invocation }: Request): readonly unknown[] {
+  return [invocation.verb, ...Object.entries(invocation.args).sort(([a], [b]) => (a < b ? -1 : 1))];
 }
 
 function requestObjects({ plan }: Request): readonly PreviewedChange[] {

@@ -12,10 +12,10 @@ import { findStatementChange } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 
 /** Whether both would make the same change, with the same terms. */
-export function isSameChange(one: Request, other: Request): boolean {
-  if (!isComparable(one) || !isComparable(other) || termsKey(one) !== termsKey(other)) return false;
+export function isSameChange(a: Request, b: Request): boolean {
+  if (!isComparable(a) || !isComparable(b) || termsKey(a) !== termsKey(b)) return false;
   // Changes can hold the requester's name or reason, so the same command with the same title counts too.
-  return contentKey(one) === contentKey(other) || commandKey(one) === commandKey(other);
+  return contentKey(a) === contentKey(b) || commandKey(a) === commandKey(b);
 }
 
 /**
@@ -38,11 +38,11 @@ export function reachesSameGoal(done: Request, request: Request): boolean {
   if (isSameChange(done, request)) return true;
   const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
   if (wanted !== undefined) return left !== undefined && left.action !== "test" && leavesSame(left, wanted);
-  const made = objectChanges(done.plan.changes);
+  const applied = objectChanges(done.plan.changes);
   if (request.plan.changes.length === 0) return false;
   return request.plan.changes.every((change) => {
     if (change.kind !== "object") return false;
-    const same = made.find(({ object }) => fullName(object) === fullName(change.object));
+    const same = applied.find(({ object }) => fullName(object) === fullName(change.object));
     return same !== undefined && same.object.uid === change.object.uid && isMadeIn(change, same.after);
   });
 }
@@ -55,10 +55,10 @@ const leavesSame = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
 export function isMadeIn({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
   if (after === null || object === null) return after === object;
   const written = fieldDifferences(before ?? {}, after).filter(({ path }) => !path.endsWith(changeCause));
-  const differing = fieldDifferences(after, object).filter((one) => before !== null || one.before !== undefined);
+  const differing = fieldDifferences(after, object).filter((diff) => before !== null || diff.before !== undefined);
   return (
     written.length > 0 &&
-    !differing.some(({ path }) => written.some((one) => isWithin(path, one.path) || isWithin(one.path, path)))
+    !differing.some(({ path }) => written.some((diff) => isWithin(path, diff.path) || isWithin(diff.path, path)))
   );
 }
 
@@ -99,7 +99,7 @@ function contentOfChange(change: PlannedChange): Json {
   switch (change.kind) {
     case "object": {
       const { object, before, after } = change;
-      const fields = after && fieldDifferences(before, after).map((one) => [one.path, one.after ?? null]);
+      const fields = after && fieldDifferences(before, after).map((diff) => [diff.path, diff.after ?? null]);
       return [fullName(object), object.uid, change.operation, mapAt(before, "status"), fields];
     }
     case "release": {
@@ -117,5 +117,5 @@ function contentOfChange(change: PlannedChange): Json {
 function withoutStamps(text: string, { id, createdAt }: Request): string {
   const time = new Date(createdAt).toISOString();
   const stamps = [id, time, `${time.slice(0, 19)}Z`, String(createdAt), `"${Math.floor(createdAt / 1_000)}"`];
-  return stamps.filter(({ length }) => length >= id.length).reduce((rest, one) => rest.replaceAll(one, "*"), text);
+  return stamps.filter(({ length }) => length >= id.length).reduce((rest, stamp) => rest.replaceAll(stamp, "*"), text);
 }

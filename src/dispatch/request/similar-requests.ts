@@ -18,5 +18,5 @@ export async function requestsLike(
 ): Promise<readonly Request[]> {
   const object = releaseIn(plan.changes) ? undefined : changedObjects(plan.changes).find(({ uid }) => uid !== "");
   const found = await requests.list({ states, limit: maxCompared, ...(object && { object: fullName(object) }) });
-  return found.filter((one) => one.id !== id);
+  return found.filter((other) => other.id !== id);
 }

@@ -23,7 +23,7 @@ async function haltsNow({ store }: Halted): Promise<readonly JsonObject[]> {
   return [await store.settings.get("halted"), await store.settings.get("agents-halted")].filter(isJsonObject);
 }
 
-/** For `temp`. */
+/** Lists the current halts for `temp`. */
 export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
   return (await haltsNow(deps)).map((halted) => {
     const { what, unhalt } = haltTexts[haltSetting(halted)];
@@ -32,19 +32,19 @@ export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[
   });
 }
 
-/** Delegations only of the person themselves. */
+/** Renders only the delegations from or to this person. */
 export async function delegationParts(
   { store, clock }: Pick<TemporaryView, "store" | "clock">,
   userId: string,
 ): Promise<readonly Part[]> {
   const now = clock.now();
-  const delegations = (await store.delegations.inForce(now)).filter((one) => isInForce(one, now));
+  const delegations = (await store.delegations.inForce(now)).filter((entry) => isInForce(entry, now));
   const mine = delegations.filter(({ from, to }) => from.userId === userId || to.userId === userId);
-  return mine.flatMap((one) => [
-    delegationPart(one),
+  return mine.flatMap((entry) => [
+    delegationPart(entry),
     {
       kind: "buttons",
-      buttons: [{ action: "run-command", label: "End it now", value: `undelegate ${one.id}` }],
+      buttons: [{ action: "run-command", label: "End it now", value: `undelegate ${entry.id}` }],
     } as const,
   ]);
 }
@@ -71,10 +71,10 @@ type TemporaryView = Pick<Deps, "store" | "clock" | "policy" | "freezesNow" | "l
 
 /** Freezes of the policy and of people. If they can't be read, this shows none; a change reports that problem. */
 async function frozenNow(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
-  return (await frozenOrToCome(deps)).filter((one) => one.inForce);
+  return (await allFreezes(deps)).filter((freeze) => freeze.inForce);
 }
 
-async function frozenOrToCome(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
+async function allFreezes(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
   const all = await listFreezes(deps, deps.clock.now());
   return isRefusal(all) ? [] : all;
 }
@@ -83,7 +83,7 @@ async function frozenOrToCome(deps: TemporaryView): Promise<readonly FreezeTimes
  * Lists current freezes, and upcoming ones that people set, for `temp`. `freezes` shows the policy's recurring ones.
  */
 export async function freezeThings(deps: TemporaryView): Promise<readonly TemporaryThing[]> {
-  const all = await frozenOrToCome(deps);
+  const all = await allFreezes(deps);
   return all
     .filter(({ inForce, by, hasNoCluster }) => inForce || (by !== null && hasNoCluster !== true))
     .map(({ name, reason, scope, begins, ends }) => ({
@@ -95,13 +95,13 @@ export async function freezeThings(deps: TemporaryView): Promise<readonly Tempor
     }));
 }
 
-/** Everybody's, for `temp`. */
+/** Lists everybody's delegations for `temp`. */
 export async function delegationThings({
   store,
   clock,
 }: Pick<Deps, "store" | "clock">): Promise<readonly TemporaryThing[]> {
   const now = clock.now();
-  const found = (await store.delegations.inForce(now)).filter((one) => isInForce(one, now));
+  const found = (await store.delegations.inForce(now)).filter((entry) => isInForce(entry, now));
   return found.map(({ id, from, to, groups, until }) => {
     return {
       id,

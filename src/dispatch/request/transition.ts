@@ -25,14 +25,14 @@ export interface TransitionOptions {
   readonly byUserId?: string;
   /** The request as the caller has just read it. It only says whom to look up: the transaction reads it again. */
   readonly known?: Request;
-  /** More work for the same transaction, after the transition. A refusal takes all of it back. */
+  /** More work for the same transaction, after the transition. A refusal rolls the transaction back. */
   readonly also?: (tx: Tx, request: Request) => Promise<Refusal | null>;
   /** Further events for the same transaction, as far as they are not refused. None of them may count votes. */
   readonly followedBy?: readonly LifecycleEvent[];
 }
 
 /** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
-const counting: ReadonlySet<LifecycleEvent["kind"]> = new Set([
+const countingEvents: ReadonlySet<LifecycleEvent["kind"]> = new Set([
   ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again", "recount"] as const),
 ]);
 
@@ -50,12 +50,12 @@ export async function transition(
   options: TransitionOptions = {},
 ): Promise<Request | Refusal> {
   for (let round = 1; round <= maxRounds; round += 1) {
-    const looked = counting.has(event.kind) ? await lookedAt(deps, id, options, round) : null;
-    if (looked === "not-there") return notThere(deps, id);
+    const looked = countingEvents.has(event.kind) ? await readVoters(deps, id, options, round) : null;
+    if (looked === "not-there") return missingRefusal(deps, id);
     // No vote is discounted because the directory was down for a moment.
     if (looked !== null && looked.unknown !== null) return looked.unknown;
     const stepped = await stepStored(deps, id, { event, options, looked });
-    if (stepped === "not-there") return notThere(deps, id);
+    if (stepped === "not-there") return missingRefusal(deps, id);
     if (stepped === "look-again") continue;
     if (isRefusal(stepped)) return stepped;
     if (stepped.effects.some((effect) => effect.kind === "card")) {
@@ -71,7 +71,7 @@ export async function transition(
   return refuse("busy", `Too many votes on ${id} at once.`, "Try again in a moment.");
 }
 
-async function lookedAt(
+async function readVoters(
   { store, people }: Deps,
   id: RequestId,
   { byUserId, known }: TransitionOptions,
@@ -122,15 +122,17 @@ async function stepStored(
 export const refreshesDigests = ({ state, asked }: Request): boolean =>
   (state === "pending" || state === "approved") && (asked?.userIds.length ?? 0) > 0;
 
-/** Beyond the job queue's horizon, so that the queue never hears of a job that is deleted in time. */
+/** Longer than the job queue's horizon, so that a job that is deleted in time is never queued. */
 const digestFallbackMs = 10_000;
 
-/** After such a refresh the job has nothing to do. It is needed only if the process dies first. */
+/** Delays the digest job if the card's refresh does its work. The job is then needed only if the process dies first. */
 function withLateDigestJob({ request, effects }: Applied): Applied {
   if (!refreshesDigests(request) || !effects.some(({ kind }) => kind === "card")) return { request, effects };
-  const late = (one: Effect): Effect =>
-    one.kind === "schedule" && one.job === "digest" ? { ...one, dueAt: one.dueAt + digestFallbackMs } : one;
-  return { request, effects: effects.map(late) };
+  const delay = (effect: Effect): Effect =>
+    effect.kind === "schedule" && effect.job === "digest"
+      ? { ...effect, dueAt: effect.dueAt + digestFallbackMs }
+      : effect;
+  return { request, effects: effects.map(delay) };
 }
 
 /** `before` must have been read in this transaction. */
@@ -180,7 +182,7 @@ function errorDetails(error: unknown): { readonly why: string } {
   return { why: errorMessage(error) };
 }
 
-async function notThere(deps: Pick<Deps, "store">, id: RequestId): Promise<Refusal> {
+async function missingRefusal(deps: Pick<Deps, "store">, id: RequestId): Promise<Refusal> {
   const left = await deps.store.requests.pruned(id);
   return left === null ? noSuchRequest(id) : prunedRefusal(left);
 }

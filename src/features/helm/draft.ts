@@ -1,4 +1,4 @@
-// Rewrites a verb's draft for the upgrade that takes the place of its call. The rules of both verbs then hold.
+// Rewrites a verb's draft for the Helm upgrade that replaces its API call. The rules of both verbs then apply.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { commandsFor, impliedByPlan } from "../../changes/implied-verbs.ts";
@@ -25,7 +25,7 @@ export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upg
   const all = [...riskFactsOf(own.changes), ...own.draft.risks];
   const lasting = all.filter(({ kind }) => !ownerRisks.includes(kind));
   const ofUpgrade = riskFactsOf([change]);
-  const isTold = (risk: RiskFact): boolean =>
+  const isCovered = (risk: RiskFact): boolean =>
     ofUpgrade.some(
       ({ kind, object, isKnown }) => kind === risk.kind && object === risk.object && isKnown === risk.isKnown,
     );
@@ -44,10 +44,10 @@ export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upg
     ...(own.draft.edits && { edits: own.draft.edits }),
     title: `${own.draft.title}, by helm upgrade`,
     highlights: [...new Set(lines)],
-    risks: [...lasting.filter((risk) => !isTold(risk)), ...upgrade.risks],
+    risks: [...lasting.filter((risk) => !isCovered(risk)), ...upgrade.risks],
     undo: hasViaFlag(edit) ? inverseEdit(own.draft.undo) : upgrade.undo,
     alsoDecidedAs: [own.draft.alsoDecidedAs ?? [], upgrade.alsoDecidedAs ?? []].flat(),
-    // Released policies hold a promotion through Helm to their rules on `helm-owns`.
+    // Policies from earlier releases apply their `helm-owns` rules to a promotion through Helm.
     typedAs: typedQuestion(planner, edit, { ...own, risks: hasViaFlag(edit) ? lasting : all }),
   };
   return { draft, changes: [change] };
@@ -71,7 +71,7 @@ function inverseEdit(undo: Undo): Undo {
   return { ...undo, invocation: withVia(undo.invocation, "helm"), says: `${undo.says}, by helm upgrade` };
 }
 
-/** The card shortens a long list of changes, and these must not be lost there. */
+/** Names the other objects that get a new image, since the card may cut them from a long list of changes. */
 function followerLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly string[] {
   const names = objects
     .filter((change) => commandsFor(change, "set image", []).some(({ verb }) => verb === "set image"))

@@ -48,7 +48,7 @@ export async function findValues(
   return located.code === "unsupported-strategy" ? { ...located, hint } : located;
 }
 
-/** One for each scalar, so that each is checked for credentials, keeps its type and is seen by the rules on `set`. */
+/** Makes one assignment per scalar, so that each is checked for credentials, keeps its type and is seen by `set` rules. */
 function asAssignments(values: JsonObject, changes: readonly Found[]): readonly Assignment[] {
   const leaves = (path: ValuePath, value: Json): readonly Assignment[] => {
     if (typeof value !== "object" || value === null) return [{ path, value, isInteger: Number.isSafeInteger(value) }];
@@ -62,7 +62,7 @@ function asAssignments(values: JsonObject, changes: readonly Found[]): readonly 
   );
 }
 
-/** As it would be typed after `helm upgrade`. */
+/** Formats an assignment as it would be typed after `helm upgrade`. */
 export function asSetting(assignment: Assignment): Setting {
   const { path, value } = assignment;
   const text = typeof value === "object" && value !== null ? "{}" : formatValue(String(value));

@@ -5,7 +5,7 @@ import { within } from "../queue.ts";
 import type { PostgresQueueOptions } from "./postgres.ts";
 
 export type QueueSchemaInfo =
-  /** The tables are created at the first start, if the database user may. */
+  /** The tables are created at the first start, if the database user has the privilege. */
   | { readonly kind: "none"; readonly mayMake: boolean }
   /** `needs`: the major version of BullMQ that the tables require. If it is above ours, a newer BullMQ made them. */
   | { readonly kind: "there"; readonly version: number; readonly needs: number; readonly mayUse: boolean };
@@ -43,7 +43,7 @@ async function readSchema(client: pg.Client): Promise<QueueSchemaInfo> {
   return { kind: "there", version, needs, mayUse: true };
 }
 
-/** A pure function. */
+/** Compares the tables' version with the one that this BullMQ needs. */
 export function fits({ version, needs }: Extract<QueueSchemaInfo, { kind: "there" }>): "yes" | "older" | "newer" {
   if (needs > BULLMQ_MAJOR_VERSION) return "newer";
   return version < LATEST_SCHEMA_VERSION ? "older" : "yes";

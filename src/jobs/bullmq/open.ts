@@ -12,7 +12,7 @@ export interface BullBackend<B extends IQueueBackend, C> {
   readonly consumer: C;
   /** The prefix of every name in the backend. */
   readonly prefix: string;
-  /** The number of hints from which a bulk add pays off. */
+  /** A bulk add is faster from this many hints on. */
   readonly bulkFrom: number;
   /** Throws if the backend would accept nothing now. */
   check(): Promise<void>;
@@ -28,14 +28,14 @@ const lockMs = 30_000;
 /** BullMQ keeps a stream of events, which nobody reads here. */
 const maxEvents = 100;
 
-type Lanes<T> = Readonly<Record<JobPool, T>>;
+type PerPool<T> = Readonly<Record<JobPool, T>>;
 
 export async function openBullMq<B extends IQueueBackend, C>(
   backend: BullBackend<B, C>,
-  needs: QueueDeps,
+  deps: QueueDeps,
 ): Promise<Queue> {
-  const queues = forEach((lane) => createQueue(backend, lane, needs));
-  const workers = forEach((lane) => createWorker(backend, lane, needs));
+  const queues = perPool((lane) => createQueue(backend, lane, deps));
+  const workers = perPool((lane) => createWorker(backend, lane, deps));
   const check = (): Promise<void> => within(addWithinMs, "asking the queue", backend.check());
   const close = async (): Promise<void> => {
     // BullMQ would wait forever to close a connection that is reconnecting.
@@ -51,7 +51,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
     await backend.end();
   };
   try {
-    const ready = [...Object.values(queues), ...Object.values(workers)].map((one) => one.waitUntilReady());
+    const ready = [...Object.values(queues), ...Object.values(workers)].map((client) => client.waitUntilReady());
     await within(openWithinMs, "opening the queue", Promise.all(ready));
   } catch (error) {
     await close();
@@ -60,9 +60,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
   for (const [lane, worker] of Object.entries(workers))
     worker
       .run()
-      .catch((error: unknown) =>
-        needs.log.warn("a worker of the queue has ended", { lane, says: errorMessage(error) }),
-      );
+      .catch((error: unknown) => deps.log.warn("a worker of the queue has ended", { lane, says: errorMessage(error) }));
   return {
     add: (lane, hints, now) =>
       within(
@@ -70,7 +68,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
         "adding to the queue",
         addTo(
           queues[lane],
-          hints.map((hint) => bulk(hint, now)),
+          hints.map((hint) => toBullJob(hint, now)),
           backend.bulkFrom,
         ),
       ),
@@ -79,19 +77,19 @@ export async function openBullMq<B extends IQueueBackend, C>(
   };
 }
 
-function forEach<T>(make: (lane: JobPool) => T): Lanes<T> {
+function perPool<T>(make: (lane: JobPool) => T): PerPool<T> {
   return Object.fromEntries(jobPools.map((lane) => [lane, make(lane)])) as Record<JobPool, T>;
 }
 
-type Adding = Pick<BullQueue<Hint>, "add" | "addBulk" | "close" | "waitUntilReady">;
+type Producer = Pick<BullQueue<Hint>, "add" | "addBulk" | "close" | "waitUntilReady">;
 
-async function addTo(queue: Adding, jobs: ReturnType<typeof bulk>[], bulkFrom: number): Promise<void> {
+async function addTo(queue: Producer, jobs: ReturnType<typeof toBullJob>[], bulkFrom: number): Promise<void> {
   if (jobs.length >= bulkFrom) await queue.addBulk(jobs);
   else await Promise.all(jobs.map(({ name, data, opts }) => queue.add(name, data, opts)));
 }
 
 /** A handled hint is removed entirely. A later due time makes a new hint, since the earlier one may be running. */
-function bulk(hint: Hint, now: number) {
+function toBullJob(hint: Hint, now: number) {
   return {
     name: "look",
     data: hint,
@@ -109,7 +107,7 @@ function createQueue<B extends IQueueBackend, C>(
   { classes, producer, prefix }: BullBackend<B, C>,
   lane: JobPool,
   { log }: QueueDeps,
-): Adding {
+): Producer {
   const streams = { events: { maxLen: maxEvents } };
   const queue = new classes.Queue<Hint>(queueName(lane), { connection: producer, prefix, streams });
   queue.on("error", (error: Error) => log.debug("the queue of jobs had trouble", { lane, says: error.message }));

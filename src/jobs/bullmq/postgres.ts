@@ -10,7 +10,7 @@ const schema = "bullmq";
 /** A bulk add uses temporary tables, which cost as much as a dozen single adds. */
 const bulkFrom = 10;
 /** Connections shared for queries. Each worker also listens on one of its own. */
-const working = 6;
+const queryConnections = 6;
 
 export interface PostgresQueueOptions {
   /** How the database is reached; BullMQ's share of connections and its schema are added here. */
@@ -19,36 +19,36 @@ export interface PostgresQueueOptions {
   readonly where: string;
 }
 
-export function postgresQueue({ pool: how, where }: PostgresQueueOptions): QueueSource {
+export function postgresQueue({ pool: config, where }: PostgresQueueOptions): QueueSource {
   return {
     what: `PostgreSQL at ${where}`,
-    async open(needs) {
+    async open(deps) {
       const pool = new pg.Pool({
-        ...how,
-        max: jobPools.length + working,
+        ...config,
+        max: jobPools.length + queryConnections,
         keepAlive: true,
         // This is not set by `options` while connecting, because PgBouncer does not pass those on.
         onConnect: async (client) => {
-          await how.onConnect?.(client);
+          await config.onConnect?.(client);
           await client.query(`SET search_path = ${schema}`);
         },
       });
       pool.on("connect", (client) => client.on("error", () => undefined));
-      pool.on("error", (error) => needs.log.debug("a connection of the queue ended", { says: error.message }));
+      pool.on("error", (error) => deps.log.debug("a connection of the queue ended", { says: error.message }));
       try {
         await migrate(pool);
         const classes = withBackend(createPostgresBackend);
         return await openBullMq(
           {
             classes,
-            producer: asBullMqs(pool),
-            consumer: asBullMqs(pool),
+            producer: asBullPool(pool),
+            consumer: asBullPool(pool),
             prefix: "",
             bulkFrom,
             check: async () => void (await pool.query("SELECT 1 FROM migration LIMIT 1")),
             end: () => endPool(pool),
           },
-          needs,
+          deps,
         );
       } catch (error) {
         await endPool(pool);
@@ -59,7 +59,7 @@ export function postgresQueue({ pool: how, where }: PostgresQueueOptions): Queue
 }
 
 /** BullMQ accepts any pg pool, but the two type declarations of `on` are incompatible. */
-function asBullMqs(pool: pg.Pool): PgPool {
+function asBullPool(pool: pg.Pool): PgPool {
   return pool as unknown as PgPool;
 }
 

@@ -9,7 +9,7 @@ import type { RedisAddress } from "./redis-address.ts";
 
 export interface RedisQueueOptions {
   readonly address: RedisAddress;
-  /** Before every key, so that several bots may share a Redis. */
+  /** The prefix of every key, so that several bots can share a Redis. */
   readonly prefix: string;
 }
 
@@ -24,38 +24,38 @@ const fetching = { maxRetriesPerRequest: null } as const;
 export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource {
   return {
     what: `Redis at ${address.where}`,
-    async open(needs) {
-      const made: RedisClient[] = [];
+    async open(deps) {
+      const clients: RedisClient[] = [];
       let lastError = "";
       const evicts = (policy: string): void => {
         if (lastError === policy) return;
         lastError = policy;
-        needs.log.warn("Redis evicts keys when it is full: jobs may start late, none is lost", {
+        deps.log.warn("Redis evicts keys when it is full: jobs may start late, none is lost", {
           where: address.where,
           policy,
           fix: "set maxmemory-policy noeviction there",
         });
       };
       const end = async (): Promise<void> => {
-        for (const client of made) client.disconnect();
+        for (const client of clients) client.disconnect();
       };
       try {
-        const onError = (error: Error): void => needs.log.debug("Redis had trouble", { says: error.message });
+        const onError = (error: Error): void => deps.log.debug("Redis had trouble", { says: error.message });
         const listeners = { onError, evicts };
-        const producer = await connected(trackWithCopies(made, redisClient(address, adding), listeners));
-        const consumer = await connected(trackWithCopies(made, redisClient(address, fetching), listeners));
+        const producer = await connect(trackWithCopies(clients, redisClient(address, adding), listeners));
+        const consumer = await connect(trackWithCopies(clients, redisClient(address, fetching), listeners));
         const classes = withBackend(createRedisBackend);
-        // BullMQ's scripts touch several keys at once: in a cluster they must lie together.
-        const before = address.kind === "cluster" ? `{${prefix}}` : prefix;
+        // BullMQ's scripts touch several keys at once, so in a cluster they must share a hash slot.
+        const keyPrefix = address.kind === "cluster" ? `{${prefix}}` : prefix;
         const check = async (): Promise<void> => {
           try {
-            await producer.set(`${before}:alive`, "1", "PX", 60_000);
+            await producer.set(`${keyPrefix}:alive`, "1", "PX", 60_000);
           } catch (error) {
-            if (isCommandTimeout(error)) forceReconnect(made);
+            if (isCommandTimeout(error)) forceReconnect(clients);
             throw error;
           }
         };
-        return await openBullMq({ classes, producer, consumer, prefix: before, bulkFrom: 2, check, end }, needs);
+        return await openBullMq({ classes, producer, consumer, prefix: keyPrefix, bulkFrom: 2, check, end }, deps);
       } catch (error) {
         await end();
         throw withoutCommand(error);
@@ -69,12 +69,12 @@ export type RedisClient = Redis | Cluster;
 /** The client is not connected yet. */
 export function redisClient(
   address: RedisAddress,
-  how: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,
+  overrides: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,
 ): RedisClient {
   const { kind, nodes, master, db, login, sentinelLogin, tls } = address;
   const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
   const common: RedisOptions = {
-    ...how,
+    ...overrides,
     ...loginOptions(login),
     ...(tls === null ? {} : { tls }),
     db,
@@ -86,7 +86,7 @@ export function redisClient(
     reconnectOnError: (error) => (error.message.startsWith("READONLY") ? 2 : false),
   };
   if (kind === "cluster") {
-    const { enableOfflineQueue = true } = how;
+    const { enableOfflineQueue = true } = overrides;
     const options: ClusterOptions = {
       lazyConnect: true,
       enableOfflineQueue,
@@ -123,20 +123,20 @@ interface Listeners {
 }
 
 /** Also tracks the copies that BullMQ makes for fetching, so that all can be closed whatever BullMQ waits for. */
-function trackWithCopies(made: RedisClient[], client: RedisClient, listeners: Listeners): RedisClient {
-  note(made, client, listeners);
+function trackWithCopies(clients: RedisClient[], client: RedisClient, listeners: Listeners): RedisClient {
+  track(clients, client, listeners);
   if (client instanceof Redis) {
     const copy = client.duplicate.bind(client);
-    client.duplicate = (over) => note(made, copy(over), listeners);
+    client.duplicate = (over) => track(clients, copy(over), listeners);
   } else {
     const copy = client.duplicate.bind(client);
-    client.duplicate = (...args: Parameters<Cluster["duplicate"]>) => note(made, copy(...args), listeners);
+    client.duplicate = (...args: Parameters<Cluster["duplicate"]>) => track(clients, copy(...args), listeners);
   }
   return client;
 }
 
-function note<C extends RedisClient>(made: RedisClient[], client: C, { onError, evicts }: Listeners): C {
-  made.push(client);
+function track<C extends RedisClient>(clients: RedisClient[], client: C, { onError, evicts }: Listeners): C {
+  clients.push(client);
   client.on("error", onError);
   reportEviction(client, evicts);
   return client;
@@ -148,7 +148,7 @@ export function withoutCommand(error: unknown): Error {
 }
 
 /** Connects, or throws the error of the first attempt. */
-async function connected<C extends RedisClient>(client: C): Promise<C> {
+async function connect<C extends RedisClient>(client: C): Promise<C> {
   let last: Error | null = null;
   const note = (error: Error): void => {
     last = error;
@@ -164,30 +164,30 @@ async function connected<C extends RedisClient>(client: C): Promise<C> {
   return client;
 }
 
-interface Informed {
+interface InfoClient {
   info(): Promise<string>;
 }
 
 const policyLine = /^maxmemory_policy:(.*)$/m;
-const keeping = "noeviction";
+const noEviction = "noeviction";
 
 /**
  * Reports a Redis eviction policy to the bot's log. BullMQ would print it to stderr for each connection. BullMQ still
  * gets the rest of INFO, which it needs for the version. `report` is called each time an evicting policy is read.
  */
-export function reportEviction(client: Informed, report: (policy: string) => void): void {
+export function reportEviction(client: InfoClient, report: (policy: string) => void): void {
   const info = client.info.bind(client);
   const quiet = async (): Promise<string> => {
-    const said = await info();
-    const policy = policyLine.exec(said)?.[1]?.trim() ?? keeping;
-    if (policy === keeping) return said;
+    const text = await info();
+    const policy = policyLine.exec(text)?.[1]?.trim() ?? noEviction;
+    if (policy === noEviction) return text;
     report(policy);
-    return said.replace(policyLine, `maxmemory_policy:${keeping}`);
+    return text.replace(policyLine, `maxmemory_policy:${noEviction}`);
   };
   // ioredis asks with a callback while it connects.
-  const asked = (...args: readonly unknown[]): unknown =>
+  const wrapped = (...args: readonly unknown[]): unknown =>
     args.length === 0 ? quiet() : Reflect.apply(info, client, args);
-  Object.assign(client, { info: asked });
+  Object.assign(client, { info: wrapped });
 }
 
 /**

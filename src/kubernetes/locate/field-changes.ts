@@ -17,10 +17,10 @@ function fieldsBetween(
   path: readonly FieldStep[],
 ): readonly WantedField[] {
   if (canonicalJson(before ?? null) === canonicalJson(after ?? null)) return [];
-  const both = [before, after].filter((one) => one !== undefined && one !== null);
+  const both = [before, after].filter((side) => side !== undefined && side !== null);
   const isMaps = isOptionalMap(path.at(-1)) || (both.length === 2 && !isEmptyCollection(after));
   if (isMaps && both.every(isJsonObject))
-    return [...new Set([before, after].flatMap((one) => Object.keys(mapAt(one))))].flatMap((key) =>
+    return [...new Set([before, after].flatMap((side) => Object.keys(mapAt(side))))].flatMap((key) =>
       fieldsBetween(at(before, key), at(after, key), [...path, key]),
     );
   const steps = both.every(Array.isArray) ? itemSteps(listAt(before), listAt(after), path.at(-1)) : null;
@@ -35,14 +35,14 @@ function itemSteps(before: readonly Json[], after: readonly Json[], key?: FieldS
   const [old, now] = [before, after].map((list) => (list.length === 0 ? [] : itemNames(list)));
   if (!old || !now) return before.length === after.length && !old && !now ? [...before.keys()] : null;
   const kept = old.filter((name) => now.includes(name));
-  // A new item goes to the end. That is no good where an item depends on those before it.
+  // A new item is appended, which is wrong if an item depends on those before it.
   const isOrdered = key === "initContainers" || after.some((item) => textAt(item, "value").includes("$("));
   const order = isOrdered ? now : now.filter((name) => old.includes(name));
   if (kept.some((name, index) => order[index] !== name)) return null;
   return [...new Set([...old, ...now])].map((name) => ({ name }));
 }
 
-/** The same change, as it applies to what the owner renders. That may lack what the cluster has, or have more. */
+/** Translates the change to the object that the owner renders, which may have fewer or more fields than the cluster's. */
 export function fieldsFor(rendered: KubeObject, fields: readonly WantedField[]): readonly WantedField[] {
   const found: WantedField[] = [];
   let wanted = rendered;
@@ -56,8 +56,8 @@ export function fieldsFor(rendered: KubeObject, fields: readonly WantedField[]):
     canonicalJson(inner.path.slice(0, outer.path.length)) === canonicalJson(outer.path);
   // A later field may complete an item that an earlier one adds.
   return found
-    .filter((one, index) => !found.slice(0, index).some((earlier) => isWithin(one, earlier)))
-    .map((one) => (pathToWrite(wanted, one.path) === null ? one : { ...one, value: valueIn(wanted, one) }));
+    .filter((field, index) => !found.slice(0, index).some((earlier) => isWithin(field, earlier)))
+    .map((field) => (pathToWrite(wanted, field.path) === null ? field : { ...field, value: valueIn(wanted, field) }));
 }
 
 /** A missing variable is added for its value. null if another item on the way is missing, such as the container. */

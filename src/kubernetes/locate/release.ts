@@ -17,9 +17,9 @@ import { checkRender, doesMore, type Failed, misses } from "./prove.ts";
 import { valuesCandidates } from "./values.ts";
 
 interface ReleaseSearch extends Target {
-  /** The chart's. */
+  /** The chart's default values. */
   readonly defaults: JsonObject;
-  /** The user's. */
+  /** The user's values. */
   readonly values: JsonObject;
   /** The texts of the chart's templates. */
   readonly templates: readonly string[];
@@ -27,7 +27,7 @@ interface ReleaseSearch extends Target {
   readonly objects: readonly KubeObject[];
   /** Other fields and objects may follow the values. The caller must show and check them. */
   readonly mayChangeMore?: boolean;
-  /** With these changes of the user's values, in order. */
+  /** Renders the release with these changes to the user's values, applied in order. */
   render(changes: readonly Assignment[]): Promise<readonly KubeObject[] | Refusal>;
 }
 
@@ -51,7 +51,7 @@ export async function locateValues(given: ReleaseSearch): Promise<LocatedValues 
   for (const [index, field] of search.fields.entries()) {
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
-    const due = search.fields.filter((one, other) => other <= index || hasValue(workload, one));
+    const due = search.fields.filter((other, i) => i <= index || hasValue(workload, other));
     const proof: Proved | Refusal = await changeField(search, toGoal(field, workload), due, last?.changes ?? []);
     if (isRefusal(proof)) return proof;
     last = proof;

@@ -22,7 +22,7 @@ export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Back
   }
 }
 
-/** Each line but the checksum. */
+/** Yields each parsed line except the checksum. */
 async function* readValues(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Json, null> {
   const hash = createHash("sha256");
   let isWhole = false;
@@ -60,7 +60,7 @@ function parseSchema(first: JsonObject): Schema {
   return schemaAfter(names);
 }
 
-/** It is printed, so it keeps only the characters of a version. */
+/** The version is printed, so other characters are removed. */
 const parseProgram = (first: JsonObject): string =>
   textAt(first, "program")
     .replace(/[^\w.+-]/g, "")

@@ -55,7 +55,7 @@ function insertInto({ name, columns }: TableShape): string {
   return `INSERT INTO ${name} (${columnList(columns)}) VALUES (${columns.map(() => "?").join(", ")})`;
 }
 
-/** A second name takes no space. Some network shares have no hard links. */
+/** Prefers a hard link, which takes no space. Some network shares have no hard links. */
 function keepAs(file: string, aside: string): void {
   try {
     linkSync(file, aside);

@@ -1,4 +1,4 @@
-// Says which rows a restore writes: none of a process's state, and the setting `restored` among the rest.
+// Selects the rows that a restore writes: it leaves out process state and adds the setting `restored`.
 import type { Row } from "../worker-messages.ts";
 import type { Backup } from "./format.ts";
 import type { Schema, TableShape } from "./schema.ts";

@@ -8,7 +8,7 @@ const opening = `{"format":"${formatName}",`;
 const gzipMagic = "1f8b";
 /** Enough to hold the header, and some line feeds by chance. */
 const sampleBytes = 4_096;
-/** No row comes near it. */
+/** Far longer than any row. */
 const maxLineLength = 64 * 1024 * 1024;
 
 export const truncated = (): BackupRefused =>

@@ -30,10 +30,10 @@ export async function measure(
   ask: () => Promise<number>,
   local: Pick<LocalClock, "monotonic">,
 ): Promise<Measured | null> {
-  const asked = local.monotonic();
+  const sentAt = local.monotonic();
   const database = await ask();
-  const answered = local.monotonic();
-  return answered - asked > usableMs ? null : { database, at: (asked + answered) / 2 };
+  const answeredAt = local.monotonic();
+  return answeredAt - sentAt > usableMs ? null : { database, at: (sentAt + answeredAt) / 2 };
 }
 
 export function askOn(pool: Pool): () => Promise<number> {
@@ -51,11 +51,11 @@ export function askOn(pool: Pool): () => Promise<number> {
   };
 }
 
-/** Throws when the database's time cannot be had within three tries. */
+/** Throws if the database's time can't be measured in three tries. */
 export async function startClock(ask: () => Promise<number>, local: LocalClock, log: Log): Promise<DatabaseClock> {
-  let known = await first(ask, local);
+  let latest = await measureFirst(ask, local);
   const stopping = new AbortController();
-  const now = (): number => Math.round(known.database + (local.monotonic() - known.at));
+  const now = (): number => Math.round(latest.database + (local.monotonic() - latest.at));
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       await local.wait(everyMs, stopping.signal);
@@ -63,9 +63,9 @@ export async function startClock(ask: () => Promise<number>, local: LocalClock, 
       // Other code reports a database that is down. The last measurement stays in use meanwhile.
       const measured = await measure(ask, local).catch(() => null);
       if (measured === null) continue;
-      const jumpMs = measured.database - (known.database + (measured.at - known.at));
+      const jumpMs = measured.database - (latest.database + (measured.at - latest.at));
       if (Math.abs(jumpMs) > usableMs) log.warn("the database's clock has jumped", { jumpMs: Math.round(jumpMs) });
-      known = measured;
+      latest = measured;
     }
   };
   const running = run();
@@ -80,7 +80,7 @@ export async function startClock(ask: () => Promise<number>, local: LocalClock, 
   };
 }
 
-async function first(ask: () => Promise<number>, local: LocalClock): Promise<Measured> {
+async function measureFirst(ask: () => Promise<number>, local: LocalClock): Promise<Measured> {
   for (let tries = 0; tries < 3; tries += 1) {
     const measured = await measure(ask, local);
     if (measured !== null) return measured;

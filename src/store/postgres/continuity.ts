@@ -8,13 +8,13 @@ import type { Round } from "./round.ts";
 export class Continuity {
   /** The newest head that was seen to be committed. */
   #known: AuditHead | null = null;
-  /** The connection on which that was so. */
+  /** The connection on which that head was seen. */
   #client: PoolClient | null = null;
 
-  /** Throws `StoreUnavailable`, once, where what was committed is gone. */
+  /** Throws `StoreUnavailable`, once, if committed records are gone. */
   async look(client: PoolClient, round: Round): Promise<void> {
     const known = this.#known;
-    if (client !== this.#client && known !== null && !(await holds(round, known))) {
+    if (client !== this.#client && known !== null && !(await containsHead(round, known))) {
       // The caller decides what follows. The next round starts from the log as it is.
       this.#known = null;
       throw new AuditRecordsLost(known, round.head);
@@ -38,7 +38,7 @@ export class AuditRecordsLost extends StoreUnavailable {
   }
 }
 
-async function holds(round: Round, known: AuditHead): Promise<boolean> {
+async function containsHead(round: Round, known: AuditHead): Promise<boolean> {
   const { head } = round;
   if (head.size < known.size) return false;
   if (head.size === known.size) return head.hash === known.hash;

@@ -2,7 +2,7 @@
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 
-/** A write that changed another number of rows than it must: a fault of ours, or somebody else writes into the tables. */
+/** A write changed an unexpected number of rows: either a bug, or somebody else writes to the tables. */
 export class Conflict extends Error {
   override readonly name = "Conflict";
 }
@@ -45,7 +45,7 @@ export function isUnavailable(error: unknown): boolean {
   return unavailableClasses.has(state.slice(0, 2)) || unavailableCodes.has(state);
 }
 
-/** `StoreUnavailable`, or an Error for a fault of ours. Neither names a value or a password. */
+/** Returns `StoreUnavailable`, or a plain Error for a bug. Neither names a value or a password. */
 export function toFault(error: unknown, where: string): Error {
   if (error instanceof StoreUnavailable || error instanceof Conflict) return error;
   const message = errorMessage(error);
@@ -53,7 +53,7 @@ export function toFault(error: unknown, where: string): Error {
   return new StoreUnavailable(`the database ${where} is unavailable: ${errorReason(error, message)}`, { cause: error });
 }
 
-/** By SQLSTATE, or by the system's own code where no server answered. */
+/** Readable reasons by SQLSTATE, or by the system's error code if no server answered. */
 const reasons: Readonly<Record<string, string>> = {
   "28P01": "it rejected the password",
   "25006": "it is read-only now",

@@ -17,7 +17,7 @@ export interface DatabaseInfo extends ServerFacts {
   readonly aheadMs: number;
 }
 
-const asked = command(`SELECT CAST(current_setting('server_version_num') AS INTEGER) AS version,
+const factsQuery = command(`SELECT CAST(current_setting('server_version_num') AS INTEGER) AS version,
   pg_is_in_recovery()::text AS standby, current_setting('default_transaction_read_only') AS readonly,
   current_setting('server_encoding') AS encoding, current_setting('fsync') AS fsync,
   current_setting('synchronous_standby_names') AS standbys, current_setting('max_connections') AS connections,
@@ -30,7 +30,7 @@ export async function inspectDatabase(
   const { local, settings } = options;
   const { row, at, shares } = await withOwnConnection(options, async (client) => {
     const before = local.now();
-    const { rows } = await sendOne(client, asked);
+    const { rows } = await sendOne(client, factsQuery);
     const at = (before + local.now()) / 2;
     return { row: rows[0], at, shares: await withOwnConnection(options, (other) => sharesConnections(client, other)) };
   });

@@ -20,11 +20,13 @@ export function joinWrites(statements: readonly Statement[]): readonly Statement
 /** All parts of a statement see the rows as they were before it, so none may need what an earlier one writes. */
 function canJoin(group: readonly Statement[], { writes, reads = writes }: Statement): boolean {
   if (writes === undefined || reads === undefined || group.length === maxParts) return false;
-  return group.every((one) => one.writes !== undefined && !overlap(one.writes, writes) && !overlap(one.writes, reads));
+  return group.every(
+    (prior) => prior.writes !== undefined && !overlap(prior.writes, writes) && !overlap(prior.writes, reads),
+  );
 }
 
-function overlap(one: string, other: string): boolean {
-  return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
+function overlap(a: string, b: string): boolean {
+  return a === b || a.startsWith(`${b}/`) || b.startsWith(`${a}/`);
 }
 
 /** The statement returns one row if every part changed the rows that it must, and otherwise none. */

@@ -16,7 +16,7 @@ export async function pendingMigrations(options: Options): Promise<readonly Migr
   return pending.map(({ name, statements }) => ({ name, statements: statements.map(tablesIn) }));
 }
 
-/** The names of what was applied. Doing it twice does nothing more. */
+/** Returns the names of the migrations that it applied. Idempotent. */
 export function migrateDatabase(options: Options, now: number): Promise<readonly string[]> {
   return withOwnConnection(options, (client) =>
     migrateOn(client, migrations, now).catch((error: unknown) => {

@@ -12,24 +12,24 @@ const timeouts: readonly Statement[] = [
   command("SET LOCAL statement_timeout = 0"),
   command("SET LOCAL idle_in_transaction_session_timeout = '60s'"),
 ];
-const take = command(`SELECT pg_advisory_xact_lock(${lockNumber})`);
+const takeLock = command(`SELECT pg_advisory_xact_lock(${lockNumber})`);
 
 /** Holds the lock until the transaction of `client` ends; others that migrate or move wait. */
 export async function beginWithMigrationLock(client: Client): Promise<void> {
-  await send(client, [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), ...timeouts, take]);
+  await send(client, [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), ...timeouts, takeLock]);
 }
 
-/** Names that are still to be applied, in order. Throws when the database was written by a newer version. */
+/** Returns the pending migrations, in order. Throws if the database was written by a newer version. */
 export async function pendingOn(client: Client, list: readonly Migration[]): Promise<readonly Migration[]> {
-  const there = await sendOne(client, command("SELECT to_regclass('migrations')::text AS name"));
-  if (there.rows[0]?.name === null) return list;
+  const table = await sendOne(client, command("SELECT to_regclass('migrations')::text AS name"));
+  if (table.rows[0]?.name === null) return list;
   const { rows } = await sendOne(client, command("SELECT name FROM migrations ORDER BY name"));
   const applied = new Set(rows.map(({ name }) => String(name)));
   checkKnown(applied, list);
   return list.filter(({ name }) => !applied.has(name));
 }
 
-/** The names that this call applied. Doing it twice does nothing more; two at once wait for each other. */
+/** Returns the names of the migrations that it applied. Idempotent; concurrent calls wait for each other. */
 export async function migrateOn(client: Client, list: readonly Migration[], now: number): Promise<readonly string[]> {
   const done: string[] = [];
   for (;;) {

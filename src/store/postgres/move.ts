@@ -23,19 +23,19 @@ export type Moved =
 /** Rows of one statement: PostgreSQL takes at most 65,535 parameters. */
 export const rowsAtOnce = 500;
 
-/** Others that migrate or start on the database wait meanwhile. Throws what the database says; then nothing was kept. */
+/** Other processes that migrate or start meanwhile wait. On a database error, this throws and keeps nothing. */
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
   const { where } = options.settings.address;
   return withOwnConnection(options, async (client) => {
     await migrateOn(client, migrations, move.now);
     await beginWithMigrationLock(client);
-    const moved = await within(client, move, where);
+    const moved = await copyAndVerify(client, move, where);
     await send(client, [command(moved.kind === "moved" ? "COMMIT" : "ROLLBACK")]);
     return moved;
   });
 }
 
-async function within(client: Client, move: Move, where: string): Promise<Moved> {
+async function copyAndVerify(client: Client, move: Move, where: string): Promise<Moved> {
   const used = await firstUsed(client, move.tables);
   if (used !== null) {
     const difference = await firstDifference(client, move.tables);
@@ -53,7 +53,7 @@ async function within(client: Client, move: Move, where: string): Promise<Moved>
   return why === null ? { kind: "moved", rows: counts(move.tables) } : { kind: "refused", why };
 }
 
-/** Rows that a migration puts there by itself: they are replaced. */
+/** Conditions that skip the rows that migrations insert themselves. Those rows are replaced. */
 const seeded: Readonly<Record<string, string>> = {
   audit_head: "size <> 0",
   counters: "value <> 0",
@@ -99,16 +99,16 @@ export function insertion({ name, columns }: Pick<StoredTable, "name" | "columns
 /** The first table whose rows are not the same in both, value by value; null when all are. */
 async function firstDifference(client: Client, tables: readonly StoredTable[]): Promise<string | null> {
   for (const table of tables) {
-    const here = digest(table);
-    for (const row of table.rows()) if (isCopied(table, row)) here.take(row);
-    const there = digest(table);
-    for await (const row of rowsOn(client, table)) if (isCopied(table, row)) there.take(row);
-    if (here.end() !== there.end()) return table.name;
+    const source = digest(table);
+    for (const row of table.rows()) if (isCopied(table, row)) source.take(row);
+    const target = digest(table);
+    for await (const row of rowsOn(client, table)) if (isCopied(table, row)) target.take(row);
+    if (source.end() !== target.end()) return table.name;
   }
   return null;
 }
 
-/** The fingerprint of the key is each store's own: one that an earlier version wrote has none. */
+/** The key's fingerprint is not compared: each store has its own, and one from an earlier version has none. */
 function isCopied({ name }: StoredTable, row: Row): boolean {
   return name !== "settings" || row.name !== "requests-key";
 }

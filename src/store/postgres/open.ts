@@ -32,7 +32,7 @@ export interface ConnectedDatabase {
   head(): Promise<AuditHead | null>;
   /** Whether it holds any request. */
   hasRequests(): Promise<boolean>;
-  /** Whether that was once the newest record of its log. */
+  /** Whether `head` was once the newest record of its log. */
   holds(head: AuditHead): Promise<boolean>;
   /** Migrates and opens. Throws when the keys of `directory` are not those that the database was written with. */
   open(options: OpenOnPostgres): Promise<Store>;
@@ -69,7 +69,7 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
     head: () => storedHeadOn(options),
     hasRequests: () => hasRequestsOn(options),
     holds: (head) => holdsRecord(options, head),
-    open: (how) => openOn(options, { ...how, reads, close }),
+    open: (opening) => openOn(options, { ...opening, reads, close }),
   };
 }
 
@@ -89,20 +89,20 @@ interface Opening extends OpenOnPostgres {
   readonly close: () => Promise<void>;
 }
 
-async function openOn(options: PostgresOptions, { reads, close, ...how }: Opening): Promise<Store> {
+async function openOn(options: PostgresOptions, { reads, close, ...opening }: Opening): Promise<Store> {
   const { settings, local, log } = options;
   const { where } = settings.address;
   const key = await withOwnConnection(options, async (client) => {
-    const done = await migrateOn(client, migrations, how.clock.now()).catch((error: unknown) => {
+    const done = await migrateOn(client, migrations, opening.clock.now()).catch((error: unknown) => {
       throw rightsMissing(error, settings.address) ?? error;
     });
     for (const migration of done) log.info("the database was migrated", { migration });
-    return keyOfStore((statements) => send(client, statements), { ...how, log, isShared: true });
+    return keyOfStore((statements) => send(client, statements), { ...opening, log, isShared: true });
   });
-  const sealer = { key, random: how.random };
+  const sealer = { key, random: opening.random };
   const pool = poolOn(settings, { max: 1, pipeline: true }, log);
   const lookUp = commitLookUpOn({ pool, clock: local, tries: 4, pauseMs: 500 });
-  const wentBack = (loss: AuditLoss): void => how.wentBack?.(loss);
+  const wentBack = (loss: AuditLoss): void => opening.wentBack?.(loss);
   const writer = new WriteQueue({ pool, where, log, lookUp, wentBack });
   const database = databaseOn((statement) => readOn(reads, statement, where), postgres);
   const end = async (): Promise<void> => {
@@ -111,7 +111,7 @@ async function openOn(options: PostgresOptions, { reads, close, ...how }: Openin
   };
   // Space that is freed is overwritten by the server's own vacuum, in its own time.
   const overwrite = async (): Promise<void> => undefined;
-  return storeOn({ writer, database, sealer, exclusive: false, overwrite, close: end }, how);
+  return storeOn({ writer, database, sealer, exclusive: false, overwrite, close: end }, opening);
 }
 
 async function readOn(pool: pg.Pool, statement: Statement, where: string): Promise<StatementResult> {
@@ -127,7 +127,7 @@ async function readOn(pool: pg.Pool, statement: Statement, where: string): Promi
   }
 }
 
-/** The sentence for a user that may not make tables; null for any other error. */
+/** Returns a readable error if the user may not create tables, or null for any other error. */
 export function rightsMissing(error: unknown, address: Pick<Address, "user" | "where">): Error | null {
   const code = typeof error === "object" && error !== null && "code" in error ? error.code : null;
   if (code !== "42501") return null;

@@ -15,11 +15,11 @@ export interface ServerFacts {
   readonly sharesConnections: boolean;
 }
 
-const oldest = 140_000;
+const minVersion = 140_000;
 
-/** Why this server will not do, or null. */
+/** Returns why the bot can't use this server, or null. */
 export function explainRefusal(facts: ServerFacts, { where }: Pick<Address, "where">): string | null {
-  if (facts.version < oldest) {
+  if (facts.version < minVersion) {
     const version = `${Math.floor(facts.version / 10_000)}.${facts.version % 10_000}`;
     return `The database ${where} is PostgreSQL ${version}, but the bot needs 14 or newer: upgrade it.`;
   }
@@ -36,7 +36,7 @@ export function explainRefusal(facts: ServerFacts, { where }: Pick<Address, "whe
 /** Turns a connection error into a readable one. */
 export function cannotConnect(error: unknown, address: Address, name: string): StoreUnavailable {
   const message = errorMessage(error);
-  return new StoreUnavailable(sentence(error, message, { address, name }), { cause: withoutSecrets(error) });
+  return new StoreUnavailable(explainError(error, message, { address, name }), { cause: withoutSecrets(error) });
 }
 
 interface Named {
@@ -44,7 +44,7 @@ interface Named {
   readonly name: string;
 }
 
-function sentence(error: unknown, message: string, { address, name }: Named): string {
+function explainError(error: unknown, message: string, { address, name }: Named): string {
   const { where, user, database } = address;
   const state = sqlState(error);
   if (state === "28P01" || /SASL|SCRAM/.test(message))
@@ -72,7 +72,7 @@ function isCertificate(error: unknown): boolean {
   return /CERT|SIGNATURE|ISSUER|ERR_SSL|ERR_TLS/.test(errorCode(error) ?? "");
 }
 
-/** Only what is known to be harmless: an error of a driver may carry its whole configuration. */
+/** Keeps only the message, since a driver's error may carry its whole configuration. */
 function withoutSecrets(error: unknown): Error {
   return new Error(error instanceof Error ? error.message : "an error of the connection");
 }

@@ -38,12 +38,12 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
   });
 }
 
-/** Only the bot's own: the database may hold others. A damaged store may lack some. */
+/** Lists only the bot's own tables, since the database may hold others. A damaged store may lack some. */
 async function existingTables(client: Client, where: string): Promise<readonly string[]> {
   const known = migrations.map(({ name }) => name);
   const names = ["migrations", ...schemaAfter(known).tables.map(({ name }) => name)];
-  const asked = names.map((name) => ({ sql: "SELECT to_regclass(?)::text AS name", params: [name] }));
-  const found = await send(client, asked);
+  const query = names.map((name) => ({ sql: "SELECT to_regclass(?)::text AS name", params: [name] }));
+  const found = await send(client, query);
   const existing = names.filter((_, index) => typeof found[index]?.rows[0]?.name === "string");
   if (existing.length === 0) return existing;
   const applied = existing.includes("migrations") ? await sendOne(client, command("SELECT * FROM migrations")) : null;
@@ -68,8 +68,8 @@ async function requireNoBot(client: Client, where: string): Promise<void> {
 /** A user who may not create schemas gets copies next to the new tables. */
 async function setAside(client: Client, tables: readonly string[], now: number): Promise<string> {
   const name = `replaced_${new Date(now).toISOString().replace(/\D/g, "")}`;
-  const asked = command("SELECT has_database_privilege(current_database(), 'CREATE')::text AS may");
-  if ((await sendOne(client, asked)).rows[0]?.may === "true") {
+  const query = command("SELECT has_database_privilege(current_database(), 'CREATE')::text AS may");
+  if ((await sendOne(client, query)).rows[0]?.may === "true") {
     const moves = tables.map((table) => `ALTER TABLE ${table} SET SCHEMA ${name}`);
     await send(client, [`CREATE SCHEMA ${name}`, ...moves].map(command));
     return `the schema ${name}`;

@@ -88,7 +88,7 @@ export class Round {
     return this.#isLost;
   }
 
-  /** Why it was lost, where it was not the connection. */
+  /** Why the round was lost, unless the connection was the cause. */
   get why(): Error | null {
     return this.#why;
   }
@@ -133,12 +133,12 @@ export class Round {
     });
   }
 
-  /** Throws `StoreUnavailable`, or an Error for a fault of ours. */
+  /** Throws `StoreUnavailable`, or a plain Error for a bug. */
   async send(statements: readonly Statement[]): Promise<readonly StatementResult[]> {
     if (this.#isLost) throw new StoreUnavailable("what came before it in the same transaction could not be written");
     const pending = this.#pending;
     this.#pending = [];
-    // One after the other on the wire, without waiting in between.
+    // Both are pipelined: the second is sent without waiting for the first.
     const [before, mine] = await Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]);
     if (before.status === "rejected") {
       this.#isLost = true;

@@ -9,17 +9,17 @@ const maxNamed = 300;
 const prepared = new Map<string, { readonly text: string; readonly name?: string }>();
 
 /** Control statements have nothing to plan. */
-const steering = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE)\b/;
+const controlStatement = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE)\b/;
 
 function toPrepared(sql: string): { readonly text: string; readonly name?: string } {
-  if (steering.test(sql)) return { text: sql };
-  const known = prepared.get(sql);
-  if (known !== undefined) return known;
+  if (controlStatement.test(sql)) return { text: sql };
+  const cached = prepared.get(sql);
+  if (cached !== undefined) return cached;
   const text = sql.includes("?") ? numberPlaceholders(sql) : sql;
   if (prepared.size >= maxNamed) return { text };
-  const made = { text, name: `cs${prepared.size}` };
-  prepared.set(sql, made);
-  return made;
+  const entry = { text, name: `cs${prepared.size}` };
+  prepared.set(sql, entry);
+  return entry;
 }
 
 /**
@@ -29,12 +29,12 @@ function toPrepared(sql: string): { readonly text: string; readonly name?: strin
 export async function send(client: Client, statements: readonly Statement[]): Promise<readonly StatementResult[]> {
   corkForTick(client);
   const settled = await Promise.allSettled(statements.map((statement) => sendOne(client, statement)));
-  return settled.map((one, index) => {
-    if (one.status === "rejected") throw one.reason;
+  return settled.map((result, index) => {
+    if (result.status === "rejected") throw result.reason;
     const { mustChange, sql } = statements[index] ?? {};
-    if (mustChange !== undefined && one.value.changes !== mustChange)
-      throw new Conflict(`${one.value.changes} rows changed instead of ${mustChange}: ${sql}`);
-    return one.value;
+    if (mustChange !== undefined && result.value.changes !== mustChange)
+      throw new Conflict(`${result.value.changes} rows changed instead of ${mustChange}: ${sql}`);
+    return result.value;
   });
 }
 

@@ -8,15 +8,15 @@ const whichProcess = "SELECT pg_backend_pid() AS pid";
 
 /** Whether a pooler assigns server connections per transaction, which would lose session settings. */
 export async function sharesConnections(
-  one: Pick<ClientBase, "query">,
-  other: Pick<ClientBase, "query">,
+  client1: Pick<ClientBase, "query">,
+  client2: Pick<ClientBase, "query">,
 ): Promise<boolean> {
   const pidOf = async (client: Pick<ClientBase, "query">) =>
     (await client.query<{ pid: unknown }>(whichProcess)).rows[0]?.pid;
-  const first = await pidOf(one);
+  const first = await pidOf(client1);
   for (let round = 0; round < rounds; round += 1)
     // A real session has its own server process, and keeps it.
-    if ((await pidOf(other)) === first || (await pidOf(one)) !== first) return true;
+    if ((await pidOf(client2)) === first || (await pidOf(client1)) !== first) return true;
   return false;
 }
 

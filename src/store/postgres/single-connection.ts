@@ -49,8 +49,8 @@ export async function withOwnConnection<T>(
 }
 
 /** Does not wait for an unanswered close: the sockets end with the process. */
-export async function closeWithTimeout(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
+export async function closeWithTimeout(conn: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
   const stop = new AbortController();
-  const end = what.end().catch(() => undefined);
+  const end = conn.end().catch(() => undefined);
   await Promise.race([end.finally(() => stop.abort()), clock.wait(closeTimeoutMs, stop.signal)]);
 }

@@ -49,7 +49,7 @@ export class UnitOfWork implements Transaction {
     return last;
   }
 
-  /** The round holds the head's row: nobody else moves it. */
+  /** The round has locked the head's row, so nobody else can move it. */
   async readHead(): Promise<AuditHead> {
     return this.#head;
   }
@@ -59,7 +59,7 @@ export class UnitOfWork implements Transaction {
   }
 
   /**
-   * Sends the buffered writes, or hands them to the round if it has asked nothing. Only the commit remains.
+   * Sends the buffered writes, or hands them to the round if this unit has run no query. Only the commit remains.
    * The last work of a round writes the log's head with them, which saves the round a statement and a round trip.
    */
   async finish({ isLast }: { readonly isLast: boolean }): Promise<void> {

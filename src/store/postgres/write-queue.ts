@@ -23,7 +23,7 @@ export interface WriteQueueOptions {
 }
 
 /** The limit for one commit, because the other replicas wait meanwhile. */
-const maxWorks = 200;
+const maxUnits = 200;
 
 interface Waiting {
   /** Does the work, and returns a function to call once it is durable. */
@@ -75,11 +75,11 @@ export class WriteQueue implements Writes {
   /** Never rejects. */
   async #run(): Promise<void> {
     await Promise.resolve();
-    while (this.#waiting.length > 0) await this.#oneRound();
+    while (this.#waiting.length > 0) await this.#runRound();
     this.#running = null;
   }
 
-  async #oneRound(): Promise<void> {
+  async #runRound(): Promise<void> {
     const { pool, where, log } = this.#options;
     let client: PoolClient | null = null;
     let round: Round;
@@ -111,11 +111,11 @@ export class WriteQueue implements Writes {
 
   async #work(round: Round): Promise<readonly Done[]> {
     const done: Done[] = [];
-    for (let count = 0; count < maxWorks && !round.isLost && !round.isGivenUp; count += 1) {
+    for (let count = 0; count < maxUnits && !round.isLost && !round.isGivenUp; count += 1) {
       const next = this.#waiting.shift();
       if (next === undefined) break;
       const work = new UnitOfWork(round, () =>
-        this.#waiting.slice(0, maxWorks).flatMap(({ request }) => request ?? []),
+        this.#waiting.slice(0, maxUnits).flatMap(({ request }) => request ?? []),
       );
       try {
         const settle = await next.run(work);

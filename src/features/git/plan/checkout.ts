@@ -20,7 +20,7 @@ import { withTrees } from "./trees.ts";
 export interface Checkout {
   readonly branch: Branch;
   readonly trees: RenderJob["trees"];
-  /** null if it does not follow the branch. */
+  /** The parent app, or null if it does not follow the branch. */
   readonly parent: App | null;
   /** All apps that follow the branch. */
   readonly apps: readonly App[];
@@ -43,11 +43,11 @@ export async function withCheckout<T>(
   if (isRefusal(branch)) return branch;
   const followers = await readFollowers(input.clusters, branch);
   if (isRefusal(followers)) return followers;
-  const follows = (one: App) =>
-    followedBy(one, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
+  const follows = (other: App) =>
+    followedBy(other, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
   const parent = input.parent !== null && follows(input.parent) ? input.parent : null;
   const own = parent === null ? [app] : [app, parent];
-  const others = followers.filter(({ ref }) => !own.some((one) => fullName(one.ref) === fullName(ref)));
+  const others = followers.filter(({ ref }) => !own.some((other) => fullName(other.ref) === fullName(ref)));
   const { cluster, namespace, name, kind } = input.edits.object;
   const places = branch.repository.settings.places.filter(
     (place) => place.workload === `${cluster}:${namespace}/${name}`,
@@ -71,7 +71,7 @@ export async function withCheckout<T>(
   });
 }
 
-/** They tell the search whether the parent's files may hold newer values. A rollback may have no edits yet. */
+/** These fields tell the search whether the parent's files may hold newer values. A rollback may have no edits yet. */
 function fieldsToRead({ edits, live }: OwnerInput & Deployed): readonly WantedField[] {
   if (edits.fields.length > 0) return edits.fields.map(({ path, after }) => ({ path, value: after }));
   return containerEntries(valueAt(live.object, podSpecPath), "app-first").map(({ list, container }) => ({

@@ -26,7 +26,7 @@ import { equivalentCommands } from "./same-as.ts";
 export interface PlannedCommit {
   readonly change: CommitChange;
   readonly mergeWithinMs: number;
-  /** Those that its objects don't show, such as the risks of the bot's own syncs. */
+  /** The risks that the commit's objects don't show, such as those of the bot's own syncs. */
   readonly risks: readonly RiskFact[];
 }
 
@@ -45,13 +45,13 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
     );
   const asked = digestOf(edits.map(({ path, after }) => [path, after ?? null]));
   const approved = findCommit(commandContext.approved ?? []);
-  // By now "the previous revision" may be the one that was to be left.
+  // By now "the previous revision" may be the one that the request rolls back from.
   if (decided.draft.restores !== undefined && asked !== (approved?.asked ?? asked))
     return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
   const located = await git.search.locate(edits.map(({ path, after }) => ({ path, value: after })));
   if (isRefusal(located)) return located;
-  const renders = located.renders.flatMap((one) =>
-    git.apps.filter((app) => app === one.app).map((app) => ({ ...one, app })),
+  const renders = located.renders.flatMap((render) =>
+    git.apps.filter((app) => app === render.app).map((app) => ({ ...render, app })),
   );
   const { branch, trees, parent, isAtPlace } = git;
   const wanted = { ...input, direct, parent, startsFromGit: fromGit };
@@ -72,7 +72,7 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   };
 }
 
-/** Git's replicas, where the cluster has neither these nor the new ones. The policy then hears both changes. */
+/** Returns Git's replica count if the cluster has neither it nor the new one. The policy is then asked about both changes. */
 function findThirdCount(edits: readonly Edit[], { object }: Live): number | undefined {
   const { before, after } = edits.find(({ path }) => startsWith(path, replicasPath)) ?? {};
   const inCluster = valueAt(object, replicasPath) ?? 1;
@@ -86,7 +86,7 @@ async function ownSyncs(
 ): Promise<readonly PreviewedChange[] | Refusal> {
   const clusters = clustersAs(deps.clusters, commandContext.person, "sync");
   const syncs: PreviewedChange[] = [];
-  for (const { app } of renders.filter((one) => isSyncedByBot(one.app))) {
+  for (const { app } of renders.filter((render) => isSyncedByBot(render.app))) {
     const cluster = requireCluster(clusters, app.ref.cluster);
     const sync = isRefusal(cluster) ? cluster : await ownSync(cluster, app, deps.clock.now());
     if (isRefusal(sync)) return sync;

@@ -1,4 +1,4 @@
-// Decides a rollback that commits what already runs also as the verbs that set such values, unless Git once had them.
+// If a rollback commits running values that Git never had, also asks the policy about the verbs that set such values.
 // Anybody with rights in the cluster can make the running revision by hand, and the rules for `rollback` are often lighter.
 
 import { commandsFor } from "../../../changes/implied-verbs.ts";
@@ -19,7 +19,7 @@ type Input = OwnerInput & Deployed & { readonly decided: DryRunDraft };
 
 const sideEffect = "The commit gives Git values that it is not known to have had";
 
-/** Each costs a checkout and a render. */
+/** Each commit costs a checkout and a render. */
 const maxCommits = 5;
 
 export async function commandsForNewValues(
@@ -31,13 +31,13 @@ export async function commandsForNewValues(
   const intent = edits.every(isImage) ? "set image" : "apply";
   return objects.flatMap((change) => {
     const places = placesOfChange(change, input.clusters.get(change.object.cluster)?.info.environment ?? "");
-    return commandsFor(change, intent, []).map((one) => ({ ...one, places, typed: one.verb, sideEffect }));
+    return commandsFor(change, intent, []).map((command) => ({ ...command, places, typed: command.verb, sideEffect }));
   });
 }
 
 const isImage = ({ path }: Edit): boolean => path.at(-1) === "image" && path.length === podSpecPath.length + 3;
 
-const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((one) => "sideEffect" in one);
+const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((command) => "sideEffect" in command);
 
 export const formatNewValues = (change: CommitChange): readonly string[] =>
   hasNewValues(change) ? [`${sideEffect}. They may have been set by hand.`] : [];
@@ -63,10 +63,10 @@ async function isNewToGit(input: Input, git: Checkout, edits: readonly Edit[]): 
 function deployedCommits({ app: { object }, index }: Deployed["source"]): readonly string[] {
   const revisions = [
     ...syncedRevisions(object)
-      .map((one) => one.split(",")[index] ?? "")
+      .map((text) => text.split(",")[index] ?? "")
       .toReversed(),
     textAt(object, "status", "lastAppliedRevision"),
-    ...listAt(object, "status", "history").map((one) => textAt(one, "metadata", "revision")),
+    ...listAt(object, "status", "history").map((entry) => textAt(entry, "metadata", "revision")),
   ];
-  return [...new Set(revisions.flatMap((one) => /\b[0-9a-f]{40}(?:[0-9a-f]{24})?$/.exec(one)?.[0] ?? []))];
+  return [...new Set(revisions.flatMap((text) => /\b[0-9a-f]{40}(?:[0-9a-f]{24})?$/.exec(text)?.[0] ?? []))];
 }

@@ -22,17 +22,17 @@ import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "
 type Input = OwnerInput & Deployed;
 type Routed = DryRunDraft | Refusal | null;
 
-export async function routeViaGit(deps: Deps, asked: OwnerInput): Promise<Routed> {
-  const { direct, commandContext } = asked;
-  const deployed = mayCommit(asked) ? await findApp(deps, asked) : null;
+export async function routeViaGit(deps: Deps, given: OwnerInput): Promise<Routed> {
+  const { direct, commandContext } = given;
+  const deployed = mayCommit(given) ? await findApp(deps, given) : null;
   if (deployed === null || isRefusal(deployed)) return deployed;
-  const input = { ...asked, ...deployed };
+  const input = { ...given, ...deployed };
   const { app, source } = deployed;
   if (commandContext.suspendedAhead?.includes(fullName(app.ref))) return null;
-  if (app.isSuspended && !mayCommitWhileSuspended(asked)) return withLastingWay(input);
+  if (app.isSuspended && !mayCommitWhileSuspended(given)) return withCommitHint(input);
   if (commandContext.suspendedAhead !== undefined && !isRefusal(direct)) {
     const [change] = objectChanges(direct.changes);
-    // A step that has nothing to change today is a commit on the day that it has.
+    // A step that changes nothing today is still planned as a commit, since it may change something when it runs.
     if (change !== undefined && fieldDifferences(change.before, change.after).length === 0)
       return { ...direct, draft: asCommitted(direct.draft, change, source.repository.settings.delivery) };
   }
@@ -42,7 +42,7 @@ export async function routeViaGit(deps: Deps, asked: OwnerInput): Promise<Routed
   return { ...direct, message: `${direct.message} Git may have something else: ${read.message}` };
 }
 
-/** A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app or change the value. */
+/** A request keeps the route that was approved. Ahead of a run, an earlier step may suspend the app or change the value. */
 function mayCommit({ direct, commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
   if (isAhead === true && (suspendedAhead === undefined || isRefusal(direct))) return false;
   return approved === undefined || findCommit(approved) !== undefined;
@@ -58,8 +58,8 @@ function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }
   return direct.draft.restores !== undefined && direct.draft.risks.some(({ kind }) => kind === "bad-revision");
 }
 
-/** Nobody repeats a step, and a repeated rollback may go further back. */
-function withLastingWay({ direct, app, commandContext: { isStep, isAhead } }: Input): Routed {
+/** Says how to commit later, except for a step, which nobody repeats, and a rollback, which may then go further back. */
+function withCommitHint({ direct, app, commandContext: { isStep, isAhead } }: Input): Routed {
   if (isRefusal(direct) || isStep === true || isAhead === true || direct.draft.restores !== undefined) return null;
   const line = `${app.ref.name} is suspended, so only the cluster changes. To commit it afterwards, repeat the command.`;
   return { ...direct, draft: { ...direct.draft, highlights: [...(direct.draft.highlights ?? []), line] } };
@@ -95,11 +95,11 @@ function withoutCommit({ direct, app, commandContext }: Input, why: Refusal): Ro
   const { draft } = direct;
   // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
   const mayBeDirect = draft.restores !== undefined || !syncsByItself(app.object);
-  if (!mayBeDirect || commandContext.approved !== undefined) return withWayOut(why, app);
+  if (!mayBeDirect || commandContext.approved !== undefined) return withNextStep(why, app);
   return { ...direct, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${why.message}`] } };
 }
 
-function withWayOut(refusal: Refusal, app: App): Refusal {
+function withNextStep(refusal: Refusal, app: App): Refusal {
   if (refusal.code === "already-so") {
     const command = `apps ${fullName(app.ref)}`;
     return {

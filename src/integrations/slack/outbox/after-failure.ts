@@ -36,12 +36,12 @@ const finalCodes: Readonly<Record<string, string>> = {
   cannot_dm_bot: "it is a bot",
 };
 
-/** Any other code may pass, so it gets about two minutes. */
+/** Any other code may be temporary, so it is retried for about two minutes. */
 const maxRefusals = 9;
 
-/** `refusals`: how often Slack has refused this message, outages apart. Only an outage is waited out for as long as it takes. */
+/** `refusals` counts how often Slack has refused this message, not counting outages. Only an outage is retried forever. */
 export async function afterFailure(
-  reached: SlackSession,
+  session: SlackSession,
   row: OutboxRow,
   { failure, refusals }: { readonly failure: Failure; readonly refusals: number },
 ): Promise<Next> {
@@ -51,12 +51,12 @@ export async function afterFailure(
   const { code } = failure;
   if (Object.hasOwn(finalCodes, code)) return { kind: "drop", reason: `${code}: ${finalCodes[code]}` };
   if (refusals >= maxRefusals) return { kind: "drop", reason: `${code}: Slack refused it ${refusals} times` };
-  return code === "not_in_channel" ? joinThenLater(reached, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
+  return code === "not_in_channel" ? joinThenLater(session, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
 }
 
-async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Next> {
+async function joinThenLater(session: SlackSession, row: OutboxRow): Promise<Next> {
   try {
-    await reached.clients.lookup.call("conversations.join", { channel: row.to.channelId });
+    await session.clients.lookup.call("conversations.join", { channel: row.to.channelId });
     return { kind: "later", inMs: 0 };
   } catch (error) {
     const failure = toFailure(error);

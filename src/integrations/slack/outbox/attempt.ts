@@ -15,7 +15,7 @@ const slowMs = 3_000;
 export interface Attempt {
   /** Throws after the deadline: the next process to claim the row checks what has arrived, and nothing may arrive later. */
   checkDeadline(): null;
-  /** For listings. Throws if the row was lost to another process while Slack took its time. */
+  /** The API for listing messages. Throws if another process took the row during a slow call. */
   readonly listings: Api;
   /** Settles as the work does, or rejects at the deadline. */
   limit<T extends object>(work: Promise<T>): Promise<T>;

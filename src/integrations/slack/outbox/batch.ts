@@ -31,13 +31,13 @@ export function nextMessages(
   rows: readonly OutboxRow[],
   isReady: (queue: readonly OutboxRow[], key: string) => boolean,
 ): readonly OutgoingMessage[] {
-  const lines = Map.groupBy(
-    [...rows].sort((one, other) => one.id - other.id),
+  const queues = Map.groupBy(
+    [...rows].sort((a, b) => a.id - b.id),
     queueKey,
   );
-  return [...lines].flatMap(([key, line]) => {
-    const first = line[0];
-    return first === undefined || !isReady(line, key) ? [] : [toOutgoing(first, line)];
+  return [...queues].flatMap(([key, queue]) => {
+    const first = queue[0];
+    return first === undefined || !isReady(queue, key) ? [] : [toOutgoing(first, queue)];
   });
 }
 

@@ -9,7 +9,7 @@ export interface PostLocation {
   readonly threadTs: string | null;
 }
 
-/** Clocks of ours and Slack's may differ by this much. */
+/** The bot's clock and Slack's may differ by this much. */
 const skewSeconds = 120;
 const maxPages = 10;
 

@@ -17,7 +17,7 @@ export interface HoldContext {
   readonly lastSentAt: (key: string) => number | null;
 }
 
-/** The earliest time at which a queue, oldest row first, is sent. One row that is not routine takes the others along. */
+/** Returns when a queue (oldest row first) may be sent. A row that is not routine ends the hold for all of them. */
 export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: HoldContext): number {
   const [first] = queue;
   if (first === undefined) return 0;
@@ -27,7 +27,7 @@ export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: H
     const last = queue.at(-1) ?? first;
     return Math.min(last.createdAt + routineLinesMs, first.createdAt + maxRoutineLinesMs);
   }
-  // A first post is never held. A row keeps the age of the form that it replaced, even if that one was sent.
+  // A first post is never held. A row keeps the age of the version that it replaced, even if that one was sent.
   const sentAt = isHeld && first.living ? lastSentAt(first.key) : null;
   return sentAt === null ? first.createdAt : Math.max(first.createdAt, sentAt) + routineUpdateMs;
 }

@@ -8,16 +8,16 @@ const maxPerChannel = 8;
 
 export class InFlight {
   readonly #underWay = new Map<string, OutboxRow>();
-  readonly #resting = new Map<string, number>();
+  readonly #pausedUntil = new Map<string, number>();
 
   /** Pauses the channel until then. */
   rest(channelId: string, until: number): void {
-    this.#resting.set(channelId, until);
+    this.#pausedUntil.set(channelId, until);
   }
 
   resting(now: number): readonly string[] {
-    for (const [channelId, until] of this.#resting) if (until <= now) this.#resting.delete(channelId);
-    return [...this.#resting.keys()];
+    for (const [channelId, until] of this.#pausedUntil) if (until <= now) this.#pausedUntil.delete(channelId);
+    return [...this.#pausedUntil.keys()];
   }
 
   /** Returns the due messages that may start. `stands` returns whether a key's message is already in Slack. */
@@ -48,12 +48,12 @@ export class InFlight {
 
   /** Resolves as the work does. Until then, nothing else in its queue starts. */
   async follow<T>(row: OutboxRow, work: Promise<T>): Promise<T> {
-    const line = queueKey(row);
-    this.#underWay.set(line, row);
+    const queue = queueKey(row);
+    this.#underWay.set(queue, row);
     try {
       return await work;
     } finally {
-      this.#underWay.delete(line);
+      this.#underWay.delete(queue);
     }
   }
 }

@@ -40,7 +40,7 @@ export function makePace(): Pace {
         buckets.set(key, { left, at: now });
         return Math.ceil(((1 - left) / rate.perSecond) * 1000);
       }
-      // A full bucket is what a forgotten one would be: dropping the longest untouched ones loses little.
+      // An evicted bucket starts full again, so dropping the oldest one loses little.
       if (buckets.size >= maxKeys) buckets.delete(buckets.keys().next().value ?? key);
       buckets.set(key, { left: left - 1, at: now });
       return 0;

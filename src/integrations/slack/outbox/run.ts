@@ -8,7 +8,7 @@ import { makeSender, type OutboxStore, type SenderLease, type SenderOptions } fr
 export interface Outbox {
   /** Call it with the messages that a committed transaction put. */
   told(messages: readonly OutboxMessage[]): void;
-  /** Call it when the store has lost what it held. */
+  /** Call it when the store has lost data, so that all rows are read again. */
   forget(): void;
   /** Count of waiting rows and the age of the oldest in ms; for `status` of the bot, metrics and doctor. */
   backlog(): Promise<{ readonly count: number; readonly oldestMs: number }>;
@@ -26,7 +26,7 @@ const pollMs = 250;
 const yieldsMs = 250;
 
 /** Without a given reason, `abort` would create an Error each time. */
-const isNudge = "nudged";
+const nudgeReason = "nudged";
 
 export function startOutbox(
   slackSession: SlackSession,
@@ -49,14 +49,14 @@ export function startOutbox(
   function track(sending: Promise<boolean>): void {
     const followed = sending
       .then((sent) => {
-        if (sent) nudged.abort(isNudge);
+        if (sent) nudged.abort(nudgeReason);
       }, onStoreError)
       .finally(() => underWay.delete(followed));
     underWay.add(followed);
   }
 
-  /** Whether this round reads the new rows. What can wait is read once in each interval. */
-  function takeNews(hasWaited: boolean): boolean {
+  /** Whether this round reads the new rows. Rows that can wait are read once per interval. */
+  function shouldReadNew(hasWaited: boolean): boolean {
     const isPoll = hasWaited || Math.abs(clock.now() - polledAt) >= pollMs;
     if (!isPoll && urgency !== "urgent") return false;
     const hasNews = urgency !== "none" || options.isAlone !== true;
@@ -67,7 +67,7 @@ export function startOutbox(
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       await peopleFirst.turn(yieldsMs, stopping.signal);
-      const hasNews = takeNews(!nudged.signal.aborted);
+      const hasNews = shouldReadNew(!nudged.signal.aborted);
       // Rows that are added during the read cause another round right after it.
       nudged = new AbortController();
       try {
@@ -89,7 +89,7 @@ export function startOutbox(
       // Audit lines wait for longer than one interval anyway.
       if (messages.some(({ routine, lane }) => routine !== true && lane !== "audit")) urgency = "urgent";
       else if (messages.length > 0 && urgency === "none") urgency = "can-wait";
-      if (urgency === "urgent") nudged.abort(isNudge);
+      if (urgency === "urgent") nudged.abort(nudgeReason);
     },
     forget: sender.forget,
     backlog: async () => {
@@ -98,7 +98,7 @@ export function startOutbox(
     },
     stop: async () => {
       stopping.abort();
-      nudged.abort(isNudge);
+      nudged.abort(nudgeReason);
       await withTimeout(clock, 10_000, running, () => undefined);
     },
   };

@@ -23,7 +23,7 @@ export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
 }
 
 interface Sent extends SentMessage {
-  /** Where an earlier attempt had posted it: the key of that post's last line. */
+  /** If an earlier attempt had posted it, the key of that post's last line. */
   readonly lastKey?: string;
 }
 
@@ -35,33 +35,33 @@ interface History {
 }
 
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
-export async function send(context: SendContext, sending: OutgoingMessage, how: History): Promise<Sent> {
+export async function send(context: SendContext, sending: OutgoingMessage, history: History): Promise<Sent> {
   const { row } = sending;
   const channelId = await resolveChannel(context, row.to.channelId);
-  const start = commandPrefix(context.reached.settings.command, how.threadTs);
+  const start = commandPrefix(context.reached.settings.command, history.threadTs);
   const { naming } = context.reached;
   const isRecord = row.lane === "audit" || channelId === naming.quietChannel;
   const named = await withNames(sending.message, naming, isRecord ? "everybody" : "marked");
   const fitted = fitForSending(messageAs(named, start), row.to.ephemeralTo === undefined);
-  if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, how.threadTs);
-  const { before } = how;
-  const spot = { channelId, threadTs: how.threadTs };
+  if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, history.threadTs);
+  const { before } = history;
+  const spot = { channelId, threadTs: history.threadTs };
   const updated = before === null ? null : await update(context, sending, fitted, before);
   const earlier =
-    updated === null && how.mayHaveArrived
+    updated === null && history.mayHaveArrived
       ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null })
       : null;
   const ts = updated ?? earlier?.ts ?? context.attempt.checkDeadline() ?? (await post(context, sending, fitted, spot));
-  // On a phone nobody opens a thread for the plot.
+  // A single plot goes next to the message, since nobody on a phone opens a thread for it.
   const plots = fitted.attachments.filter(({ picture }) => picture !== undefined);
   const beside = !row.living && plots.length === 1 ? plots : [];
   const below = fitted.attachments.filter((file) => !beside.includes(file));
-  const isFirstTry = before === null && !how.mayHaveArrived && how.threadTs === null;
+  const isFirstTry = before === null && !history.mayHaveArrived && history.threadTs === null;
   await shareMissing(context, row, { files: beside, isFirstTry, place: { ...spot, after: ts } });
   await shareMissing(context, row, {
     files: below,
     isFirstTry,
-    place: { channelId, threadTs: how.threadTs ?? ts, after: ts },
+    place: { channelId, threadTs: history.threadTs ?? ts, after: ts },
   });
   const sentAt = before?.sentAt ?? context.reached.clock.now();
   return { key: row.key, channelId, ts, sentAt, ...(earlier === null ? {} : { lastKey: earlier.lastKey }) };
@@ -83,7 +83,7 @@ function fitForSending(message: Message, toAll: boolean): Fitted {
   }
 }
 
-/** A fault of ours: such a row is dropped with the reason, since sending it again cannot help. */
+/** A bug in the bot. The row is dropped with the reason, since sending it again cannot help. */
 export class MessageOverLimit extends Error {
   override readonly name = "MessageOverLimit";
 }
@@ -107,7 +107,7 @@ async function post(
 }
 
 /** Codes that mean that the message can no longer be updated. It is posted again. */
-const gone = new Set(["message_not_found", "cant_update_message", "edit_window_closed"]);
+const goneCodes = new Set(["message_not_found", "cant_update_message", "edit_window_closed"]);
 
 async function update(
   context: SendContext,
@@ -130,7 +130,7 @@ async function update(
     return before.ts;
   } catch (error) {
     const failure = toFailure(error);
-    if (failure.kind === "refused" && gone.has(failure.code)) return null;
+    if (failure.kind === "refused" && goneCodes.has(failure.code)) return null;
     throw error;
   }
 }

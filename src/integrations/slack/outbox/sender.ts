@@ -60,26 +60,26 @@ export function makeSender(
   const known = makeSentCache((key) => store.sent(key));
   const context = { reached: slackSession, fileRefused: store.fileRefused };
   let knownSince: number | null = null;
-  const traffic = new InFlight();
+  const inFlight = new InFlight();
   const waiting = new WaitingRows(store);
   slackSession.ownPosts.follow(lease);
 
-  async function one(sending: OutgoingMessage): Promise<boolean> {
+  async function sendOne(sending: OutgoingMessage): Promise<boolean> {
     const { row } = sending;
     if (await store.isOutdated?.(row)) {
-      await changing(store.markDropped(row.id, "request_expired"));
+      await thenReload(store.markDropped(row.id, "request_expired"));
       return false;
     }
     const threadTs = await resolveThread({ known, store }, row, clock.now());
     if (threadTs === undefined) {
-      await changing(store.markLater(row, { dueAt: clock.now() + 2_000 }));
+      await thenReload(store.markLater(row, { dueAt: clock.now() + 2_000 }));
       return false;
     }
     const before = row.living ? await known.sent(row.key) : null;
     const key = paceKey(row, before);
-    const waits = pace.take(key, clock.now());
-    if (waits > 0) {
-      traffic.rest(row.to.channelId, clock.now() + waits);
+    const waitMs = pace.take(key, clock.now());
+    if (waitMs > 0) {
+      inFlight.rest(row.to.channelId, clock.now() + waitMs);
       return false;
     }
     // The previous lease holder may have posted rows from before this lease, whatever their attempt count says.
@@ -111,17 +111,17 @@ export function makeSender(
       forget(row);
       return true;
     } catch (error) {
-      await changing(failed(sending, error, key));
+      await thenReload(handleFailure(sending, error, key));
       return false;
     }
   }
 
   /** Even if the work fails, it may have changed rows in the store. */
-  function changing(work: Promise<void>): Promise<void> {
+  function thenReload(work: Promise<void>): Promise<void> {
     return work.finally(() => waiting.forget());
   }
 
-  async function failed(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
+  async function handleFailure(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
     const { row } = sending;
     if (error instanceof MessageOverLimit) return drop(sending, `over Slack's limits: ${error.message}`);
     const failure = toFailure(error);
@@ -135,7 +135,7 @@ export function makeSender(
     // Later messages in the channel wait too, to keep their order, unless only this message is failing.
     const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
     pace.hold(key, until);
-    traffic.rest(row.to.channelId, until);
+    inFlight.rest(row.to.channelId, until);
     slackSession.log.warn("message not sent yet: retrying", {
       row: row.id,
       channel: row.to.channelId,
@@ -165,10 +165,10 @@ export function makeSender(
     }
     knownSince = lease.heldSince();
     const now = clock.now();
-    const rows = await waiting.due(now, traffic.resting(now), hasNews);
+    const rows = await waiting.due(now, inFlight.resting(now), hasNews);
     // Where only the first rows are read, held ones would hide an urgent one behind them.
     const holding = { joins: joins && waiting.isComplete, lastSentAt: known.lastSentAt, stands: known.has };
-    return traffic.free(rows, now, holding).map((sending) => traffic.follow(sending.row, one(sending)));
+    return inFlight.free(rows, now, holding).map((sending) => inFlight.follow(sending.row, sendOne(sending)));
   }
 
   return {

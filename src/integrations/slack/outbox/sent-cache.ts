@@ -17,18 +17,18 @@ export interface SentCache {
 }
 
 export function makeSentCache(read: (key: string) => Promise<SentMessage | null>): SentCache {
-  const known = new BoundedMap<string, { readonly sent: SentMessage; readonly at: number | null }>(maxKeys);
+  const cache = new BoundedMap<string, { readonly sent: SentMessage; readonly at: number | null }>(maxKeys);
   const learn = (sent: SentMessage, at: number | null): void => {
-    known.setNewest(sent.key, { sent, at });
+    cache.setNewest(sent.key, { sent, at });
   };
   return {
     learn,
-    has: (key) => known.has(key),
-    lastSentAt: (key) => known.get(key)?.at ?? null,
-    forget: () => known.clear(),
+    has: (key) => cache.has(key),
+    lastSentAt: (key) => cache.get(key)?.at ?? null,
+    forget: () => cache.clear(),
     async sent(key) {
-      const found = known.get(key)?.sent ?? (await read(key));
-      if (found !== null) learn(found, known.get(key)?.at ?? null);
+      const found = cache.get(key)?.sent ?? (await read(key));
+      if (found !== null) learn(found, cache.get(key)?.at ?? null);
       return found;
     },
   };

@@ -18,7 +18,7 @@ type FilesAt = PostLocation & { readonly after?: string };
 interface ShareContext {
   readonly files: readonly Attachment[];
   readonly place: FilesAt;
-  /** Their message was posted just now, so none of them can be there. */
+  /** The files' message was just posted, so none of them can be in Slack yet. */
   readonly isFirstTry?: boolean;
 }
 
@@ -39,10 +39,10 @@ export async function shareMissing(
 ): Promise<void> {
   const { clients, settings, clock, log } = reached;
   const isLast = row.attempts >= maxAttempts;
-  let there: Promise<ReadonlySet<string>> | undefined;
+  let shared: Promise<ReadonlySet<string>> | undefined;
   const share = async (file: Attachment): Promise<null> => {
-    there ??= isFirstTry ? Promise.resolve(new Set()) : sharedFileNames(attempt.listings, place);
-    if (!(await there).has(file.name))
+    shared ??= isFirstTry ? Promise.resolve(new Set()) : sharedFileNames(attempt.listings, place);
+    if (!(await shared).has(file.name))
       await shareFile(clients.outbox, await toUpload({ draw: settings.draw, log }, file), place);
     return null;
   };

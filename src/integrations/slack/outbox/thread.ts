@@ -4,10 +4,10 @@ import type { OutboxRow } from "../../../core/records/outbox.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { SentCache } from "./sent-cache.ts";
 
-/** A reply waits this long for a first message of which nothing is known. */
+/** A reply waits this long for a parent message that the outbox does not know. */
 const threadWaitMs = hourMs;
 
-/** The thread's ts; undefined while its first message may still come; null outside threads, and where that message never will. */
+/** Returns the thread's ts, undefined while its parent may still be sent, or null if there is no thread or never will be. */
 export async function resolveThread(
   { known, store }: { readonly known: SentCache; readonly store: OutboxReads },
   row: OutboxRow,

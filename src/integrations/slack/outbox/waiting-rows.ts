@@ -14,7 +14,7 @@ const readAllMs = 5_000;
 
 export class WaitingRows {
   readonly #store: Pick<OutboxReads, "after" | "due">;
-  /** An updatable message by its key, so that a newer form replaces the older; other rows by their ids. */
+  /** Updatable messages by key, so that a newer version replaces the older one, and other rows by id. */
   readonly #rows = new Map<string | number, OutboxRow>();
   /** A read that began before a row was marked as sent still returns it. */
   readonly #sentWhileReading = new Set<number>();
@@ -59,7 +59,7 @@ export class WaitingRows {
     }
   }
 
-  /** The row could not be claimed. Mostly a newer form has replaced it; otherwise all are read again. */
+  /** Notes that the row could not be claimed. Unless a newer version has replaced it, all rows are read again. */
   refused(id: number): void {
     if (!this.#isTooMany) this.#refused.add(id);
   }
