@@ -254,7 +254,7 @@ function probesFor(
     tokenRefusal: workspace.reached.tokenRefusal,
     isConnected: () => sources.connectedSince() !== null,
     traffic: () => (isAlone ? last.traffic : null),
-    checkpointProblem: () => checkpointer.unkept(),
+    checkpointProblem: () => checkpointer.saveFailure(),
     systems: systemsProbe(() => systems.all, clock),
     clusters: () => new Map([...clusters.caches()].map(([name, { asOf }]) => [name, asOf])),
   };

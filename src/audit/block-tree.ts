@@ -13,7 +13,7 @@ export type ReadLeaves = (first: number, count: number) => Promise<readonly Buff
 
 /** Thrown when the store's content differs from what was verified. */
 export class LogAlteredError extends Error {
-  override readonly name = "Altered";
+  override readonly name = "LogAlteredError";
 }
 
 export class BlockTree {

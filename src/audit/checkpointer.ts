@@ -61,9 +61,9 @@ export class Checkpointer {
   readonly #options: CheckpointerOptions;
   readonly #tree: LogTree;
   readonly #stop = new AbortController();
-  #standing: Status = { kind: "unchecked" };
+  #status: Status = { kind: "unchecked" };
   #signed: VerifiedCheckpoint | null = null;
-  #toldAt = Number.NEGATIVE_INFINITY;
+  #announcedAt = Number.NEGATIVE_INFINITY;
   #failing: { readonly since: number; readonly why: string } | null = null;
   #vouchedAt: number | null = null;
   #running: Promise<void> | null = null;
@@ -71,11 +71,11 @@ export class Checkpointer {
   #unsigned = 0;
   #keyIsRecorded = false;
   /** The store was found to have lost records, and no round has begun since. */
-  #isDoubted = false;
+  #needsRecheck = false;
   /** Whether the cached tree has been looked up. */
-  #isBegun = false;
+  #isCacheLoaded = false;
   /** Part of the log differs from its cached root, so the whole log is read before anything else. */
-  #isToBeReadWhole = false;
+  #needsFullRead = false;
   #rereading: Promise<void> = Promise.resolve();
   /** Set if the log was rolled back while this process ran, with its size then. Cleared when a person accepts it. */
   #loss: { readonly why: string; readonly size: number } | null = null;
@@ -101,7 +101,7 @@ export class Checkpointer {
   /** Reports that the store lost records. Changes are refused until a person accepts the log. */
   doubt(loss: { readonly why: string; readonly size: number }): void {
     this.#loss = loss;
-    this.#isDoubted = true;
+    this.#needsRecheck = true;
     void this.check();
   }
 
@@ -117,8 +117,8 @@ export class Checkpointer {
 
   /** Refuses while the log is unverified or locked; else null. */
   logRefusal(): Refusal | null {
-    const status = this.#standing;
-    if (status.kind === "unchecked" || this.#isDoubted)
+    const status = this.#status;
+    if (status.kind === "unchecked" || this.#needsRecheck)
       return unavailable("the audit log is still being verified", "Try again in a few seconds.");
     if (status.kind !== "refused") return null;
     const { kind, why } = status.mismatch;
@@ -127,7 +127,7 @@ export class Checkpointer {
 
   /** Why the log is locked; null if it is not, or is still being verified. */
   mismatch(): LogMismatch | null {
-    return this.#standing.kind === "refused" && !this.#isDoubted ? this.#standing.mismatch : null;
+    return this.#status.kind === "refused" && !this.#needsRecheck ? this.#status.mismatch : null;
   }
 
   /** Refuses if no checkpoint could be saved for too long; else null. */
@@ -144,7 +144,7 @@ export class Checkpointer {
   }
 
   /** Why the last checkpoint could not be signed or saved, or null. */
-  unkept(): string | null {
+  saveFailure(): string | null {
     return this.#failing?.why ?? null;
   }
 
@@ -152,7 +152,7 @@ export class Checkpointer {
   check(): Promise<void> {
     this.#running ??= this.#round().finally(() => {
       this.#running = null;
-      if (this.#isDoubted && !this.#stop.signal.aborted) void this.check();
+      if (this.#needsRecheck && !this.#stop.signal.aborted) void this.check();
       this.appended(0);
     });
     return this.#running;
@@ -184,7 +184,7 @@ export class Checkpointer {
     const { store, signer, clock, log } = this.#options;
     const { signal } = this.#stop;
     // The first round may have failed before it looked up the cache.
-    while (!this.#isBegun && !signal.aborted) await clock.wait(retryMs, signal);
+    while (!this.#isCacheLoaded && !signal.aborted) await clock.wait(retryMs, signal);
     const { unread } = this.#tree;
     if (unread === 0) return;
     const rest = (): Promise<void> => clock.wait(restMs, signal);
@@ -196,8 +196,8 @@ export class Checkpointer {
       const isSame =
         why === null && (await rereadTree.tree.rootAt(unread)).equals(await this.#tree.tree.rootAt(unread));
       if (isSame) return;
-      this.#isToBeReadWhole = true;
-      this.#isDoubted = true;
+      this.#needsFullRead = true;
+      this.#needsRecheck = true;
       void this.check();
     } catch (error) {
       log.warn("audit log could not be read to its end", { error: error instanceof Error ? error : String(error) });
@@ -208,21 +208,21 @@ export class Checkpointer {
     const { clock, log } = this.#options;
     try {
       this.#unsigned = 0;
-      if (this.#isDoubted) this.#standing = { kind: "unchecked" };
-      this.#isDoubted = false;
+      if (this.#needsRecheck) this.#status = { kind: "unchecked" };
+      this.#needsRecheck = false;
       // The order matters: the log is read last, so it holds whatever another replica signs meanwhile. And a known key
       // always has its checkpoint.
       const keyId = await this.#options.store.settings.get("signing-key-id");
       const outside = await this.#options.checkpointStore.latest();
-      const finding = await this.#find({ keyId, note: outside });
+      const finding = await this.#findMismatch({ keyId, note: outside });
       if (finding === null) await this.#sign();
       else {
         await this.#refuse(finding);
-        await this.#goOn(finding);
+        await this.#resumeIfAccepted(finding);
       }
-      if (this.#standing.kind === "sound") await this.#options.acceptance.takeRestore();
+      if (this.#status.kind === "sound") await this.#options.acceptance.takeRestore();
       this.#failing = null;
-      if (this.#standing.kind === "sound") this.#vouchedAt = clock.now();
+      if (this.#status.kind === "sound") this.#vouchedAt = clock.now();
     } catch (error) {
       const why = errorMessage(error);
       this.#failing = { since: this.#failing?.since ?? clock.now(), why };
@@ -231,7 +231,7 @@ export class Checkpointer {
   }
 
   /** Why nothing may be signed, or null. */
-  async #find(outside: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
+  async #findMismatch(outside: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
     const altered = await this.#read();
     if (altered !== null) return { kind: "altered", why: altered };
     let finding = await this.#compare(outside);
@@ -252,13 +252,13 @@ export class Checkpointer {
   /** Why the log is broken, or null. */
   async #read(): Promise<string | null> {
     const { store, signer } = this.#options;
-    if (!this.#isBegun) {
+    if (!this.#isCacheLoaded) {
       const cached = parseCachedTree(await store.settings.get("log-tree"), signer);
-      if (cached !== null) this.#tree.goOnAfter(cached);
-      this.#isBegun = true;
+      if (cached !== null) this.#tree.resumeFrom(cached);
+      this.#isCacheLoaded = true;
     }
-    if (this.#isToBeReadWhole) {
-      this.#isToBeReadWhole = false;
+    if (this.#needsFullRead) {
+      this.#needsFullRead = false;
       return this.#tree.readAgain();
     }
     const catchUp = await this.#tree.catchUp();
@@ -287,7 +287,7 @@ export class Checkpointer {
 
   async #sign(): Promise<void> {
     const { store, signer, checkpointStore, log } = this.#options;
-    this.#standing = { kind: "sound" };
+    this.#status = { kind: "sound" };
     const { tree } = this.#tree;
     const size = tree.size;
     if (size === 0 || size === this.#signed?.size) return;
@@ -298,16 +298,16 @@ export class Checkpointer {
     }
     this.#signed = { note, size, tree };
     log.debug("checkpoint saved", { size });
-    this.#tellOf(note, size);
-    const cached = this.#tree.toKeep(size);
+    this.#announce(note, size);
+    const cached = this.#tree.toCache(size);
     if (cached !== null) await store.transact((tx) => tx.settings.set("log-tree", cachedTreeJson(cached, signer)));
   }
 
-  #tellOf(note: string, size: number): void {
+  #announce(note: string, size: number): void {
     const { clock, log, tell } = this.#options;
-    const sinceMs = clock.now() - this.#toldAt;
+    const sinceMs = clock.now() - this.#announcedAt;
     if (sinceMs >= 0 && sinceMs < everyMs) return;
-    this.#toldAt = clock.now();
+    this.#announcedAt = clock.now();
     tell(note, size).catch((error: unknown) => {
       log.warn("checkpoint could not be posted to the audit channel", {
         error: error instanceof Error ? error : String(error),
@@ -319,8 +319,8 @@ export class Checkpointer {
   async #refuse(mismatch: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const { why, loss } = mismatch;
-    const isRecorded = this.#standing.kind === "refused" && this.#standing.mismatch.why === why;
-    this.#standing = { kind: "refused", mismatch };
+    const isRecorded = this.#status.kind === "refused" && this.#status.mismatch.why === why;
+    this.#status = { kind: "refused", mismatch };
     // This runs in every round, because the log must not be accepted before its loss is stored.
     if (loss !== undefined) await acceptance.noticeLoss(loss);
     if (isRecorded) return;
@@ -329,7 +329,7 @@ export class Checkpointer {
   }
 
   /** A person can accept only a forked log, never an altered one or another installation's. */
-  async #goOn({ kind, why }: LogMismatch): Promise<void> {
+  async #resumeIfAccepted({ kind, why }: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const aside = kind === "forked" ? await acceptance.take(why) : null;
     if (aside === null) return;
@@ -344,7 +344,7 @@ export class Checkpointer {
     this.#keyIsRecorded = false;
     const broken = await this.#tree.readAgain();
     if (broken === null) await this.#sign();
-    else this.#standing = { kind: "refused", mismatch: { kind: "altered", why: broken } };
+    else this.#status = { kind: "refused", mismatch: { kind: "altered", why: broken } };
   }
 }
 

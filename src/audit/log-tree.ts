@@ -32,9 +32,9 @@ type LogSource = { readonly audit: Pick<Store["audit"], "lines" | "head"> };
 export class LogTree {
   readonly #store: LogSource;
   readonly #verifier: Verifier;
-  readonly #slowly: ReadThrottle;
+  readonly #throttle: ReadThrottle;
   #tree: BlockTree;
-  #place: LogPosition = firstPosition;
+  #position: LogPosition = firstPosition;
   #coverage: Coverage;
   #acceptedAt = -1;
   /** The number of records taken from the cache without reading them; 0 once the log was read from its start. */
@@ -46,7 +46,7 @@ export class LogTree {
   constructor(store: LogSource, verifier: Verifier, throttle: ReadThrottle = { rest: async () => undefined }) {
     this.#store = store;
     this.#verifier = verifier;
-    this.#slowly = throttle;
+    this.#throttle = throttle;
     this.#tree = new BlockTree(this.#readLeaves);
     this.#coverage = this.#newCoverage();
   }
@@ -66,12 +66,12 @@ export class LogTree {
   }
 
   /** Starts from a cached tree. Call it before anything is read. */
-  goOnAfter(cached: CachedTree): void {
+  resumeFrom(cached: CachedTree): void {
     this.#begin(cached);
   }
 
   /** The tree to cache for the first `vouched` records; null if that adds nothing since the last call. */
-  toKeep(vouched: number): CachedTree | null {
+  toCache(vouched: number): CachedTree | null {
     const end = this.#ends.findLast(({ seq }) => seq <= vouched);
     if (end === undefined) return null;
     this.#ends = this.#ends.filter(({ seq }) => seq > end.seq);
@@ -83,7 +83,7 @@ export class LogTree {
     const before = this.#tree.size;
     const wasSeen = this.#hasCaughtUp;
     this.#hasCaughtUp = true;
-    const why = await this.#readOn();
+    const why = await this.#readNewRecords();
     if (why === null) return { kind: "whole" };
     const altered = before === 0 ? why : await this.readAgain();
     if (altered !== null) return { kind: "altered", why: altered };
@@ -103,39 +103,39 @@ export class LogTree {
   readAgain(): Promise<string | null> {
     this.#begin({ blocks: [], previous: chainStart });
     this.#acceptedAt = -1;
-    return this.#readOn();
+    return this.#readNewRecords();
   }
 
   #begin(cached: CachedTree): void {
     this.#unread = treeSize(cached);
     this.#tree = new BlockTree(this.#readLeaves, cached.blocks);
-    this.#place = { seq: this.#unread, previous: cached.previous };
+    this.#position = { seq: this.#unread, previous: cached.previous };
     this.#coverage = this.#newCoverage();
     this.#ends = [];
   }
 
   /** Reads the new records and returns why the log is broken, or null. Reads page by page, so that others can run. */
-  async #readOn(): Promise<string | null> {
+  async #readNewRecords(): Promise<string | null> {
     for (;;) {
       const stored = await this.#store.audit.lines({ afterSeq: this.#tree.size - 1, limit: pageSize });
       for (const { line } of stored) {
         const problem = await this.#take(line);
         if (problem !== null) return problem;
       }
-      if (stored.length < pageSize) return this.#coverage.uncoveredByAny()?.why ?? this.#againstHead();
-      await this.#slowly.rest();
-      if (this.#slowly.signal?.aborted === true) return null;
+      if (stored.length < pageSize) return this.#coverage.uncoveredByAny()?.why ?? this.#compareWithHead();
+      await this.#throttle.rest();
+      if (this.#throttle.signal?.aborted === true) return null;
     }
   }
 
   /** Synchronous, except for the few records that are about other records. */
   #take(line: string): string | null | Promise<string | null> {
-    const { seq } = this.#place;
-    const entry = parseEntry(line, this.#place);
+    const { seq } = this.#position;
+    const entry = parseEntry(line, this.#position);
     if (entry.kind === "bad") return `entry ${seq} of the audit log is missing or was altered`;
     this.#tree.append(entry.leaf);
-    this.#place = positionAfter(this.#place, entry);
-    if (this.#place.seq % blockRecords === 0) this.#ends.push(this.#place);
+    this.#position = positionAfter(this.#position, entry);
+    if (this.#position.seq % blockRecords === 0) this.#ends.push(this.#position);
     if (entry.kind === "whole" && entry.record.code === "restore.accepted") this.#acceptedAt = seq;
     if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#read(entry.record) : null;
     this.#coverage.lacks(seq);
@@ -169,9 +169,9 @@ export class LogTree {
   };
 
   /** A log that was rolled back under a running process is shorter than what was read, or has a different end. */
-  async #againstHead(): Promise<string | null> {
+  async #compareWithHead(): Promise<string | null> {
     const head = await this.#store.audit.head();
-    const { seq: size, previous } = this.#place;
+    const { seq: size, previous } = this.#position;
     const storedSize = head === null ? 0 : head.seq + 1;
     const hasSameEnd = previous === null || (head?.hash ?? chainStart) === previous;
     return storedSize > size || (storedSize === size && hasSameEnd)

@@ -51,13 +51,13 @@ export class MerkleTree {
 
   /** The root over the first `size` leaves. */
   root(size = this.size): Buffer {
-    this.#mustHold(size);
+    this.#assertSize(size);
     return size === 0 ? emptyRoot : this.#subtree(0, size);
   }
 
   /** The root over the first `size` leaves and one more, which need not be in the tree. */
   rootWith(size: number, last: Buffer): Buffer {
-    this.#mustHold(size);
+    this.#assertSize(size);
     let root = last;
     let end = size;
     for (let width = 1; end > 0; width *= 2) {
@@ -70,7 +70,7 @@ export class MerkleTree {
 
   /** Returns the hashes from the leaf's sibling up to the root (RFC 9162 section 2.1.3.1). */
   inclusionProof(index: number, size = this.size): readonly Buffer[] {
-    this.#mustHold(size);
+    this.#assertSize(size);
     if (!Number.isInteger(index) || index < 0 || index >= size)
       throw new Error(`no leaf ${index} in a tree of ${size}`);
     return this.#path(index, 0, size);
@@ -78,7 +78,7 @@ export class MerkleTree {
 
   /** Proves that the tree of `from` leaves is a prefix of the one of `to` leaves (section 2.1.4.1); empty in trivial cases. */
   consistencyProof(from: number, to = this.size): readonly Buffer[] {
-    this.#mustHold(to);
+    this.#assertSize(to);
     if (!Number.isInteger(from) || from < 0 || from > to) throw new Error(`no tree of ${from} leaves in one of ${to}`);
     if (from === 0 || from === to) return [];
     return this.#subproof(from, { start: 0, end: to, whole: true });
@@ -114,7 +114,7 @@ export class MerkleTree {
     return row;
   }
 
-  #mustHold(size: number): void {
+  #assertSize(size: number): void {
     if (!Number.isInteger(size) || size < 0 || size > this.size) {
       throw new Error(`the tree holds ${this.size} leaves, not ${size}`);
     }

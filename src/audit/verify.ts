@@ -83,11 +83,11 @@ export class Walk {
 
   /** Synchronous, except for the few records that are about other records. */
   step(line: string): Verdict | null | Promise<Verdict | null> {
-    const atStart = this.#frontier.size === 0 ? this.#meetAnchors() : null;
+    const atStart = this.#frontier.size === 0 ? this.#checkAnchors() : null;
     if (atStart !== null) return atStart;
     const { seq } = this.#place;
     const entry = parseEntry(line, this.#place);
-    if (entry.kind === "bad") return this.#bad(seq, `${entry.why}.`);
+    if (entry.kind === "bad") return this.#failure(seq, `${entry.why}.`);
     this.#place = positionAfter(this.#place, entry);
     this.#frontier.append(entry.leaf);
     this.#leaves.push(entry.leaf);
@@ -95,12 +95,12 @@ export class Walk {
       this.#coverage.lacks(seq);
       this.#lastPruned = seq;
     }
-    return entry.kind === "whole" && Coverage.concerns(entry.record) ? this.#read(entry.record) : this.#meetAnchors();
+    return entry.kind === "whole" && Coverage.concerns(entry.record) ? this.#read(entry.record) : this.#checkAnchors();
   }
 
   async #read(record: AuditRecord): Promise<Verdict | null> {
     const problem = await this.#coverage.read(record);
-    return problem === null ? this.#meetAnchors() : this.#uncovered(problem);
+    return problem === null ? this.#checkAnchors() : this.#uncovered(problem);
   }
 
   /** The root over the lines so far. */
@@ -109,7 +109,7 @@ export class Walk {
   }
 
   end(): Verdict {
-    return this.#meetAnchors() ?? this.#tooShort() ?? this.#unlawful() ?? this.#whole();
+    return this.#checkAnchors() ?? this.#tooShort() ?? this.#checkPrunedContent() ?? this.#whole();
   }
 
   #tooShort(): Verdict | null {
@@ -118,13 +118,13 @@ export class Walk {
     if (beyond !== undefined) {
       const from = this.#vouched;
       const other = from < size ? `, and entries from ${from} on may have been replaced` : "";
-      return this.#bad(
+      return this.#failure(
         from,
         `The log ends after ${size} entries, but a signed checkpoint covers ${beyond.size}${other}.`,
       );
     }
     if (this.#anchors.length === 0)
-      return this.#bad(
+      return this.#failure(
         null,
         "Not verifiable yet: there is no signed checkpoint. The first one follows within a minute of the bot's first start.",
       );
@@ -132,11 +132,11 @@ export class Walk {
   }
 
   /** Content may be missing only under a logged pruning and a checkpoint: the hash chain does not span the gap. */
-  #unlawful(): Verdict | null {
+  #checkPrunedContent(): Verdict | null {
     const uncovered = this.#coverage.uncovered();
     if (uncovered !== null) return this.#uncovered(uncovered);
     if (this.#lastPruned < this.#vouched) return null;
-    return this.#bad(this.#vouched, `Entry ${this.#lastPruned} was pruned, and no checkpoint covers it.`);
+    return this.#failure(this.#vouched, `Entry ${this.#lastPruned} was pruned, and no checkpoint covers it.`);
   }
 
   #whole(): Verdict {
@@ -151,7 +151,7 @@ export class Walk {
       tail === 0
         ? ""
         : ` The last ${tail === 1 ? "is" : `${tail} are`} newer than every checkpoint: only the hash chain covers ${tail === 1 ? "it" : "them"}.`;
-    return { ...this.#bad(null, `${message}${tailText}`), ok: true, pruned };
+    return { ...this.#failure(null, `${message}${tailText}`), ok: true, pruned };
   }
 
   #formatPruned(size: number, pruned: number, coveredText: string): string {
@@ -164,11 +164,11 @@ export class Walk {
   }
 
   #uncovered({ seq, why }: Uncovered): Verdict {
-    return this.#bad(seq, `${why}.`);
+    return this.#failure(seq, `${why}.`);
   }
 
   /** Every checkpoint of this size must have this root. */
-  #meetAnchors(): Verdict | null {
+  #checkAnchors(): Verdict | null {
     const size = this.#frontier.size;
     for (;;) {
       const anchor = this.#anchors[this.#next];
@@ -176,14 +176,14 @@ export class Walk {
       if (!this.#frontier.root().equals(anchor.root)) {
         const from = this.#vouched;
         const where = size - from > 1 ? `one of the entries ${from} to ${size - 1}` : `entry ${from}`;
-        return this.#bad(from, `The log does not match its checkpoint of ${size} entries: ${where} was replaced.`);
+        return this.#failure(from, `The log does not match its checkpoint of ${size} entries: ${where} was replaced.`);
       }
       this.#vouched = size;
       this.#next += 1;
     }
   }
 
-  #bad(firstBad: number | null, message: string): Verdict {
+  #failure(firstBad: number | null, message: string): Verdict {
     const { size } = this.#frontier;
     return verdict({ records: size, checkpoints: this.#anchors.length, vouched: this.#vouched, firstBad, message });
   }

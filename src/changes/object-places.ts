@@ -4,7 +4,7 @@ import { at } from "../core/json/json.ts";
 import { type KubeObject, labelsOf, type ObjectRef } from "../core/kube/kube.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
-import { executorsAskedBy } from "../kubernetes/spark/executors-asked.ts";
+import { executorsAskedBy } from "../kubernetes/spark/executor-count.ts";
 
 type PlacedChange = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;
 

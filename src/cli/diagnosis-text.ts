@@ -5,7 +5,7 @@ import { risksToShow } from "../commands/diagnose/diagnose.ts";
 import type { Next } from "../commands/diagnose/finding.ts";
 import { formatCommand } from "../commands/diagnose/gather/command.ts";
 import { checksTitle, followUpChecks } from "../commands/diagnose/gather/follow-up-checks.ts";
-import { objectKey } from "../commands/diagnose/named.ts";
+import { objectKey } from "../commands/diagnose/object-names.ts";
 import type { RankedFinding } from "../commands/diagnose/rank.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { visible } from "../core/text/visible.ts";

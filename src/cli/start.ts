@@ -9,9 +9,9 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import type { CliRun } from "./commands.ts";
+import { settleSoon } from "./free-startup-memory.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
-import { settleSoon } from "./settle.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 import { overriddenKeys, pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 

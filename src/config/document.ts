@@ -5,7 +5,7 @@ import { withoutFileSecrets } from "../core/secrets/secrets.ts";
 import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
 import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
-import type { YamlSource } from "./slips.ts";
+import type { YamlSource } from "./yaml-mistakes.ts";
 
 export interface ConfigDocument {
   readonly value: Json;

@@ -17,11 +17,11 @@ import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
 import { watchProblems } from "./sections/watches.ts";
-import { findSlips, withCauses } from "./slips.ts";
 import { withSuggestion } from "./suggestion.ts";
-import { toConfig } from "./typed.ts";
+import { toConfig } from "./to-config.ts";
 import { checkShape } from "./validate.ts";
 import { findProblems, pathIn, withNewNames } from "./walk-schema.ts";
+import { findSlips, withCauses } from "./yaml-mistakes.ts";
 
 /** The names that rules can refer to. A list that is absent is not checked. */
 type KnownNames = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;

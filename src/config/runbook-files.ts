@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";
 import { configSchema } from "./schema.ts";
-import { findSlips, type Slip } from "./slips.ts";
+import { findSlips, type Slip } from "./yaml-mistakes.ts";
 
 export interface RunbookFile {
   readonly name: string;

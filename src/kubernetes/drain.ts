@@ -2,6 +2,7 @@
 // Source: kubectl pkg/drain/filters.go.
 import { at, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { minuteMs } from "../core/time/duration.ts";
+import { controllerReference } from "./gitops/claimed-owners.ts";
 
 /** How long an eviction that a disruption budget blocks is tried again. */
 export const evictionWithinMs = 10 * minuteMs;
@@ -34,9 +35,4 @@ export function classifyForDrain(pod: JsonObject, hasSet: (namespace: string, na
 
 export function isFinished(pod: JsonObject): boolean {
   return /^(Succeeded|Failed)$/.test(textAt(pod, "status", "phase"));
-}
-
-export function controllerReference(object: JsonObject): JsonObject | undefined {
-  const owners = listAt(object, "metadata", "ownerReferences");
-  return owners.find((owner): owner is JsonObject => at(owner, "controller") === true);
 }

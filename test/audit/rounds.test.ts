@@ -41,7 +41,7 @@ test("a loss that is reported during a round stops changes at once", async (t) =
 test("a log that is too short for a cached tree is signed without a failure", async (t) => {
   const { checkpointer, notes } = memoryLog(t, { lines });
   await checkpointer.check();
-  assert.deepEqual([notes.length, checkpointer.unkept()], [1, null]);
+  assert.deepEqual([notes.length, checkpointer.saveFailure()], [1, null]);
 });
 
 test("a log that went back counts as restored, also under a new key, and not when only its key is new", async (t) => {

@@ -72,10 +72,10 @@ function inOrder(
   const day = Math.floor(now / dayMs);
   return people
     .map((person) => ({
-      one: person,
+      person,
       rank: rankOf(person.person.userId),
       turn: createHash("sha256").update(`${day} ${person.person.userId}`).digest().readUInt32BE(),
     }))
     .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
-    .map(({ one }) => one);
+    .map(({ person }) => person);
 }

@@ -54,15 +54,18 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
       !isOwn(request, person.human, alsoKnownAs),
   );
   const withRequirement = { ...request, requirement };
-  const placed = others.map((one) => ({ one, places: bestSlotsOn(withRequirement, one.person.human, one) }));
+  const placed = others.map((candidate) => ({
+    candidate,
+    places: bestSlotsOn(withRequirement, candidate.person.human, candidate),
+  }));
   const helps = cachedCanHelp(open, voters);
   const able = placed.filter(({ places }) => helps(places));
   const ways = listVoteModes(requirement);
   const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
-  const ableHumans = onePerHuman(able.map(({ one }) => one));
+  const ableHumans = onePerHuman(able.map(({ candidate }) => candidate));
   const helpingWith = (way: Need) => {
     const helpsThere = cachedCanHelp(openPart(way, voters), voters);
-    return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ one }) => one));
+    return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ candidate }) => candidate));
   };
   const isForAnybody = (way: Need): boolean => canHelp(openPart(way, voters), voters, among([]));
   const way = easiestWay(requirement.need, voters, (option) =>

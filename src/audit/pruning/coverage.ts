@@ -20,9 +20,9 @@ export class Coverage {
   readonly #leafAt: LeafAt;
   readonly #from: number;
   readonly #missing: [number, number][] = [];
-  readonly #lawful: Pruning[] = [];
+  readonly #validPrunings: Pruning[] = [];
   /** Prunings signed with another key. They count once a person's acceptance of the key change is read. */
-  #former: Pruning[] = [];
+  #otherKeyPrunings: Pruning[] = [];
 
   /**
    * `leafAt` knows the leaves of all records. Records before `from` are not read, so the root of a pruning of only
@@ -45,7 +45,7 @@ export class Coverage {
 
   /** Returns the prunings that cover something that is missing. */
   get prunings(): readonly Pruning[] {
-    return this.#lawful.filter(({ spans }) => countInSpans(without(spans, this.#missing)) < countInSpans(spans));
+    return this.#validPrunings.filter(({ spans }) => countInSpans(without(spans, this.#missing)) < countInSpans(spans));
   }
 
   /** Notes that a record without content was read. */
@@ -69,20 +69,20 @@ export class Coverage {
     if (coversReadRecords && (await this.#rootOver(pruning.spans)) !== pruning.root)
       return bad("does not match the entries that it names");
     const { name, id } = this.#verifier;
-    if (pruning.key !== `${name}+${id}`) this.#former.push(pruning);
-    else if (isSignedBy(record, this.#verifier)) this.#lawful.push(pruning);
+    if (pruning.key !== `${name}+${id}`) this.#otherKeyPrunings.push(pruning);
+    else if (isSignedBy(record, this.#verifier)) this.#validPrunings.push(pruning);
     else return bad(`is not signed by ${name}+${id}`);
     return null;
   }
 
   /** The first pruned record that no pruning covers, or null. Call it at the end: a pruning comes after its records. */
   uncovered(): Uncovered | null {
-    return this.#outside(this.#lawful);
+    return this.#outside(this.#validPrunings);
   }
 
   /** Like `uncovered`, but prunings signed with another key count too. A person decides whether they really do. */
   uncoveredByAny(): Uncovered | null {
-    return this.#outside([...this.#lawful, ...this.#former]);
+    return this.#outside([...this.#validPrunings, ...this.#otherKeyPrunings]);
   }
 
   async #rootOver(spans: readonly Span[]): Promise<string> {
@@ -101,7 +101,7 @@ export class Coverage {
 
   /** A person accepted the log with a new key, so prunings signed with the former key stay valid. */
   #accept(): void {
-    this.#lawful.push(...this.#former);
-    this.#former = [];
+    this.#validPrunings.push(...this.#otherKeyPrunings);
+    this.#otherKeyPrunings = [];
   }
 }

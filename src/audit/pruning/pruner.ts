@@ -53,7 +53,7 @@ export interface NotPruned {
 
 export class Pruner {
   readonly #settings: PrunerSettings;
-  #said = "";
+  #lastProblem = "";
 
   constructor(settings: PrunerSettings) {
     this.#settings = settings;
@@ -61,7 +61,7 @@ export class Pruner {
 
   /** Counts what would be pruned now; changes nothing. */
   async previewPruning(): Promise<PruningResult | NotPruned> {
-    const context = await this.#choosing();
+    const context = await this.#loadContext();
     if ("kind" in context) return context;
     let counts = nothing;
     for await (const batch of selectForPruning(context)) counts = addCounts(counts, batch);
@@ -70,7 +70,7 @@ export class Pruner {
 
   /** Finishes prunings that were logged but not completed. */
   async finish(signal: AbortSignal): Promise<NotPruned | null> {
-    return this.#saying(async () => {
+    return this.#reportingProblems(async () => {
       const { store, checkChangesAllowed } = this.#settings;
       const unfinished = await store.prunings.unfinished();
       const refusal = unfinished.length === 0 ? null : await checkChangesAllowed();
@@ -85,11 +85,11 @@ export class Pruner {
    * is logged in the audit log. Throws if the store or the checkpoint is unavailable, so that it is retried.
    */
   async prune(signal: AbortSignal): Promise<PruningResult | NotPruned> {
-    return (await this.finish(signal)) ?? (await this.#saying(() => this.#begin(signal)));
+    return (await this.finish(signal)) ?? (await this.#reportingProblems(() => this.#begin(signal)));
   }
 
   async #begin(signal: AbortSignal): Promise<PruningResult | NotPruned> {
-    const context = await this.#choosing();
+    const context = await this.#loadContext();
     if ("kind" in context) return context;
     let counts = nothing;
     const under: number[] = [];
@@ -100,24 +100,24 @@ export class Pruner {
       under.push(seq);
       await this.#finish(seq, signal);
     }
-    if (!signal.aborted) await this.#remember(context);
+    if (!signal.aborted) await this.#saveProgress(context);
     return { ...counts, under };
   }
 
   /** Saves the progress. Call it only after all selected content is deleted. */
-  async #remember({ retention, tree, now, reading }: PruningContext): Promise<void> {
+  async #saveProgress({ retention, tree, now, reading }: PruningContext): Promise<void> {
     if (retention.recordsMs === null) return;
     const { store } = this.#settings;
-    const progress = await pruningProgressJson(reading.reached(), this.#standing(tree, now));
+    const progress = await pruningProgressJson(reading.reached(), this.#progressContext(tree, now));
     await store.transact((tx) => tx.settings.set("pruning-reached", progress));
   }
 
-  #standing(tree: ProgressContext["tree"], now: number): ProgressContext {
+  #progressContext(tree: ProgressContext["tree"], now: number): ProgressContext {
     const { name, id } = this.#settings.signer;
     return { tree, key: `${name}+${id}`, now };
   }
 
-  async #choosing(): Promise<PruningContext | NotPruned> {
+  async #loadContext(): Promise<PruningContext | NotPruned> {
     const { store, clock, retention, policyDigest, freezes, checkChangesAllowed } = this.#settings;
     const accepted = retention();
     if (accepted === null) return nothingToPrune;
@@ -130,7 +130,10 @@ export class Pruner {
     const alive = { policy: policyDigest(), freezes: await freezes(), areAgentsHalted };
     const { tree, signed } = proving;
     const now = clock.now();
-    const progress = await parsePruningProgress(await store.settings.get("pruning-reached"), this.#standing(tree, now));
+    const progress = await parsePruningProgress(
+      await store.settings.get("pruning-reached"),
+      this.#progressContext(tree, now),
+    );
     const reading = new PruningScan(progress, now);
     return { store, retention: accepted, alive, now, tree, vouched: signed.size, reading };
   }
@@ -170,15 +173,15 @@ export class Pruner {
   }
 
   /** Writes a problem that a person must fix to the audit log, once. */
-  async #saying<T>(work: () => Promise<T>): Promise<T | NotPruned> {
+  async #reportingProblems<T>(work: () => Promise<T>): Promise<T | NotPruned> {
     const { store, append } = this.#settings;
     try {
       return await work();
     } catch (error) {
       if (!(error instanceof LogAlteredError) && !(error instanceof ArchiveUnwritable)) throw error;
       const why = `${error.message.slice(0, 1).toUpperCase()}${error.message.slice(1)}.`;
-      if (why !== this.#said) await store.transact((tx) => append(tx, buildEvent({ says: why }, "failed")));
-      this.#said = why;
+      if (why !== this.#lastProblem) await store.transact((tx) => append(tx, buildEvent({ says: why }, "failed")));
+      this.#lastProblem = why;
       return { kind: "kept", why };
     }
   }
@@ -198,7 +201,7 @@ export class Pruner {
     if (pruning !== null && "key" in pruning && pruning.key !== `${signer.name}+${signer.id}`)
       return this.#giveUp(seq, pruning.key);
     if (record === undefined || pruning === null || "wrong" in pruning || !isSignedBy(record, signer))
-      throw new LogAlteredError(`record ${seq} is no pruning that this key signed: no word goes under it`);
+      throw new LogAlteredError(`record ${seq} is no pruning that this key signed, so nothing is deleted for it`);
     const { spans, requests, othersBefore } = pruning;
     if (!(await remove({ store, tree: proving.tree, record, spans, requests, othersBefore, signal }))) return;
     await store.overwrite();

@@ -79,7 +79,7 @@ const isRedundant = (record: AuditRecord, later: readonly AuditRecord[]): boolea
 
 class Search {
   readonly #list: ListRecords;
-  readonly #wanted: SearchTerms;
+  readonly #terms: SearchTerms;
   readonly #question: AuditQuestion;
   readonly #names = new Names();
   readonly #seen = new Set<RequestId>();
@@ -88,7 +88,7 @@ class Search {
 
   constructor(list: ListRecords, terms: SearchTerms, question: AuditQuestion) {
     this.#list = list;
-    this.#wanted = terms;
+    this.#terms = terms;
     this.#question = question;
   }
 
@@ -107,10 +107,10 @@ class Search {
       }
       beforeSeq = oldest.seq;
     }
-    if (this.#found.length === 0) return { ...this.#nothing(), ...(lookedBackTo !== null && { lookedBackTo }) };
+    if (this.#found.length === 0) return { ...this.#emptyAnswer(), ...(lookedBackTo !== null && { lookedBackTo }) };
     const shown = this.#found.slice(0, limit).toSorted((a, b) => b.at - a.at);
     const isMore = this.#found.length > limit;
-    const without = isMore || lookedBackTo !== null ? [] : this.#without();
+    const without = isMore || lookedBackTo !== null ? [] : this.#missingRequests();
     return {
       kind: "found",
       rows: shown.map((action) => this.#row(action)),
@@ -121,13 +121,13 @@ class Search {
   }
 
   /** The requested ids without records. Only for a search by request alone: other filters may hide one that exists. */
-  #without(): readonly RequestId[] {
-    const { requests, codes, names } = this.#wanted;
+  #missingRequests(): readonly RequestId[] {
+    const { requests, codes, names } = this.#terms;
     return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seen.has(request));
   }
 
   #page(beforeSeq: number | undefined): Promise<readonly AuditRecord[]> {
-    const { codes, requests } = this.#wanted;
+    const { codes, requests } = this.#terms;
     return this.#list({
       limit: pageSize,
       ...timeRange(this.#question),
@@ -148,7 +148,7 @@ class Search {
     const byRequest = Map.groupBy(whole, ({ request }) => request);
     for (const record of records.toReversed()) {
       const { request } = record;
-      if (this.#wanted.codes.length > 0) this.#keep(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
+      if (this.#terms.codes.length > 0) this.#keep(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
       else if (request === null) {
         if (isActivity(record)) this.#keep(record, [record]);
       } else if (!this.#seen.has(request)) {
@@ -162,23 +162,23 @@ class Search {
   #keep(first: AuditRecord, records: readonly AuditRecord[]): void {
     const names = collectNames(records);
     for (const name of names) this.#known.add(name);
-    if (!this.#wanted.names.every((word) => matchesAnyName(names, word))) return;
+    if (!this.#terms.names.every((word) => matchesAnyName(names, word))) return;
     this.#found.push({ at: first.at, request: first.request, records });
   }
 
   #row({ at, request, records }: AuditActivity): AuditRow {
     const [first, created] = records;
     if (first === undefined) return { at, request, text: [] };
-    if (this.#wanted.codes.length === 0)
+    if (this.#terms.codes.length === 0)
       return { at, request, text: sentence(activityClause({ at, request, records }, this.#names)) };
     const title = created === undefined || created.seq === first.seq ? "" : textAt(created.details, "title");
     const suffix: Text = title === "" ? [] : [`: ${lowerFirst(title)}`];
     return { at, request, text: sentence(say`${renderClause(first, this.#names)}${suffix}`) };
   }
 
-  #nothing(): AuditAnswer {
-    const { names, codes, requests } = this.#wanted;
-    const without = this.#without();
+  #emptyAnswer(): AuditAnswer {
+    const { names, codes, requests } = this.#terms;
+    const without = this.#missingRequests();
     if (without.length > 0)
       return { kind: "nothing", message: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
     const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";

@@ -5,7 +5,7 @@ import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
 import { draft, formatObjectInProse } from "./change.ts";
 
 export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft {

@@ -17,7 +17,7 @@ import { pinOptions, withPinFlags, withPins } from "../store-pins.ts";
 import { acceptKeys } from "./keys.ts";
 import { acceptLog, acceptRestore } from "./log.ts";
 import { acceptClusterUid, acceptPolicy } from "./settings.ts";
-import type { AcceptContext, Answer } from "./take.ts";
+import type { AcceptContext, Answer } from "./submit.ts";
 import { findWaiting, formatWaiting } from "./waiting.ts";
 
 const switches = {

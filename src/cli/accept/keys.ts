@@ -15,7 +15,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { keysToAccept } from "../doctor/keys.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
 
 export async function acceptKeys(
   context: AcceptContext,

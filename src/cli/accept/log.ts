@@ -11,7 +11,7 @@ import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { policyDifferences } from "./settings.ts";
 import { compareStoredLog } from "./stored-log.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
 
 export interface LogState {
   /** The restore that is waiting to be accepted. */
@@ -110,7 +110,7 @@ async function takeLog(
       await checkpointer.check();
       // The second round signs the acceptance.
       await checkpointer.close();
-      const why = checkpointer.unkept() ?? checkpointer.mismatch()?.why;
+      const why = checkpointer.saveFailure() ?? checkpointer.mismatch()?.why;
       if (why !== undefined) throw new Error(`The audit log could not be accepted: ${why}`);
     },
   });

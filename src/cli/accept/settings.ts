@@ -20,7 +20,7 @@ import { parseIdentities, type ReplacedCluster } from "../../core/records/cluste
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./take.ts";
+import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
 
 const later = "It takes effect, and is recorded, when the bot starts again. Restart the bot.";
 

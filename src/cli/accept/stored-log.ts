@@ -12,7 +12,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { storedHead, storedPage } from "../../store/offline.ts";
 import { storedHeadOn, storedPageOn } from "../../store/postgres/offline.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
-import type { AcceptContext } from "./take.ts";
+import type { AcceptContext } from "./submit.ts";
 
 export async function compareStoredLog(
   context: AcceptContext,
@@ -26,7 +26,7 @@ export async function compareStoredLog(
   const audit = auditReads(context);
   const log = new LogTree({ audit }, signer);
   const cached = parseCachedTree(await readStoredSetting(context, "log-tree"), signer);
-  if (cached !== null) log.goOnAfter(cached);
+  if (cached !== null) log.resumeFrom(cached);
   const caught = await log.catchUp();
   if (caught.kind === "altered") return { mismatch: caught, head: null };
   const found = await findCheckpoint({ tree: log.tree, signer, keyId, note, isRestoring });

@@ -8,7 +8,7 @@ import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { findLogState, formatLogState, type LogState } from "./log.ts";
 import { policyDifferences, replacedClusters } from "./settings.ts";
-import type { AcceptContext } from "./take.ts";
+import type { AcceptContext } from "./submit.ts";
 
 interface PendingAcceptance {
   readonly message: string;

@@ -10,7 +10,7 @@ import { UsageError } from "../args.ts";
 
 /** An error that the person can fix: the message names the cause and the command to type. */
 export class ActionableError extends Error {
-  override readonly name = "Trouble";
+  override readonly name = "ActionableError";
 }
 
 /**

@@ -3,9 +3,9 @@
 import type { Config } from "../../core/config/config.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { accountNames, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
+import { applyRbac } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 import { mayActAs } from "./impersonation.ts";
-import { applyRbac } from "./reviews.ts";
 
 const requestKey = "countersign.dev/request";
 

@@ -37,8 +37,8 @@ function neededFor(access: AccessConfig): readonly Access[] {
 async function checkCluster(cluster: InspectedCluster, access: AccessConfig): Promise<Finding> {
   const topic = `ends of grants in ${cluster.name}`;
   const needed = neededFor(access);
-  const results = await Promise.all(needed.map(async (one) => ({ one, may: await cluster.may(one) })));
-  const lacking = results.filter(({ may }) => may !== true).map(({ one }) => formatAccess(one));
+  const results = await Promise.all(needed.map(async (access) => ({ access, may: await cluster.may(access) })));
+  const lacking = results.filter(({ may }) => may !== true).map(({ access }) => formatAccess(access));
   if (lacking.length === 0) return ok(topic, "The bot can end grants there.");
   return fail(
     topic,

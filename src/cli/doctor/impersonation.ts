@@ -9,8 +9,8 @@ import { approvedRoles } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import type { Rights } from "../rbac/options.ts";
+import { applyRbac, formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { applyRbac, formatShortList } from "./reviews.ts";
 
 const authentication = "authentication.k8s.io";
 

@@ -10,8 +10,15 @@ import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { withClusters } from "../clusters.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import { basicReads } from "../rbac/verbs.ts";
+import {
+  applyRbac,
+  createReviews,
+  expandRules,
+  formatAccess,
+  formatShortList,
+  type Reviews,
+} from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { applyRbac, createReviews, expandRules, formatAccess, formatShortList, type Reviews } from "./reviews.ts";
 
 export const checkRights: Check = async ({ clusters, config }) => {
   const found = clusters.map((cluster) => {

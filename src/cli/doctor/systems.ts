@@ -17,9 +17,9 @@ import { checkSource } from "./sources.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) =>
-    configuredServers(system, config, secrets.named).map((one) => ({ system, one })),
+    configuredServers(system, config, secrets.named).map((server) => ({ system, server })),
   );
-  const found = await Promise.all(configured.map(({ system, one }) => checkInstance(system, one, secrets)));
+  const found = await Promise.all(configured.map(({ system, server }) => checkInstance(system, server, secrets)));
   return found.flat();
 };
 

@@ -12,8 +12,8 @@ import { readRule } from "../../features/watches/model/setup.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { annotationRules } from "../../kubernetes/rbac-watches.ts";
 import { withClusters } from "../clusters.ts";
+import { applyRbac, createReviews, expandRules, formatAccess, formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
-import { applyRbac, createReviews, expandRules, formatAccess, formatShortList } from "./reviews.ts";
 
 /** An account that is bound only in namespaces beyond this limit gets a warning. */
 const maxNamespacesTried = 100;

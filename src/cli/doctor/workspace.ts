@@ -3,8 +3,8 @@
 import type { Api } from "../../integrations/slack/clients.ts";
 import { failureText } from "../../integrations/slack/failure.ts";
 import { canvasesRefusal, tryUpload, userGroupsRefusal, validate } from "../../integrations/slack/workspace-checks.ts";
+import { formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
-import { formatShortList } from "./reviews.ts";
 import { type Sample, samplePayloads } from "./sample-cards.ts";
 
 export const checkCards: Check = async ({ slack, config }) => {

@@ -30,7 +30,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
   const picked = await pickContext(run);
   if (picked === null) return;
   const { context, survey } = picked;
-  if (picked.isBots) warnOfExpiry(run, context);
+  if (picked.isForBot) warnOfExpiry(run, context);
   const name = await questions.text({
     flag: "name",
     message: "What do people call this cluster in Slack?",

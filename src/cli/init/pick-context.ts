@@ -16,7 +16,7 @@ export interface PickedContext {
   readonly context: KubeContext;
   readonly survey: Survey;
   /** Whether the bot itself will sign in with this context. */
-  readonly isBots: boolean;
+  readonly isForBot: boolean;
   /** The program that the bot must run for that, if any. */
   readonly plugin: BotPlugin | null;
   readonly admin: Admin | null;
@@ -51,23 +51,23 @@ export async function pickContext(run: Run): Promise<PickedContext | null> {
   }
 }
 
-async function tryContext(run: Run, context: KubeContext, isBots: boolean): Promise<PickedContext> {
-  const { survey, plugin } = await signIn(run, context, isBots);
+async function tryContext(run: Run, context: KubeContext, isForBot: boolean): Promise<PickedContext> {
+  const { survey, plugin } = await signIn(run, context, isForBot);
   const admin =
-    isBots && !survey.isAdmin
+    isForBot && !survey.isAdmin
       ? await findAdmin(run, survey.fingerprint, { server: context.server, route: context.route })
       : { context: context.name, kubeconfig: onlyKubeconfigFile(context, run.kubeconfig), survey };
   const duplicate = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
   if (duplicate !== null) throw new Error(duplicate);
-  if (isBots && survey.isAdmin && run.draft.values !== null)
+  if (isForBot && survey.isAdmin && run.draft.values !== null)
     throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
   const forBot =
-    isBots && plugin !== null ? { ...plugin, variables: await neededVariables(run, context, survey) } : null;
-  return { context, survey, isBots, plugin: forBot, admin };
+    isForBot && plugin !== null ? { ...plugin, variables: await neededVariables(run, context, survey) } : null;
+  return { context, survey, isForBot, plugin: forBot, admin };
 }
 
 /** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
-async function signIn(run: Run, context: KubeContext, isBots: boolean) {
+async function signIn(run: Run, context: KubeContext, isForBot: boolean) {
   const { signIn: method } = context;
   if (method.kind === "unsupported") throw new Error(method.why);
   const plugin = method.kind === "static" ? null : method.kind === "cloud" ? method.plugin : method;
@@ -75,5 +75,5 @@ async function signIn(run: Run, context: KubeContext, isBots: boolean) {
   const asKubectl = async () => ({ survey: await surveyAsKubectl(run, context), plugin });
   if (method.kind !== "cloud") return asKubectl();
   if (method.plugin.command === null) return builtIn();
-  return isBots ? builtIn().catch(asKubectl) : asKubectl();
+  return isForBot ? builtIn().catch(asKubectl) : asKubectl();
 }

@@ -1,6 +1,6 @@
 // Defines what the parts of one run of `init` share.
 import type { Draft } from "./draft.ts";
-import type { Shell } from "./login.ts";
+import type { Shell } from "./plugin-shell.ts";
 import type { Questions } from "./questions.ts";
 
 export interface Run {

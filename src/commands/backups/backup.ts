@@ -12,7 +12,7 @@ import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { postgresBackup } from "../../kubernetes/backups/cloudnative-pg.ts";
 import { backupLabel, sourceKinds, systemLabel } from "../../kubernetes/backups/system.ts";
 import { veleroBackup } from "../../kubernetes/backups/velero.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
 
 /** Kubernetes' role `view` covers no custom resources, so watching one needs rights too. */
 const createAndWatch = ["create", "get", "list", "watch"];

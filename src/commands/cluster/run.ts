@@ -4,7 +4,7 @@ import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
-import { readOrigin } from "../../kubernetes/live/made-from.ts";
+import { readOrigin } from "../../kubernetes/live/one-off-object.ts";
 
 export const run = defineChange({
   name: "run",

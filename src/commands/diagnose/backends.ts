@@ -6,7 +6,7 @@ import { listContainers } from "../../core/kube/containers.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isWanted } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { nameOf, type ObjectName } from "./named.ts";
+import { nameOf, type ObjectName } from "./object-names.ts";
 import {
   ingressServiceNames,
   labelKeys,

@@ -1,7 +1,7 @@
 // Adds to a root cause its effects on other objects, along the path to the target of the diagnosis.
 import { type Cause, layers } from "./cause.ts";
 import type { Finding } from "./finding.ts";
-import { objectKey } from "./named.ts";
+import { objectKey } from "./object-names.ts";
 import { type RankedFinding, resultPreface, visiblyFailingObject } from "./rank.ts";
 import type { Snapshot } from "./snapshot.ts";
 

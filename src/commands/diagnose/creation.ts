@@ -5,7 +5,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { conditionIn } from "../../kubernetes/health/conditions.ts";
 import { firstSeen, lastSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
-import { nameOf } from "./named.ts";
+import { nameOf } from "./object-names.ts";
 import { type DependsOn, type Release, replicaSetRelease } from "./release.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -10,7 +10,7 @@ import { isArgoRollout } from "./custom.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
 import { findHarms, type Harm, isRecovering } from "./health.ts";
-import { type ObjectName, objectKey } from "./named.ts";
+import { type ObjectName, objectKey } from "./object-names.ts";
 import { isPastable } from "./pastable.ts";
 import { affectedKeys, type RankedFinding, rankFindings } from "./rank.ts";
 import { buildSnapshot, type Snapshot } from "./snapshot.ts";

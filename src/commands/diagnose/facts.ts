@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
 import type { SignalResult } from "../../core/ports/signals.ts";
-import type { ObjectName } from "./named.ts";
+import type { ObjectName } from "./object-names.ts";
 
 export interface Facts {
   /** When they were read, in ms. */
@@ -45,7 +45,7 @@ export interface HelmRelease {
 
 export interface Neighbour {
   readonly named: ObjectName;
-  readonly isWell: boolean;
+  readonly isHealthy: boolean;
 }
 
 /** The last lines of a container's log, from its previous run if it has restarted. */

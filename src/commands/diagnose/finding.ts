@@ -1,6 +1,6 @@
 // Defines a finding of a diagnosis: its cause, its evidence and the next steps.
 import type { BlamedRelease } from "../../core/messages/message.ts";
-import type { ObjectName } from "./named.ts";
+import type { ObjectName } from "./object-names.ts";
 
 export interface Evidence {
   /** A whole sentence. */

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { judgeIn } from "../../kubernetes/health/judge.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import type { Finding } from "./finding.ts";
-import { nameOf, type ObjectName, objectKey } from "./named.ts";
+import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** The pods of these kinds are meant to keep running. Jobs and single runs have causes of their own. */

@@ -5,7 +5,7 @@ import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { nameOf, objectKey } from "./named.ts";
+import { nameOf, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */

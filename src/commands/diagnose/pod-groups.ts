@@ -9,7 +9,7 @@ import { firstSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import type { Finding } from "./finding.ts";
-import { nameOf, type ObjectName } from "./named.ts";
+import { nameOf, type ObjectName } from "./object-names.ts";
 import { isHarmlessLeftover } from "./past-failures.ts";
 import type { Snapshot } from "./snapshot.ts";
 

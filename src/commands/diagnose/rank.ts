@@ -3,7 +3,7 @@
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
 import { type Finding, type Next, totalWeight } from "./finding.ts";
-import { nameOf, type ObjectName, objectKey } from "./named.ts";
+import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isAbout } from "./target.ts";
 
@@ -38,12 +38,12 @@ export function rankFindings(
     reach: affectedKeys(snapshot, finding),
   }));
   const harming = Map.groupBy(
-    scored.flatMap((one) => one.finding.harmed.map((harmed) => ({ one, key: objectKey(harmed) }))),
+    scored.flatMap((entry) => entry.finding.harmed.map((harmed) => ({ entry, key: objectKey(harmed) }))),
     ({ key }) => key,
   );
   const explainedBy = (source: ScoredFinding): readonly ScoredFinding[] => {
     const reachedFindings = new Set(
-      [...source.reach].flatMap((key) => harming.get(key) ?? []).map((other) => other.one),
+      [...source.reach].flatMap((key) => harming.get(key) ?? []).map((other) => other.entry),
     );
     return [...reachedFindings].filter((other) => comesBefore(source, other));
   };

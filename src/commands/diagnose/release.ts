@@ -8,10 +8,10 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { isWanted } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { startsAs, templateDigest } from "../../kubernetes/starts-as.ts";
+import { startsAs, templateDigest } from "../../kubernetes/template-digest.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
 import type { Evidence, Next } from "./finding.ts";
-import { nameOf } from "./named.ts";
+import { nameOf } from "./object-names.ts";
 import type { Group } from "./pod-groups.ts";
 import type { Snapshot } from "./snapshot.ts";
 

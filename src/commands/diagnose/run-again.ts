@@ -6,7 +6,7 @@ import { containersOf } from "../../kubernetes/health/containers.ts";
 import type { Next } from "./finding.ts";
 import { correctFirst, isLasting } from "./lasting-errors.ts";
 import { findExitReason } from "./log-reason.ts";
-import { nameOf } from "./named.ts";
+import { nameOf } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Suggests nothing while one of its Jobs runs: a load must not run twice at once. */

@@ -6,8 +6,8 @@ import { cpuMillicores, parseQuantity } from "../../kubernetes/quantity.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
 import type { Evidence } from "./finding.ts";
-import { podDependencies } from "./needs.ts";
 import { isCordoned, maxAllocatable, selectsNode, taintText, untoleratedTaints } from "./node-rules.ts";
+import { podDependencies } from "./pod-dependencies.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { UnscheduledPod } from "./unscheduled.ts";
 
@@ -163,15 +163,15 @@ const parseAmount = (resource: string, text: string): number =>
 /** Returns what the scheduler reserves for the pod. `message` is "" if it requests nothing. */
 function podRequest(pod: KubeObject, resource: string): { readonly amount: number; readonly message: string } {
   const requests = containersOf(pod)
-    .map((one) => ({ one, text: textAt(one.spec, "resources", "requests", resource) }))
+    .map((container) => ({ container, text: textAt(container.spec, "resources", "requests", resource) }))
     .filter(({ text }) => text !== "")
     .map((request) => ({ ...request, amount: parseAmount(resource, request.text) }));
-  const running = requests.filter(({ one }) => !one.isInit || one.isSidecar);
+  const running = requests.filter(({ container }) => !container.isInit || container.isSidecar);
   const sum = running.reduce((total, { amount }) => total + amount, 0);
   // An init container runs alone, and the scheduler reserves whichever is more.
   const [init] = requests.filter(({ amount }) => amount > sum).toSorted((a, b) => b.amount - a.amount);
   if (init !== undefined)
-    return { amount: init.amount, message: `Its ${containerText(init.one)} requests ${init.text} ${resource}` };
+    return { amount: init.amount, message: `Its ${containerText(init.container)} requests ${init.text} ${resource}` };
   const texts = running.map(({ text }) => text).join(" + ");
   return { amount: sum, message: texts === "" ? "" : `Each pod requests ${texts} ${resource}` };
 }

@@ -5,12 +5,12 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } f
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { lastSeen } from "../../kubernetes/health/events.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
-import { isAwaited, waitingInit } from "./awaited.ts";
+import { isAwaited, waitingInit } from "./awaited-jobs.ts";
 import { isRoute, servedBy } from "./custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "./custom.ts";
 import { type Certificate, type Facts, listKey } from "./facts.ts";
-import { nameOf, type ObjectName, objectIdentity, objectKey } from "./named.ts";
-import { podDependencies } from "./needs.ts";
+import { nameOf, type ObjectName, objectIdentity, objectKey } from "./object-names.ts";
+import { podDependencies } from "./pod-dependencies.ts";
 
 export interface Snapshot extends Pick<Facts, "at" | "target" | "helmReleases" | "signals"> {
   readonly watched: NonNullable<Facts["watched"]>;

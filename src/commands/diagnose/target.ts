@@ -1,6 +1,6 @@
 // Decides whether a finding is relevant to the target of the diagnosis.
 import type { Finding } from "./finding.ts";
-import { objectKey } from "./named.ts";
+import { objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** True if the finding's object or an affected object is the target, is in it, or is something that it depends on. */

@@ -6,7 +6,7 @@ import { isTrue } from "../../kubernetes/health/conditions.ts";
 import { parseQuantity } from "../../kubernetes/quantity.ts";
 import type { Neighbour } from "./facts.ts";
 import type { Finding } from "./finding.ts";
-import { nameOf, objectKey } from "./named.ts";
+import { nameOf, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** People don't read a longer list of names. */
@@ -20,7 +20,8 @@ export function listUnaffected(
   const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(objectKey));
   const healthy = neighbours
     .filter(
-      ({ named, isWell }) => isWell && !touched.has(objectKey(named)) && objectKey(named) !== keyOfTarget(snapshot),
+      ({ named, isHealthy }) =>
+        isHealthy && !touched.has(objectKey(named)) && objectKey(named) !== keyOfTarget(snapshot),
     )
     .map(({ named }) => named.name)
     .sort();

@@ -4,11 +4,11 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { createdAt } from "../../kubernetes/revisions/last-write.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
-import { minutesBefore } from "./changed.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
-import { nameOf, type ObjectName, objectKey } from "./named.ts";
-import { podSettings } from "./needs.ts";
+import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
+import { podSettings } from "./pod-dependencies.ts";
+import { minutesBefore } from "./recent-change.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 interface Write {

@@ -4,7 +4,7 @@ import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { parseBytes } from "../../kubernetes/quantity.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
-import { nameOf } from "./named.ts";
+import { nameOf } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Returns the volume that the claim names, or else the volumes of its class. Free volumes come first. */

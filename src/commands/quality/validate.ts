@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { datasetTarget, resultFormat } from "../../features/quality/model/dataset.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
-import { creationFrom, readOrigin } from "../../kubernetes/live/made-from.ts";
+import { creationFrom, readOrigin } from "../../kubernetes/live/one-off-object.ts";
 
 export const validate = defineChange({
   name: "validate",

@@ -8,7 +8,7 @@ import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { runSize } from "../../kubernetes/spark/size.ts";

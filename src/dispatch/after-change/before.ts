@@ -1,6 +1,6 @@
 // Finds the workloads that a plan can affect, and records the state of their pods before the first write.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { at } from "../../core/json/json.ts";
 import type { Deployed } from "../../core/kube/gitops-app.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";

@@ -1,7 +1,7 @@
 // Checks once whether a change helped, and returns what is new. It stores nothing.
 
 import { mayStillUndo } from "../../changes/render/auto-undo.ts";
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Attachment } from "../../core/messages/message.ts";

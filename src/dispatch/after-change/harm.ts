@@ -3,9 +3,9 @@
 import { textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { runLengthMs } from "../../kubernetes/health/containers.ts";
-import { podIn } from "../../kubernetes/health/pasts.ts";
 import { isOverOwnLimit } from "../../kubernetes/health/pod-past.ts";
 import { graceMs } from "../../kubernetes/health/pod-symptoms.ts";
+import { podIn } from "../../kubernetes/health/workload-history.ts";
 import { scaled } from "./finding.ts";
 import type { Sign, Signs } from "./signs.ts";
 

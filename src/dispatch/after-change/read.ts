@@ -1,6 +1,6 @@
 // Reads a changed workload, its pods and its requests, as the requester and under the policy.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";

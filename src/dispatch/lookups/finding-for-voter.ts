@@ -1,6 +1,6 @@
 // Gives one voter the finding behind a request: the stored one if they may read it, or what their own diagnosis finds.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { changedObjects } from "../../core/records/plan.ts";

@@ -1,7 +1,7 @@
 // Gathers the context of a new request for its card.
 // The request waits briefly for it, and slower parts are added later.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { channelOf, type Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import type { Request } from "../../core/records/request.ts";

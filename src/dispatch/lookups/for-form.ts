@@ -1,6 +1,6 @@
 // Gathers the context of a request for one voter's form: fresh, and with that voter's own rights.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { Lookups } from "../../core/records/request-context.ts";
 import type { Deps } from "../deps.ts";
 import type { ShownContext } from "../render/context.ts";

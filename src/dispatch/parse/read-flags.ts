@@ -5,7 +5,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
 import { flagName } from "./command-text.ts";
-import { flagHabits } from "./habits.ts";
+import { flagHabits } from "./kubectl-habits.ts";
 import { commonFlags, formatPlaceholder } from "./usage.ts";
 
 export interface Flags {

@@ -11,8 +11,8 @@ import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
 import { gonePod } from "./gone-pod.ts";
-import { withHabit } from "./habits.ts";
 import { isBuiltInKind } from "./kind-names.ts";
+import { withHabit } from "./kubectl-habits.ts";
 import { ambiguous, noSuchCluster, notFound, wrongKind } from "./not-found.ts";
 import { findScope, saysCluster, theCluster } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";

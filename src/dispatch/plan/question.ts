@@ -17,7 +17,7 @@ import { findRunbookChange, type Invocation, objectChanges, type Plan } from "..
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
-import { type RisksAsked, risksAsked } from "./risks-asked.ts";
+import { type RisksAsked, risksAsked } from "./risk-kinds.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlaces } from "./step-questions.ts";
 

@@ -14,7 +14,7 @@ import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changedImages } from "../../kubernetes/find-images.ts";
-import { risksAsked } from "./risks-asked.ts";
+import { risksAsked } from "./risk-kinds.ts";
 
 interface Context {
   readonly plan: Pick<Plan, "changes" | "risks" | "typedAs">;

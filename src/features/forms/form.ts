@@ -1,6 +1,6 @@
 // Builds the form of any verb from its parameters, filled in with what is known.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, FieldOption, Form, FormField, FormValues } from "../../core/ports/surface.ts";

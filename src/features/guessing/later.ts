@@ -6,7 +6,7 @@ import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
 import { type Timed, zonePattern } from "../../dispatch/parse/times.ts";
 import { formatPlaceholder } from "../../dispatch/parse/usage.ts";
-import { formatParsed } from "./names/asking.ts";
+import { formatParsed } from "./names/resolution.ts";
 import { limitFlag } from "./phrases/ranges.ts";
 import { type Here, type ScheduleTime, scheduleTimes, toScheduleTime } from "./phrases/schedule-time.ts";
 import { quote } from "./reply.ts";

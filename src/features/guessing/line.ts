@@ -4,9 +4,9 @@ import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
-import { type Asker, askerAt } from "./names/asking.ts";
 import { type KnownName, knownNames } from "./names/known-names.ts";
 import { nameKinds } from "./names/name.ts";
+import { type Asker, askerAt } from "./names/resolution.ts";
 import { maxPhraseLength, type PhraseContext } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */

@@ -13,8 +13,8 @@ import { translate } from "../../dispatch/parse/tools/translate.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import { isMeant } from "./is-meant.ts";
 import { type Line, typedPhrase } from "./line.ts";
-import { type Asker, askerAt, formatParsed } from "./names/asking.ts";
 import { exactCommands } from "./names/exact-commands.ts";
+import { type Asker, askerAt, formatParsed } from "./names/resolution.ts";
 import { nothing, type Understood, understand } from "./phrases/understand.ts";
 import { type Guess, leftOutNote, quote, replyToGuess } from "./reply.ts";
 

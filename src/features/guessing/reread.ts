@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
 import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
-import { findSkippedWords } from "../../dispatch/parse/passed-over.ts";
+import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";

@@ -14,7 +14,7 @@ export interface BegunAlert extends SentAlert {
   /** That incident has counted this start already. */
   readonly isCounted?: boolean;
   /** The alert may be a late copy, so it relaxes no rules. */
-  readonly isDoubted?: boolean;
+  readonly isUnconfirmed?: boolean;
   readonly listedBy?: string | undefined;
 }
 
@@ -88,5 +88,5 @@ function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: Fact
   if (listed !== undefined) return [{ ...refired, listedBy: listed.listedBy }];
   if (listing !== null && hasEnded(before, listing)) return [];
   const isLateCopy = listing?.isComplete !== false && now - before.heardAt < lateCopyMs;
-  return isLateCopy ? [] : [{ ...refired, isDoubted: true, listedBy: before.listedBy }];
+  return isLateCopy ? [] : [{ ...refired, isUnconfirmed: true, listedBy: before.listedBy }];
 }

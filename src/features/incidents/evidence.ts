@@ -32,8 +32,8 @@ import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import { withIncidentZone } from "./model/plot.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
-import { findReader, readForIncident } from "./read-for.ts";
 import { changeIncident } from "./record/store-step.ts";
+import { findReader, readForIncident } from "./run-reads.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {

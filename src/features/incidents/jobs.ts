@@ -14,7 +14,7 @@ import {
   reportChannelProblem,
   setTopic,
 } from "./channel.ts";
-import { decideRelaxedAgain, endBound } from "./end-bound.ts";
+import { decideRelaxedAgain, endBound } from "./end-grant-or-silence.ts";
 import { escalate } from "./escalate.ts";
 import { postAlert, postDiagnosis } from "./evidence.ts";
 import { remindOwner } from "./follow-ups/remind.ts";

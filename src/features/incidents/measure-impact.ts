@@ -20,9 +20,9 @@ import { findPicture, incidentPicture } from "./model/plot.ts";
 import { fitToIncident, plotText } from "./model/report/plots.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey, isMeasurable, measureJobId } from "./model/tasks.ts";
-import { readForIncident } from "./read-for.ts";
 import { changeIncident } from "./record/store-step.ts";
 import { reportFacts } from "./reports/gather.ts";
+import { readForIncident } from "./run-reads.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 const checkEveryMs = minuteMs;

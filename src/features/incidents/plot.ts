@@ -10,7 +10,7 @@ import { plottedQuery, queryToPlot } from "./model/alerts.ts";
 import { findPicture, incidentPicture } from "./model/plot.ts";
 import { plotText } from "./model/report/plots.ts";
 import { lacksPlot } from "./model/tasks.ts";
-import { readForIncident } from "./read-for.ts";
+import { readForIncident } from "./run-reads.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 export const postAlertPlot: TaskHandler = async (commandDeps, incident) => {

@@ -200,12 +200,12 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
   const worst = worstAlert(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
   await tx.incidents.putAlerts(
-    sent.map(({ key, alert, isDoubted, listedBy = "" }) => ({
+    sent.map(({ key, alert, isUnconfirmed, listedBy = "" }) => ({
       key,
       incident: id,
       isFiring: true,
       name: alert.name,
-      heardAt: isDoubted ? 0 : now,
+      heardAt: isUnconfirmed ? 0 : now,
       listedBy,
     })),
   );

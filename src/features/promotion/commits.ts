@@ -1,6 +1,6 @@
 // Lists the commits between two versions of an image, for the card of a promotion.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";

@@ -244,7 +244,7 @@ export class JsonApi {
   /** The refusal for a team or group that the configuration does not list. Nobody is ever added to one. */
   notNamed(what: string, given: readonly string[]): Refusal {
     const { system } = this.#settings;
-    const hint = `Of it there is ${given.join(", ") || "nothing"} in the configuration.`;
+    const hint = `The configuration lists ${given.join(", ") || "nothing"}.`;
     return refuse("no-such-role", `The configuration gives no ${what} of ${system}.`, hint);
   }
 

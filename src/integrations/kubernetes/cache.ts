@@ -34,7 +34,7 @@ interface ClusterRows {
 export class WorkloadCache {
   readonly #cluster: ClusterName;
   readonly #now: () => number;
-  readonly #words = new StringPool();
+  readonly #strings = new StringPool();
   readonly #namespaces = new Map<string, NamespaceRows>();
   readonly #nodes = new Map<string, { node: KubeObject; mark: number }>();
   readonly #sources: Source[] = [];
@@ -77,7 +77,7 @@ export class WorkloadCache {
   podSink(): Sink {
     return this.#sink({
       put: (pod, mark) => {
-        const [rows, row] = [this.#namespace(pod), podRow(pod, this.#words, mark)];
+        const [rows, row] = [this.#namespace(pod), podRow(pod, this.#strings, mark)];
         rows.pasts.put(pod, { row, before: rows.pods.get(row.name) }, this.#now());
         rows.putPod(row);
       },
@@ -133,8 +133,8 @@ export class WorkloadCache {
     const key = part === null ? scopeKey(scope) : `${scopeKey(scope)}\n\n${part.key}`;
     const cached = this.#answered.get(key);
     if (cached !== undefined) return cached;
-    const rows = part === null ? this.#look(scope) : this.#lookAtPart(scope, part);
-    const pasts = this.#pasts(scope).filter(({ namespace }) => part === null || part.may("pods", namespace));
+    const rows = part === null ? this.#overview(scope) : this.#visibleOverview(scope, part);
+    const pasts = this.#podHistories(scope).filter(({ namespace }) => part === null || part.may("pods", namespace));
     const overview = pasts.length === 0 ? rows : { ...rows, pasts };
     this.#answered.set(key, overview);
     return overview;
@@ -153,7 +153,7 @@ export class WorkloadCache {
     return this.#names;
   }
 
-  #pasts(scope: OverviewScope): readonly PodPast[] {
+  #podHistories(scope: OverviewScope): readonly PodPast[] {
     const podsIn = (namespace: string): readonly PodPast[] =>
       this.#namespaces.get(namespace)?.pasts.all(this.#now()) ?? [];
     if (scope.kind !== "workload")
@@ -162,7 +162,7 @@ export class WorkloadCache {
     return podsIn(namespace ?? "").filter(({ workload }) => workload === `${kind.kind}/${name}`);
   }
 
-  #lookAtPart(scope: OverviewScope, visibility: CacheVisibility): Overview {
+  #visibleOverview(scope: OverviewScope, visibility: CacheVisibility): Overview {
     if (scope.kind === "workload")
       return visibleWorkloadOverview(this.#workload(scope.object), scope.object, visibility);
     const names = scope.kind === "namespace" ? [scope.namespace] : this.namespaces();
@@ -172,7 +172,7 @@ export class WorkloadCache {
     return { ...overview, isPartial: true, nodes: visibility.nodes ? overview.nodes : null };
   }
 
-  #look(scope: OverviewScope): Overview {
+  #overview(scope: OverviewScope): Overview {
     switch (scope.kind) {
       case "cluster": {
         const whole = this.#wholeCluster();
@@ -253,7 +253,7 @@ export class WorkloadCache {
     const ref: ObjectRef = {
       cluster: this.#cluster,
       kind,
-      namespace: this.#words.one(textAt(object, "metadata", "namespace")),
+      namespace: this.#strings.intern(textAt(object, "metadata", "namespace")),
       name: textAt(object, "metadata", "name"),
       uid: textAt(object, "metadata", "uid"),
     };

@@ -21,14 +21,14 @@ interface CachedAccess {
 /** One instance serves one command of one person. */
 export class CurrentAccess {
   readonly #api: Api;
-  readonly #who: Impersonation;
+  readonly #impersonation: Impersonation;
   readonly #reviews: Reviews;
   readonly #clock: Clock;
   readonly #known = new Map<string, CachedAccess>();
 
   constructor(api: Api, who: Impersonation, reviews: Reviews, clock: Clock) {
     this.#api = api;
-    this.#who = who;
+    this.#impersonation = who;
     this.#reviews = reviews;
     this.#clock = clock;
   }
@@ -39,13 +39,13 @@ export class CurrentAccess {
     const now = this.#clock.now();
     const cached = this.#known.get(place);
     const isFresh = cached !== undefined && now >= cached.at && now - cached.at < maxAgeMs;
-    const { reviews } = isFresh ? cached : { reviews: this.#look(place) };
+    const { reviews } = isFresh ? cached : { reviews: this.#fetchRules(place) };
     if (!isFresh) this.#known.set(place, { at: now, reviews });
     return (await (await reviews)?.allowed(access)) === true;
   }
 
   /** The rules are only a cache key, and decide nothing. Returns null if they are incomplete: they cover only RBAC. */
-  async #look(namespace: string): Promise<SubjectReviews | null> {
+  async #fetchRules(namespace: string): Promise<SubjectReviews | null> {
     const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
     const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };
     const answer = await this.#api.send({
@@ -59,6 +59,6 @@ export class CurrentAccess {
     if (isRefusal(body) || at(body, "status", "incomplete") !== false) return null;
     // The server returns the rules in any order.
     const rules = listAt(body, "status", "resourceRules").map((rule) => JSON.stringify(rule));
-    return this.#reviews.of(this.#who, digestOf(rules.toSorted()));
+    return this.#reviews.of(this.#impersonation, digestOf(rules.toSorted()));
   }
 }

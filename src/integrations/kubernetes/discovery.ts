@@ -20,7 +20,7 @@ export class Discovery {
   readonly #api: Api;
   readonly #clock: Clock;
   #known: { readonly kinds: readonly Kind[]; readonly at: number } | null = null;
-  #asking: Promise<readonly Kind[] | Refusal> | null = null;
+  #inFlight: Promise<readonly Kind[] | Refusal> | null = null;
 
   constructor(api: Api, clock: Clock) {
     this.#api = api;
@@ -32,10 +32,10 @@ export class Discovery {
     const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
     // The age is negative after the clock was put back. The cache counts as expired then.
     if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.kinds;
-    this.#asking ??= this.#look().finally(() => {
-      this.#asking = null;
+    this.#inFlight ??= this.#fetchKinds().finally(() => {
+      this.#inFlight = null;
     });
-    return await this.#asking;
+    return await this.#inFlight;
   }
 
   async kindOf(word: string): Promise<Kind | Refusal> {
@@ -77,7 +77,7 @@ export class Discovery {
     return isRefusal(fresh) ? fresh : { found: select(fresh), all: fresh };
   }
 
-  async #look(): Promise<readonly Kind[] | Refusal> {
+  async #fetchKinds(): Promise<readonly Kind[] | Refusal> {
     const core = await this.#root("/api");
     if (isRefusal(core)) return core;
     const groups = await this.#root("/apis");

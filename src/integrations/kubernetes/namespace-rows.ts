@@ -1,6 +1,6 @@
 // Holds the cached pods, workloads, pod counts and pod problems of one namespace.
 import type { PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
-import { PodPasts } from "./pod-pasts.ts";
+import { PodPasts } from "./pod-histories.ts";
 import { PodCounter, type PodProblem, type PodRow, worstFirst } from "./pod-rows.ts";
 
 export interface CachedWorkload {

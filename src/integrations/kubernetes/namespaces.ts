@@ -14,7 +14,7 @@ export class Namespaces {
   readonly #api: Api;
   readonly #clock: Clock;
   #known: { readonly names: readonly string[]; readonly at: number } | null = null;
-  #asking: Promise<readonly string[] | Refusal> | null = null;
+  #inFlight: Promise<readonly string[] | Refusal> | null = null;
 
   constructor(api: Api, clock: Clock) {
     this.#api = api;
@@ -26,13 +26,13 @@ export class Namespaces {
     const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
     // The age is negative after the clock was put back. The cache counts as expired then.
     if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.names;
-    this.#asking ??= this.#look().finally(() => {
-      this.#asking = null;
+    this.#inFlight ??= this.#fetchNames().finally(() => {
+      this.#inFlight = null;
     });
-    return await this.#asking;
+    return await this.#inFlight;
   }
 
-  async #look(): Promise<readonly string[] | Refusal> {
+  async #fetchNames(): Promise<readonly string[] | Refusal> {
     const names: string[] = [];
     const at = this.#clock.now();
     const pages = listPages((from) => this.#api.get("/api/v1/namespaces", { limit: "500", ...from }, namesOnly));

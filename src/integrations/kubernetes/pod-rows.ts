@@ -30,7 +30,7 @@ export interface PodRow {
 export class StringPool {
   readonly #known = new Map<string, string>();
 
-  one(text: string): string {
+  intern(text: string): string {
     const pooled = this.#known.get(text);
     if (pooled !== undefined) return pooled;
     // Workload names keep changing, so the pool is bounded. Those still in use are added again.
@@ -48,17 +48,17 @@ export function podRow(pod: JsonObject, pool: StringPool, mark: number): PodRow 
       : containersOf(pod).find((container) => !container.isReady && container.lastEnd !== null)?.lastEnd;
   return {
     name: textAt(pod, "metadata", "name"),
-    workload: pool.one(podWorkloadKey(pod)),
+    workload: pool.intern(podWorkloadKey(pod)),
     phase,
     ready,
     restarts,
     restartedSeconds: restarts === 0 ? 0 : restartedSeconds(pod),
-    reason: trouble === null ? "" : pool.one(trouble.reason),
+    reason: trouble === null ? "" : pool.intern(trouble.reason),
     sinceSeconds: trouble === null ? 0 : Math.trunc(trouble.since / 1_000),
     rank: trouble?.rank ?? 0,
     graceSeconds: trouble === null ? 0 : trouble.graceMs / 1_000,
     mark,
-    ...(end && { lastEnd: pool.one(`${end.reason} ${end.exitCode}`) }),
+    ...(end && { lastEnd: pool.intern(`${end.reason} ${end.exitCode}`) }),
   };
 }
 

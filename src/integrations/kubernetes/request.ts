@@ -111,7 +111,7 @@ export class ClusterHttp {
   }
 
   async #sendOnce(request: ApiRequest): Promise<Answer | NoAnswer> {
-    return await this.#within(request, async (signal, sending): Promise<Answer | NoAnswer> => {
+    return await this.#withTimeout(request, async (signal, sending): Promise<Answer | NoAnswer> => {
       const { data, isWorthRetrying } = await this.#dispatch(request, signal, sending);
       const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
@@ -133,7 +133,7 @@ export class ClusterHttp {
   async open(request: ApiRequest): Promise<Stream | NoAnswer> {
     const stop = new AbortController();
     const signal = request.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, request.signal]);
-    return await this.#within({ ...request, signal }, async (until, sending) => {
+    return await this.#withTimeout({ ...request, signal }, async (until, sending) => {
       const headsOnly = new AbortController();
       const abort = () => headsOnly.abort();
       until.addEventListener("abort", abort, { once: true });
@@ -151,7 +151,7 @@ export class ClusterHttp {
     });
   }
 
-  async #within<T>(
+  async #withTimeout<T>(
     request: ApiRequest,
     work: (signal: AbortSignal, sendState: SendState) => Promise<T>,
   ): Promise<T | NoAnswer> {

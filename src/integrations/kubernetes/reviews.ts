@@ -22,7 +22,7 @@ export class Reviews {
   readonly #ask: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>;
   readonly #clock: Clock;
   readonly #kept = new BoundedMap<string, Verdict>(maxEntries);
-  readonly #asking = new Map<string, Promise<boolean | Refusal>>();
+  readonly #inFlight = new Map<string, Promise<boolean | Refusal>>();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
 
@@ -54,10 +54,10 @@ export class Reviews {
   async #allowed(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
     const cached = this.#known(key);
     if (cached !== null) return cached;
-    const running = this.#asking.get(key);
+    const running = this.#inFlight.get(key);
     if (running !== undefined) return await running;
-    const pending = this.#askOne(key, review).finally(() => this.#asking.delete(key));
-    this.#asking.set(key, pending);
+    const pending = this.#askOne(key, review).finally(() => this.#inFlight.delete(key));
+    this.#inFlight.set(key, pending);
     return await pending;
   }
 

@@ -26,18 +26,19 @@ export const getOperator = system.read({
   async observe(on, { name }) {
     const registry = await readRegistry(on);
     if (isRefusal(registry)) return registry;
-    const one = name === undefined ? null : operatorNamed(registry, name);
-    if (isRefusal(one)) return one;
-    const operators = one === null ? registry.operators.toSorted((a, b) => a.name.localeCompare(b.name)) : [one];
+    const selected = name === undefined ? null : operatorNamed(registry, name);
+    if (isRefusal(selected)) return selected;
+    const operators =
+      selected === null ? registry.operators.toSorted((a, b) => a.name.localeCompare(b.name)) : [selected];
     const types: (Server & { readonly fields: readonly Field[] })[] = [];
-    for (const type of one?.types ?? []) {
+    for (const type of selected?.types ?? []) {
       const schema = await readSchema(on, type);
       if (isRefusal(schema)) return schema;
-      if (one !== null) types.push({ operator: one, type, fields: listFields(schema) });
+      if (selected !== null) types.push({ operator: selected, type, fields: listFields(schema) });
     }
-    return { registry, operators, one, types, listed: await listResources(on, operators, null) };
+    return { registry, operators, selected, types, listed: await listResources(on, operators, null) };
   },
-  answer({ registry, operators, one, types, listed }): Message {
+  answer({ registry, operators, selected, types, listed }): Message {
     if (operators.length === 0) {
       const text = ["No operator is registered. To register one: ", code("/ops operator apply")];
       return message("No operator is registered.", [{ kind: "text", icon: "info", text }]);
@@ -54,11 +55,11 @@ export const getOperator = system.read({
       { caption: "Operators", columns: ["NAME", "VERSION", "TYPES", "STATUS", "RESOURCES", "OWNER"], rows },
       { verdict: ["STATUS"], isProblem: ([, , , status]) => status !== "active" },
     );
-    if (one === null) return message(counted(rows.length, "operator"), [table]);
-    const details = [oneLine(one.description, 500), `Workspaces: ${one.workspaces.join(", ") || "all"}.`];
-    return message(`Operator ${one.name}`, [
+    if (selected === null) return message(counted(rows.length, "operator"), [table]);
+    const details = [oneLine(selected.description, 500), `Workspaces: ${selected.workspaces.join(", ") || "all"}.`];
+    return message(`Operator ${selected.name}`, [
       table,
-      ...unreachableNotes(listed, one).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
+      ...unreachableNotes(listed, selected).map((message): Part => ({ kind: "text", icon: "warn", text: [message] })),
       { kind: "text", text: [details.filter((line) => line !== "").join("\n")] },
       ...types.flatMap(typeParts),
     ]);

@@ -124,8 +124,8 @@ function limitText(limits: readonly Series[], unit: Unit): readonly Part[] {
 }
 
 function highestFirst(series: readonly Series[]): readonly Series[] {
-  const ranked = series.map((one) => ({ one, rank: rank(one) }));
-  return ranked.sort((a, b) => b.rank - a.rank).map(({ one }) => one);
+  const ranked = series.map((entry) => ({ entry, rank: rank(entry) }));
+  return ranked.sort((a, b) => b.rank - a.rank).map(({ entry }) => entry);
 }
 
 /** NaN sorts last. */

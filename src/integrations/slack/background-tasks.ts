@@ -1,6 +1,6 @@
 // Tracks the tasks that run after a Slack acknowledgement, to limit their number and wait for them at shutdown.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 

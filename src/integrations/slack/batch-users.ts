@@ -26,10 +26,10 @@ export interface UserBatcherSettings {
   readonly api: RetryingApi;
   readonly clock: Clock;
   /** Called for every account on a page, with the time of the request. */
-  readonly learnt: (userId: string, user: Json, askedAt: number) => void;
+  readonly onUser: (userId: string, user: Json, askedAt: number) => void;
 }
 
-export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): UserBatcher {
+export function makeUserBatcher({ api, clock, onUser }: UserBatcherSettings): UserBatcher {
   let waiting = new Map<string, PromiseWithResolvers<Json>>();
   /** The number of pages in the whole directory, as far as is known. */
   let pagesOfAll = 0;
@@ -52,7 +52,7 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
     for await (const answer of pages) {
       for (const user of listAt(answer, "members")) {
         const userId = textAt(user, "id");
-        learnt(userId, user, askedAt);
+        onUser(userId, user, askedAt);
         if (batch.has(userId)) found.add(userId);
         batch.get(userId)?.resolve(user);
       }
@@ -67,7 +67,7 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
     const found = new Set<string>();
     // If a page fails, the remaining users are looked up one by one, and each lookup fails separately.
     if (pagesOfAll <= max) await readPages(batch, found, max).catch(() => undefined);
-    const client = batch.size < minBatch ? api : api.ofMany;
+    const client = batch.size < minBatch ? api : api.bulk;
     await Promise.all(
       [...batch].map(([userId, answer]) => (found.has(userId) ? null : askOne(client, userId, answer))),
     );

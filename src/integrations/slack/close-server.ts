@@ -1,6 +1,6 @@
 // Shuts down an HTTP server gracefully: requests in progress are answered, and idle connections are closed.
 import type { Server } from "node:http";
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 
 /** Slack waits three seconds for an acknowledgement, so a later one is useless. */

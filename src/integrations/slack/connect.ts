@@ -1,7 +1,7 @@
 // Connects the bot to Slack by Socket Mode or HTTP, routes all payloads to one handler, and shuts down cleanly.
 
 import type { Receiver } from "@slack/bolt";
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";

@@ -1,7 +1,7 @@
 // Looks up people, groups and channels in Slack's directory.
 // Accounts are cached for a minute, and groups for the configured age.
 
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
@@ -78,7 +78,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const batcher = makeUserBatcher({
     api,
     clock,
-    learnt: (userId, user, askedAt) => users.learn(userId, userFacts(user), askedAt),
+    onUser: (userId, user, askedAt) => users.learn(userId, userFacts(user), askedAt),
   });
   const users = makeCache<Json>({
     clock,

@@ -7,7 +7,7 @@ import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { leafLetters } from "./receive/letters.ts";
+import { leafLetters } from "./receive/comparable-text.ts";
 import { olderBlocks } from "./render/older-blocks.ts";
 
 /** A "final" post is never updated. Other posts are updated by whichever replica sends the outbox. */

@@ -3,7 +3,7 @@ import { WebAPIRateLimitedError } from "@slack/web-api";
 import type { Clock } from "../../core/ports/clock.ts";
 
 interface QueuedCall {
-  readonly isOfMany: boolean;
+  readonly isBulk: boolean;
   /** The latest time at which the call is still useful. */
   readonly until: number;
 }
@@ -20,7 +20,7 @@ interface WaitingCall extends QueuedCall {
 }
 
 /** Single calls first, then by deadline: a call that is being retried has waited longest. */
-const inOrder = (a: QueuedCall, b: QueuedCall): number => Number(a.isOfMany) - Number(b.isOfMany) || a.until - b.until;
+const inOrder = (a: QueuedCall, b: QueuedCall): number => Number(a.isBulk) - Number(b.isBulk) || a.until - b.until;
 
 /** Slack allows bursts, so calls are paced only for this long after it has asked for a wait. */
 const pacedForMs = 60_000;

@@ -20,7 +20,7 @@ const widestTier = 100;
 
 export interface RetryingApi extends Api {
   /** For calls that are part of a large batch. Single calls go first. */
-  readonly ofMany: Api;
+  readonly bulk: Api;
 }
 
 /** Only for methods that change nothing. Throws the last failure as soon as the answer would take longer than `forMs`. */
@@ -36,11 +36,11 @@ export function retryingApi(
     return queue;
   }
 
-  function makeCall(isOfMany: boolean): Api["call"] {
+  function makeCall(isBulk: boolean): Api["call"] {
     return (method, args) => {
       const until = clock.now() + forMs;
       return retrySlackCall({ clock, forMs, unclearTries: 1 }, async () => {
-        await queueOf(method).take({ isOfMany, until });
+        await queueOf(method).take({ isBulk, until });
         try {
           return await api.call(method, args);
         } catch (error) {
@@ -52,5 +52,5 @@ export function retryingApi(
     };
   }
 
-  return { call: makeCall(false), ofMany: { call: makeCall(true) } };
+  return { call: makeCall(false), bulk: { call: makeCall(true) } };
 }

@@ -3,7 +3,7 @@
 // Slack does not resend a command that is typed while no socket is open.
 import type { App, Receiver } from "@slack/bolt";
 import { backoffMs } from "../../core/async/backoff.ts";
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
 
 export interface SocketSettings extends SlackSocketSettings {

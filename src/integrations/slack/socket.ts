@@ -1,7 +1,7 @@
 // Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
-import { withTimeout } from "../../core/async/within.ts";
+import { withTimeout } from "../../core/async/timeout.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";

@@ -246,6 +246,6 @@ function resolveVariables(configured: ConfiguredServer<unknown>, named: SecretLo
       throw new Error(`${variable}, of the ${called}, has characters that an address cannot hold.`);
     return value;
   });
-  if (!URL.canParse(base)) throw new Error(`The ${called} has an address that is none.`);
+  if (!URL.canParse(base)) throw new Error(`The address of the ${called} is not a valid URL.`);
   return { base, token, secrets, secretIn };
 }

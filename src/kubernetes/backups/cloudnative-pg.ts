@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findCondition } from "../find-condition.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
-import type { Content } from "../live/made-from.ts";
+import type { Content } from "../live/one-off-object.ts";
 import {
   attemptsFromStatus,
   type BackupSystem,

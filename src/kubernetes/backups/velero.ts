@@ -3,7 +3,7 @@ import { at, isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { labelsOf } from "../../core/kube/kube.ts";
 import { isFullyListed, type Lister } from "../live/list.ts";
 import type { Live } from "../live/live.ts";
-import type { Content } from "../live/made-from.ts";
+import type { Content } from "../live/one-off-object.ts";
 import {
   type BackupAttempt,
   type BackupSystem,

@@ -5,11 +5,11 @@ import { rolloutState } from "../argo-rollout.ts";
 import { changedAt, isTrue } from "./conditions.ts";
 import { isWanted } from "./containers.ts";
 import { lastSeen, type PodContext } from "./events.ts";
-import { podIn, podPasts } from "./pasts.ts";
 import { presentSymptoms } from "./pod-symptoms.ts";
 import { repetitionSymptoms } from "./repetition.ts";
 import { isPlaceholder } from "./starting.ts";
 import type { Health, HealthFacts, Symptom } from "./symptom.ts";
+import { podIn, podPasts } from "./workload-history.ts";
 import { workloadState } from "./workload-status.ts";
 
 export function judgeHealth(facts: HealthFacts): Health {

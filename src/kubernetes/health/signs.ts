@@ -127,11 +127,11 @@ export function rolloutRow(rollout: KubeObject): RolloutRow {
   const [ready, desired] = [numberAt(rollout, 0, "status", "readyReplicas"), numberAt(rollout, 1, "spec", "replicas")];
   const isError = phase === "Degraded" && isSeen;
   const id = isError ? `degraded ${revision}` : `${phase} ${revision} ${ready} ${desired}`;
-  const isWell = ready >= desired && !["Degraded", "Progressing"].includes(phase);
+  const isHealthy = ready >= desired && !["Degraded", "Progressing"].includes(phase);
   const referred = at(rollout, "spec", "workloadRef");
   return {
     workload,
     deployment: textAt(referred, "kind") === "Deployment" ? `Deployment/${textAt(referred, "name")}` : null,
-    signs: isWell ? [] : [{ workload, id, ageMs: null, fromMs: isError ? 0 : stalledMs, isError }],
+    signs: isHealthy ? [] : [{ workload, id, ageMs: null, fromMs: isError ? 0 : stalledMs, isError }],
   };
 }

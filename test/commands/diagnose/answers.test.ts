@@ -5,7 +5,7 @@ import { diagnosisLines } from "../../../src/cli/diagnosis-text.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { cases } from "./cases/index.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import { type JsonObject, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
-import { nameOf, type ObjectName, objectKey } from "../../../src/commands/diagnose/named.ts";
+import { nameOf, type ObjectName, objectKey } from "../../../src/commands/diagnose/object-names.ts";
 import { at, listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Cause, Layer } from "../../../src/commands/diagnose/cause.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import { deployment, factsOf, object, pod, replicaSet, service } from "./objects.ts";
 
 const about = (slug: string, layer: Layer, weight: number, harmed = deployment()): Cause => ({

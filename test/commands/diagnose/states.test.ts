@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { halfDone, mounting, ownedBy, restarted, staticClaim, withPod } from "./cases/states.ts";

@@ -5,9 +5,9 @@ import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { listKey, type Neighbour } from "../../../src/commands/diagnose/facts.ts";
 import { crashing, deployment, event, factsOf, object, pod, replicaSet, waiting } from "./objects.ts";
 
-const neighbour = (name: string, isWell = true): Neighbour => ({
+const neighbour = (name: string, isHealthy = true): Neighbour => ({
   named: { kind: "Deployment", namespace: "shop", name },
-  isWell,
+  isHealthy,
 });
 const target = { kind: "Deployment", namespace: "shop", name: "checkout" };
 const node = (status: string) => ({

@@ -5,7 +5,7 @@ import { diagnosisLines } from "../../../src/cli/diagnosis-text.ts";
 import type { Cause } from "../../../src/commands/diagnose/cause.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
+import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import { deployment, factsOf } from "./objects.ts";
 
 const on = nameOf(deployment());

@@ -67,7 +67,7 @@ test("no errors without a ready pod are no recovery", () => {
 test("the plot marks the recovery at the time that is announced", () => {
   const picture = errors(0.3, 0.3, 0.02, 0.002, 0.002);
   const incident = { ...opened, measured: judged(picture).measured };
-  assert.deepEqual(fitToIncident(picture, { incident, deeds: [] }).moments, [
+  assert.deepEqual(fitToIncident(picture, { incident, requests: [] }).moments, [
     { atMs: 7 * minuteMs, says: "recovered" },
   ]);
 });

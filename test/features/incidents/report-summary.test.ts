@@ -40,17 +40,17 @@ const change = (verb: string, at: number, isOfService = true): ReportedRequest =
 
 interface Course {
   readonly over?: Partial<Incident>;
-  readonly deeds?: readonly ReportedRequest[];
+  readonly requests?: readonly ReportedRequest[];
   readonly picture?: Picture;
   readonly entries?: readonly TimelineEntry[];
 }
 
-function firstLines({ over, deeds = [], picture, entries = [] }: Course): readonly string[] {
+function firstLines({ over, requests = [], picture, entries = [] }: Course): readonly string[] {
   const report = draftReport({
     incident: sampleIncident("inc-1", over),
     entries: [sampleEntry(7, { kind: "declared" }), ...entries],
     merged: [],
-    deeds,
+    requests,
     plots: picture === undefined ? [] : [{ picture, source: { metric: "errors" } }],
     zone: "UTC",
     linkTo: () => null,
@@ -60,7 +60,7 @@ function firstLines({ over, deeds = [], picture, entries = [] }: Course): readon
 
 test("a report begins with what broke, why, and what fixed it", () => {
   const over = { cause: "Release 42 crashes", isPrivate: true };
-  assert.deepEqual(firstLines({ over, deeds: [change("rollback", 4)], picture: recovering }), [
+  assert.deepEqual(firstLines({ over, requests: [change("rollback", 4)], picture: recovering }), [
     "- **What broke:** it fails (production:shop/checkout), from 2027-01-15 08:00 UTC. (record 7)",
     "- **Why (guess):** Release 42 crashes. (record 7)",
     "- **What fixed it (guess):** rollback, after which the plot is back to normal at 2027-01-15 08:05 UTC. (request r-rollback)",
@@ -73,13 +73,16 @@ test("Guarantee (incidents): A drafted report names no cause and no fix that the
   const wrote = sampleEntry(8, { kind: "state", text: "Ana resolved it after 10m: the key is back" });
   const courses: readonly (readonly [Course, RegExp])[] = [
     [{}, /it:\*\* Not known: no change through the bot/],
-    [{ deeds: [change("restart", 7)], picture: recovering }, /it:\*\* Not known: the plot is back to normal at/],
-    [{ deeds: [change("restart", 1)], picture: plotOf([0.3, 0.3, 0.3]) }, /Not known: the plot shows no recovery yet/],
-    [{ deeds: [change("restart", 1)], over: open }, /it:\*\* Nothing yet.*the last change was “restart”/],
-    [{ deeds: [change("restart", 11)] }, /it:\*\* Not known/],
-    [{ deeds: [change("restart", 4)], picture: recovering, over: { openedAt: minute(8) } }, /it:\*\* Not known/],
-    [{ deeds: [change("scale", 1, false)], entries: [wrote] }, /it:\*\* Ana wrote: the key is back\. \(record 8\)/],
-    [{ deeds: [change("rollback", 1), change("scale", 2, false)] }, /\(guess\):\*\* rollback, done before/],
+    [{ requests: [change("restart", 7)], picture: recovering }, /it:\*\* Not known: the plot is back to normal at/],
+    [
+      { requests: [change("restart", 1)], picture: plotOf([0.3, 0.3, 0.3]) },
+      /Not known: the plot shows no recovery yet/,
+    ],
+    [{ requests: [change("restart", 1)], over: open }, /it:\*\* Nothing yet.*the last change was “restart”/],
+    [{ requests: [change("restart", 11)] }, /it:\*\* Not known/],
+    [{ requests: [change("restart", 4)], picture: recovering, over: { openedAt: minute(8) } }, /it:\*\* Not known/],
+    [{ requests: [change("scale", 1, false)], entries: [wrote] }, /it:\*\* Ana wrote: the key is back\. \(record 8\)/],
+    [{ requests: [change("rollback", 1), change("scale", 2, false)] }, /\(guess\):\*\* rollback, done before/],
   ];
   for (const [course, says] of courses) assert.match(firstLines(course)[2] ?? "", says);
 });
@@ -91,8 +94,8 @@ test("a drill's report says that the bot made the fault", () => {
 
 test("the plot marks the release, each change, the fix and the recovery", () => {
   const incident = sampleIncident("inc-1");
-  const deeds = [change("restart", 1), change("rollback", 4), change("scale", 6)];
-  const marks = (picture: Picture) => fitToIncident(picture, { incident, deeds }).moments.map(({ says }) => says);
+  const requests = [change("restart", 1), change("rollback", 4), change("scale", 6)];
+  const marks = (picture: Picture) => fitToIncident(picture, { incident, requests }).moments.map(({ says }) => says);
   assert.deepEqual(marks(recovering), ["release 42", "restart", "fix: rollback", "scale", "recovered"]);
   assert.deepEqual(marks(plotOf([0.3, 0.3])), ["release 42", "restart", "rollback", "scale", "resolved"]);
 });

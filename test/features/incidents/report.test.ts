@@ -15,7 +15,7 @@ function drafted(over: Partial<Incident>, entries: readonly TimelineEntry[], mor
     incident: sampleIncident("inc-1", over),
     entries: [sampleEntry(7, { kind: "declared" }), ...entries],
     merged: [],
-    deeds: [],
+    requests: [],
     plots: [],
     zone: "Europe/Berlin",
     linkTo: ({ ts }) => `https://slack.example/${ts}`,
@@ -78,7 +78,7 @@ function filledWith(text: string, over: Partial<Incident>, happened: readonly Ti
   if (entries.length === 0) return drafted(over, []);
   return drafted({ ...over, ...said }, entries, {
     merged: [sampleIncident("inc-2", said)],
-    deeds: [{ request: "r-0000001", url: null, at: 0, summary: text }],
+    requests: [{ request: "r-0000001", url: null, at: 0, summary: text }],
     plots: [{ picture, source: { metric: "up" } }],
   });
 }

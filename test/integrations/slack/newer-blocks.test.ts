@@ -8,7 +8,7 @@ import { mapMessage } from "../../../src/core/messages/map-message.ts";
 import { type Button, message, type Piece } from "../../../src/core/messages/message.ts";
 import { messageLines } from "../../../src/features/agents/mcp/render.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/letters.ts";
+import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
 import { parsePress } from "../../../src/integrations/slack/render/controls.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";

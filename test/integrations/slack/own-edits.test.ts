@@ -6,7 +6,7 @@ import { message } from "../../../src/core/messages/message.ts";
 import { openSlackSession, type SlackSession } from "../../../src/integrations/slack/connect.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/letters.ts";
+import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 import { memoryOutbox } from "../../support/memory-outbox.ts";
 import {

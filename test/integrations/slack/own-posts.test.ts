@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { blocksWithShortcodes } from "../../../demo/slack/shortcodes.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/letters.ts";
+import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { renderParts } from "../../../src/integrations/slack/render/blocks.ts";
 import { icons } from "../../../src/integrations/slack/render/icons.ts";
 

@@ -54,7 +54,7 @@ test("whose turn would come too late is refused at once, and the others are answ
 
 test("who is asked for alone is answered before a burst that came earlier", async () => {
   const { api, asked, first, passes } = await limited();
-  for (const user of names) api.ofMany.call("users.info", { user }).catch(() => undefined);
+  for (const user of names) api.bulk.call("users.info", { user }).catch(() => undefined);
   const alone = api.call("users.info", { user: "alone" });
   await settled();
   passes(10_000);

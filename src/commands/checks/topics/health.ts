@@ -8,7 +8,7 @@ import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { runDiagnosis } from "../../cluster/diagnose.ts";
 import { formatCommand, formatTarget } from "../../diagnose/gather/command.ts";
 import { withinPolicy } from "../../diagnose/gather/within-policy.ts";
-import { type ObjectName, objectKey } from "../../diagnose/named.ts";
+import { type ObjectName, objectKey } from "../../diagnose/object-names.ts";
 import type { RankedFinding } from "../../diagnose/rank.ts";
 import { shortName } from "../findings/fixes.ts";
 

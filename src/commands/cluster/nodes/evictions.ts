@@ -89,19 +89,22 @@ export function sortGuardedLast(leaving: readonly PodToEvict[], budgets: readonl
   return [...leaving.filter((entry) => !isGuarded(entry)), ...leaving.filter(isGuarded)];
 }
 
-/** Refuses if two budgets cover one pod, because the API server never evicts such a pod. */
+/** Refuses if several budgets cover one pod, because the API server never evicts such a pod. */
 export function checkOverlappingBudgets(
   leaving: readonly PodToEvict[],
   budgets: readonly KubeObject[],
 ): Refusal | null {
   for (const { pod } of leaving) {
-    const [first, second] = budgets.filter((budget) => guards(budget, pod));
-    if (first === undefined || second === undefined) continue;
-    const names = [first, second].map((budget) => textAt(budget, "metadata", "name")).join(" and ");
+    const covering = budgets.filter((budget) => guards(budget, pod));
+    if (covering.length < 2) continue;
+    const names = covering.map((budget) => textAt(budget, "metadata", "name")).join(" and ");
+    const count = covering.length === 2 ? "two" : covering.length;
     return refuse(
       "cluster-rejects",
-      `Pod ${namespacedName(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
-      "Delete one of them first, or change its selector.",
+      `Pod ${namespacedName(pod)} can't be evicted: it has ${count} PodDisruptionBudgets, ${names}.`,
+      covering.length === 2
+        ? "Delete one of them first, or change its selector."
+        : "Delete all but one first, or change their selectors.",
     );
   }
   return null;

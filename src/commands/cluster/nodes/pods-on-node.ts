@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { controllerReference } from "../../../kubernetes/drain.ts";
+import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
 
 /** This is more pods than any kubelet runs. */
 const maxPods = 2_000;

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { resultPreface } from "../rank.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { scaleTarget } from "./autoscaler.ts";

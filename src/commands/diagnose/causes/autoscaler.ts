@@ -7,7 +7,7 @@ import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { namespaceWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Metrics of new pods take some minutes. */

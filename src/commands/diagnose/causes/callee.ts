@@ -5,9 +5,9 @@ import { nearest } from "../../../core/text/nearest.ts";
 import { podsBehind, serviceEndpoints, workloadsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import { isUnserved } from "../network/unserved.ts";
+import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { scaleUpSteps } from "./risks.ts";
 

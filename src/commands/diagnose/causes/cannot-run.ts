@@ -6,7 +6,7 @@ import { containerWith, eventsOfContainer, type Trouble } from "../../../kuberne
 import { type Container, containerText } from "../../../kubernetes/health/containers.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";

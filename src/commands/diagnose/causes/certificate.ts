@@ -6,7 +6,7 @@ import { reachedBy } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
 import type { Finding } from "../finding.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
 
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */

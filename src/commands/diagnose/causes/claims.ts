@@ -7,7 +7,7 @@ import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import { namedIn } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";

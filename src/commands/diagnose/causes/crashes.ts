@@ -6,7 +6,7 @@ import { type Container, containersOf, containerText } from "../../../kubernetes
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { findExitReason, lastLogLine, logPreface } from "../log-reason.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { endingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";

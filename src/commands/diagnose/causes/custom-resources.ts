@@ -12,7 +12,7 @@ import { type FailingResource, failingResources, ownedBy, servedWith } from "../
 import { gatewayGroup, steeredBy } from "../custom/references.ts";
 import { isArgoRollout } from "../custom.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { deliveryCauses } from "./delivery.ts";
 

@@ -6,7 +6,7 @@ import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import type { Cause } from "../cause.ts";
 import { dependenciesOf } from "../custom/references.ts";
 import type { Next } from "../finding.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Issuing and fetching take some minutes. The time of the failure is useless as a start: each attempt resets it. */

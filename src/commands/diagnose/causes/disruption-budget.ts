@@ -5,7 +5,7 @@ import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { type Snapshot, templateLabels } from "../snapshot.ts";
 
 const covers = (budget: KubeObject, pod: KubeObject): boolean =>

@@ -5,8 +5,8 @@ import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { changedAt } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import { failedLookupLines } from "../logged.ts";
-import { nameOf } from "../named.ts";
+import { failedLookupLines } from "../log-lines.ts";
+import { nameOf } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 

@@ -9,7 +9,7 @@ import type { Cause } from "../cause.ts";
 import { failingResources } from "../custom/harm.ts";
 import { failuresOf } from "../custom/status.ts";
 import { isArgoRollout } from "../custom.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { isHarmlessLeftover, isLongOver } from "../past-failures.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { isRelevantRun } from "../spark/runs.ts";

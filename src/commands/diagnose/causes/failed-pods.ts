@@ -7,7 +7,7 @@ import { failedAt, isOverOwnLimit } from "../../../kubernetes/health/pod-past.ts
 import { areRepeated } from "../../../kubernetes/health/repetition.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -58,19 +58,19 @@ const isRefused = ({ reason, reported }: EndedPod): boolean =>
   );
 
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
-  readonly isIt: (ended: EndedPod) => boolean;
+  readonly matches: (ended: EndedPod) => boolean;
   readonly describe: (ended: EndedPod, node: string) => string;
   readonly next?: (group: Group<EndedPod>) => readonly Next[];
 };
 
-const defineCause = ({ isIt, describe, next, ...docs }: FailureCause): Cause => ({
+const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause => ({
   ...docs,
   layer: "pod",
   shownBy: "The reason and the message in the status of failed pods.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const found = findEnded(snapshot, pod);
-      return found !== null && isIt(found) ? { ...found, key: describe(found, "") } : null;
+      return found !== null && matches(found) ? { ...found, key: describe(found, "") } : null;
     })
       .filter((group) => isRelevant(snapshot, group))
       .map((group) => {
@@ -94,7 +94,7 @@ export const failedPods: readonly Cause[] = [
     slug: "disk-limit-exceeded",
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
-    isIt: isOverDiskLimit,
+    matches: isOverDiskLimit,
     describe: () => "evicted for exceeding the disk limit",
     next: () => [
       { kind: "edit", message: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
@@ -104,7 +104,7 @@ export const failedPods: readonly Cause[] = [
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
     fix: "Set requests to what the pods use, so that they get nodes with room.",
-    isIt: (ended) => ended.reason === "Evicted" && !isOverDiskLimit(ended),
+    matches: (ended) => ended.reason === "Evicted" && !isOverDiskLimit(ended),
     describe: ({ reported }, node) =>
       `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${lowOnResource.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
     next: ({ sign }) => {
@@ -118,7 +118,7 @@ export const failedPods: readonly Cause[] = [
     slug: "pod-deadline-exceeded",
     means: "Pods ran longer than their activeDeadlineSeconds, and the kubelet ended them.",
     fix: "Raise activeDeadlineSeconds, or see why the work takes longer.",
-    isIt: ({ reason }) => reason === "DeadlineExceeded",
+    matches: ({ reason }) => reason === "DeadlineExceeded",
     describe: () => "ended after activeDeadlineSeconds",
     next: () => [{ kind: "edit", message: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
   }),
@@ -126,7 +126,7 @@ export const failedPods: readonly Cause[] = [
     slug: "node-shut-down",
     means: "A node shut down and ended its pods, and they have no successors yet.",
     fix: "Wait for the successors, or start pods again that no controller looks after.",
-    isIt: isShutdown,
+    matches: isShutdown,
     describe: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
   }),
   defineCause({
@@ -134,14 +134,15 @@ export const failedPods: readonly Cause[] = [
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
     fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
-    isIt: (ended) => ended.reason !== "Evicted" && !isShutdown(ended) && isRefused(ended),
+    matches: (ended) => ended.reason !== "Evicted" && !isShutdown(ended) && isRefused(ended),
     describe: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
   }),
   defineCause({
     slug: "pod-failed",
     means: "Pods were ended for a reason that no other cause names, such as a preemption or a drain.",
     fix: "Correct what the message names, and start pods again that no controller looks after.",
-    isIt: (ended) => !["Evicted", "DeadlineExceeded"].includes(ended.reason) && !isShutdown(ended) && !isRefused(ended),
+    matches: (ended) =>
+      !["Evicted", "DeadlineExceeded"].includes(ended.reason) && !isShutdown(ended) && !isRefused(ended),
     describe: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
   }),
 ];

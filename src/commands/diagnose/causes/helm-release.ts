@@ -1,7 +1,7 @@
 // Finds Helm releases that failed or are stuck, so that the next upgrade starts from a bad state or is refused.
 import { textAt } from "../../../core/json/json.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 
 const unfinished =
   (isPending: boolean): Cause["find"] =>

@@ -7,7 +7,7 @@ import { containersOf, containerText } from "../../../kubernetes/health/containe
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence } from "../finding.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";

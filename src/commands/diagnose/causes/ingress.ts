@@ -9,7 +9,7 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { inSameNamespace, reachedBy } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { albActionServices, ingressServiceNames, type Snapshot } from "../snapshot.ts";
 
 const missingService: Cause = {

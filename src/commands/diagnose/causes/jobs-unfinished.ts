@@ -7,7 +7,7 @@ import { type Container, containersOf, isWanted } from "../../../kubernetes/heal
 import { firstSeen, lastSeen, timesSeen } from "../../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 

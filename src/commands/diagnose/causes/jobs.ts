@@ -7,7 +7,7 @@ import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts"
 import { firstSeen, lastSeen, timesSeen } from "../../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { isLongOver } from "../past-failures.ts";
 import { runAgain } from "../run-again.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -5,7 +5,7 @@ import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/co
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { findExitReason } from "../log-reason.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -4,9 +4,9 @@ import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import { recentChangeEvidence } from "../changed.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
+import { recentChangeEvidence } from "../recent-change.ts";
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 

@@ -5,7 +5,7 @@ import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 
 /** Deleting a namespace's content takes a while. */
 const usualMs = 5 * minuteMs;

@@ -6,8 +6,7 @@ import { findEntrances, podsBehind, targetPort } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { failedLookupLines } from "../logged.ts";
-import { nameOf } from "../named.ts";
+import { failedLookupLines } from "../log-lines.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import {
   allows,
@@ -21,6 +20,7 @@ import {
   policiesOn,
   policyChangedAt,
 } from "../network/policies.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -7,8 +7,8 @@ import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts"
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { nameOf, type ObjectName } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { harmedBy } from "./node-harm.ts";
 

@@ -10,7 +10,7 @@ import { pullUnderWay } from "../../../kubernetes/health/starting.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";

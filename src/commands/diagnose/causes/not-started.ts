@@ -13,11 +13,11 @@ import {
   slowStartMs,
   startingMs,
 } from "../../../kubernetes/health/starting.ts";
-import { isAwaited } from "../awaited.ts";
+import { isAwaited } from "../awaited-jobs.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { lastLogLine, logPreface } from "../log-reason.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";

@@ -6,7 +6,7 @@ import { containersOf, containerText } from "../../../kubernetes/health/containe
 import { parseBytes } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import { workloadSymptoms } from "../health.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { endingSince, readyNowEvidence } from "../restarts.ts";

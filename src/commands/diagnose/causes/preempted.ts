@@ -6,7 +6,7 @@ import { isNodeComing, isPlaceholder } from "../../../kubernetes/health/starting
 import { earliest } from "../../../kubernetes/health/times.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { isReady } from "../release.ts";
 
 const recentMs = hourMs;

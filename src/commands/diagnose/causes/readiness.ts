@@ -10,7 +10,7 @@ import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { workloadSymptoms } from "../health.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";

@@ -3,7 +3,7 @@ import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated, type UncreatedPods } from "../creation.ts";
 import type { Next } from "../finding.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import { type DependsOn, pickTemplateFields, rollbackSteps } from "../release.ts";
 import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
 
@@ -141,16 +141,16 @@ const otherRefusal: Cause = {
         ({ reported }) =>
           !reportedElsewhere.test(reported) && !refusalCauses.some((cause) => cause.pattern.test(reported)),
       )
-      .map((one) => ({ one, release: one.release(classFieldsFor(one.reported)) }))
-      .map(({ one, release }) => ({
-        object: nameOf(one.workload),
-        since: one.since,
-        harmed: [nameOf(one.workload)],
-        message: `New pods can't be created: ${firstLine(one.reported.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
-        evidence: [{ message: one.reported, weight: 80, isInSummary: true }, ...(release?.evidence ?? [])],
+      .map((uncreated) => ({ uncreated, release: uncreated.release(classFieldsFor(uncreated.reported)) }))
+      .map(({ uncreated, release }) => ({
+        object: nameOf(uncreated.workload),
+        since: uncreated.since,
+        harmed: [nameOf(uncreated.workload)],
+        message: `New pods can't be created: ${firstLine(uncreated.reported.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
+        evidence: [{ message: uncreated.reported, weight: 80, isInSummary: true }, ...(release?.evidence ?? [])],
         next: [
-          ...rollbackSteps(release, one.workload),
-          { kind: "run", label: "Events", verb: "events", on: nameOf(one.workload) },
+          ...rollbackSteps(release, uncreated.workload),
+          { kind: "run", label: "Events", verb: "events", on: nameOf(uncreated.workload) },
         ],
       })),
 };

@@ -9,7 +9,7 @@ import type { Symptom } from "../../../kubernetes/health/symptom.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { servingWorkloads, workloadHealth, workloadPod, workloadSymptoms } from "../health.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";

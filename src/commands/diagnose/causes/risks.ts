@@ -6,8 +6,8 @@ import { namespaceWorkloads, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { steeredBy } from "../custom/references.ts";
 import type { Next } from "../finding.ts";
-import { nameOf, objectKey } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { ingressServiceNames, type Snapshot, selects, templateLabels } from "../snapshot.ts";
 import { fullestResource } from "../unaffected.ts";
 

@@ -5,7 +5,7 @@ import { counted } from "../../../core/text/plural.ts";
 import { conditionIn } from "../../../kubernetes/health/conditions.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { replicaSetRelease, revisionNumber, rollbackSteps } from "../release.ts";
 import { nodeRequirementsText } from "../scheduling-details.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -7,7 +7,7 @@ import type { Cause } from "../cause.ts";
 import { servedWith } from "../custom/harm.ts";
 import { dependenciesOf, isRoute, routeBackendRefs, serviceOfHost } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A DestinationRule may also be in the mesh's root namespace, so only one in the service's namespace is conclusive. */

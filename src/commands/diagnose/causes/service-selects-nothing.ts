@@ -2,10 +2,10 @@
 import { mapAt, numberAt } from "../../../core/json/json.ts";
 import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { recentChangeEvidence } from "../changed.ts";
 import type { Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
 import { guessIntendedWorkload } from "../network/unserved.ts";
+import { nameOf } from "../object-names.ts";
+import { recentChangeEvidence } from "../recent-change.ts";
 import { selects, templateLabels } from "../snapshot.ts";
 
 export const serviceSelectsNothing: Cause = {

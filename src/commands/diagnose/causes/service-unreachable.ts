@@ -5,8 +5,8 @@ import { firstSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { findEntrances, hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf, objectKey } from "../named.ts";
 import { aliasedService, isUnserved } from "../network/unserved.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 
 /** Every pod needs a while to start. */

@@ -4,10 +4,10 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import { recentChangeEvidence } from "../changed.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
-import type { ObjectName } from "../named.ts";
+import type { ObjectName } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
+import { recentChangeEvidence } from "../recent-change.ts";
 import { releaseBehind } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 

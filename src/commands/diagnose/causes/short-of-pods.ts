@@ -6,7 +6,7 @@ import { isPlaceholder, isStarting, podStartTime } from "../../../kubernetes/hea
 import { earliest } from "../../../kubernetes/health/times.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 

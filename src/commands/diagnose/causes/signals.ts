@@ -1,7 +1,7 @@
 // Turns alerts and request metrics from outside systems into findings. They show a problem, not its cause.
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { type ObjectName, objectKey } from "../named.ts";
+import { type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 const weights = { alert: 35, symptom: 45 } as const;

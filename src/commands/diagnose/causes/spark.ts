@@ -7,7 +7,7 @@ import { isSuspended } from "../../../kubernetes/spark/application.ts";
 import { scheduleName } from "../../../kubernetes/spark/state.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { namedIn } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findSparkProblem } from "../spark/find-problem.ts";

@@ -8,8 +8,8 @@ import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { failedLookupLines } from "../logged.ts";
-import { nameOf } from "../named.ts";
+import { failedLookupLines } from "../log-lines.ts";
+import { nameOf } from "../object-names.ts";
 import { isReady, pickTemplateFields } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 

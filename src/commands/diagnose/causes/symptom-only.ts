@@ -2,7 +2,7 @@
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Cause } from "../cause.ts";
 import { servingWorkloads, workloadHealth, workloadPod } from "../health.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 
 const sentences: Readonly<Record<SymptomKind, string>> = {
   "crash-loop": "a container keeps ending",

@@ -9,7 +9,7 @@ import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import type { Finding, Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Two events that begin within this time count as simultaneous. */

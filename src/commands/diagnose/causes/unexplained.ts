@@ -9,7 +9,7 @@ import { momentAt } from "../../../kubernetes/health/times.ts";
 import { appLabel } from "../../../kubernetes/spark/application.ts";
 import type { Cause } from "../cause.ts";
 import { isDeletionHeld } from "../custom/status.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 

@@ -2,7 +2,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 
 /** https://kubernetes.io/releases/version-skew-policy/: a kubelet may be three minor versions older than the API server. */
 const maxMinorSkew = 3;

@@ -7,7 +7,7 @@ import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/co
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 

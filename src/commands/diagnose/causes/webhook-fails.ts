@@ -8,7 +8,7 @@ import type { Cause } from "../cause.ts";
 import { findUncreated } from "../creation.ts";
 import { isName } from "../custom/references.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import { type Snapshot, selects } from "../snapshot.ts";
 

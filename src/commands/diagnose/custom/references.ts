@@ -1,7 +1,7 @@
 // Reads from a custom resource what it serves (a workload that it scales, a route's services, a Secret) and what it relies on.
 import { at, isJsonObject, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
 

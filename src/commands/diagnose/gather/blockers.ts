@@ -5,8 +5,8 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { isAwaited, waitingInit } from "../awaited.ts";
-import { nameOf } from "../named.ts";
+import { isAwaited, waitingInit } from "../awaited-jobs.ts";
+import { nameOf } from "../object-names.ts";
 import type { Gathering } from "./gathering.ts";
 import { gatherPodFacts } from "./pod-details.ts";
 

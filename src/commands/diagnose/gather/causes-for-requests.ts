@@ -3,7 +3,7 @@
 import type { DiagnosedCause } from "../../../core/records/diagnosed-cause.ts";
 import type { Diagnosis } from "../diagnose.ts";
 import { logPreface } from "../log-reason.ts";
-import { objectKey } from "../named.ts";
+import { objectKey } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand } from "./command.ts";
 

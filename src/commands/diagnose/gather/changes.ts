@@ -2,8 +2,8 @@
 import type { Clock } from "../../../core/ports/clock.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { UsedChange } from "../facts.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
-import { settingsUsedBy } from "../needs.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
+import { settingsUsedBy } from "../pod-dependencies.ts";
 import type { ClusterFacts } from "./collect.ts";
 import type { FactSource } from "./fact-source.ts";
 

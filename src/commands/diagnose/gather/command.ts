@@ -1,6 +1,6 @@
 // Formats the commands that a diagnosis offers, with fully qualified targets.
 import type { Next } from "../finding.ts";
-import type { ObjectName } from "../named.ts";
+import type { ObjectName } from "../object-names.ts";
 
 export function formatTarget({ kind, namespace, name }: ObjectName, cluster: string): string {
   if (kind === "Cluster" && name === "") return `${cluster}:`;

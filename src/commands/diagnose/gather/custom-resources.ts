@@ -7,8 +7,8 @@ import { sparkGroup } from "../../../kubernetes/spark/application.ts";
 import { dependenciesOf, deployingApps, gatewayGroup, isName, isRoute, servedBy } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { reportsOwnState } from "../custom.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
-import { podDependencies } from "../needs.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
+import { podDependencies } from "../pod-dependencies.ts";
 import { selects, templateLabels } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 

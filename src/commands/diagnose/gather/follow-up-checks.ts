@@ -1,6 +1,6 @@
 // Suggests a question and a read-only command for each possible cause of an unsure diagnosis.
 import type { Diagnosis } from "../diagnose.ts";
-import type { ObjectName } from "../named.ts";
+import type { ObjectName } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand, formatTarget } from "./command.ts";
 

@@ -5,7 +5,7 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Certificate, type Facts, type HelmRelease, type LogEnd, listKey, type Neighbour } from "../facts.ts";
-import { nameOf, type ObjectName, objectIdentity, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectIdentity, objectKey } from "../object-names.ts";
 import type { FactSource } from "./fact-source.ts";
 import { beginsInTrace, traceLines, withWholeTrace } from "./long-trace.ts";
 
@@ -65,7 +65,7 @@ export interface GatherQuery {
 export class Gathering {
   readonly #cluster: FactSource;
   readonly #objects = new Map<string, KubeObject>();
-  readonly #asked = new Set<string>();
+  readonly #requestedKeys = new Set<string>();
   readonly #absent = new Map<string, ObjectName>();
   readonly #logs: LogEnd[] = [];
   readonly #certificates = new Map<string, Certificate>();
@@ -82,18 +82,18 @@ export class Gathering {
   watched: readonly PodPast[] = [];
   readonly #unreadSettings = new Set<string>();
   readonly #forbidden = new Set<string>();
-  readonly #silent = new Set<string>();
-  readonly #late: Promise<"late">;
-  readonly #over = new AbortController();
+  readonly #timedOut = new Set<string>();
+  readonly #deadline: Promise<"late">;
+  readonly #finished = new AbortController();
 
   constructor(cluster: FactSource, clock: Clock, timeoutMs: number) {
     this.#cluster = cluster;
-    this.#late = clock.wait(timeoutMs, this.#over.signal).then(() => "late");
+    this.#deadline = clock.wait(timeoutMs, this.#finished.signal).then(() => "late");
   }
 
   add(objects: readonly KubeObject[]): void {
     for (const object of objects) {
-      this.#asked.add(objectKey(nameOf(object)));
+      this.#requestedKeys.add(objectKey(nameOf(object)));
       this.#objects.set(objectIdentity(object), object);
       this.#byKey.set(objectKey(nameOf(object)), object);
     }
@@ -101,7 +101,7 @@ export class Gathering {
 
   /** Whether it was read, or is being read now. */
   has(named: ObjectName): boolean {
-    return this.#asked.has(objectKey(named));
+    return this.#requestedKeys.has(objectKey(named));
   }
 
   get(named: ObjectName): KubeObject | undefined {
@@ -150,12 +150,12 @@ export class Gathering {
   }
 
   async kinds(): Promise<readonly Kind[]> {
-    return (await this.#inTime("the list of kinds", () => this.#cluster.kinds())) ?? [];
+    return (await this.#readBeforeDeadline("the list of kinds", () => this.#cluster.kinds())) ?? [];
   }
 
   /** Lists the namespaces that the person may get. */
   async namespaces(): Promise<readonly string[]> {
-    return (await this.#inTime("", () => this.#cluster.namespaces())) ?? [];
+    return (await this.#readBeforeDeadline("", () => this.#cluster.namespaces())) ?? [];
   }
 
   /** Makes no request for what was listed before. */
@@ -190,7 +190,7 @@ export class Gathering {
       this.#lists,
       JSON.stringify([factKind, isFactKind(factKind) ? "" : group, namespace, labelSelector, fieldSelector]),
       async () => {
-        const found = await this.#inTime(label, async () => {
+        const found = await this.#readBeforeDeadline(label, async () => {
           const kind = await served();
           return isRefusal(kind) ? kind : await this.#cluster.shared.list({ ...query, kind, limit: maxPerKind });
         });
@@ -228,8 +228,8 @@ export class Gathering {
   }
 
   async #read(named: ObjectName, label: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
-    this.#asked.add(objectKey(named));
-    const found = await this.#inTime(label, async () => {
+    this.#requestedKeys.add(objectKey(named));
+    const found = await this.#readBeforeDeadline(label, async () => {
       const kind = await served();
       if (isRefusal(kind)) return kind;
       const place = { cluster: this.#cluster.info.name, kind, name: named.name };
@@ -246,14 +246,14 @@ export class Gathering {
 
   /** Awaits the first read, on which all others depend, under the same deadline. A refusal ends the gathering. */
   async first<T extends object>(ask: Promise<T | Refusal>, late: () => Refusal): Promise<T | Refusal> {
-    const answer = await Promise.race([ask, this.#late]);
-    if (answer === "late" || isRefusal(answer)) this.#over.abort();
+    const answer = await Promise.race([ask, this.#deadline]);
+    if (answer === "late" || isRefusal(answer)) this.#finished.abort();
     return answer === "late" ? late() : answer;
   }
 
   /** Reads the public fields of the certificate in a Secret. */
   async certificate(secret: ObjectName): Promise<void> {
-    const found = await this.#inTime("certificates", async () => {
+    const found = await this.#readBeforeDeadline("certificates", async () => {
       const kind = await this.#served("Secret");
       if (isRefusal(kind)) return kind;
       const certificate = await this.#cluster.certificateIn({ ...secret, cluster: this.#cluster.info.name, kind });
@@ -265,20 +265,20 @@ export class Gathering {
 
   /** Reads the health of a namespace's workloads from the watch caches. */
   async neighbours(namespace: string): Promise<void> {
-    const seen = await this.#inTime("", async () => {
+    const seen = await this.#readBeforeDeadline("", async () => {
       const overview = await this.#cluster.loadOverview({ kind: "namespace", namespace });
       return overview ?? { workloads: [], pasts: [] };
     });
     this.watched = seen?.pasts ?? [];
     this.#neighbours = (seen?.workloads ?? []).map(({ object, health }) => ({
       named: { kind: object.kind.kind, namespace, name: object.name },
-      isWell: health === "healthy",
+      isHealthy: health === "healthy",
     }));
   }
 
   /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
   async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"]> {
-    const found = await this.#inTime("", async () => {
+    const found = await this.#readBeforeDeadline("", async () => {
       const resolved = await this.#served(kind);
       return isRefusal(resolved)
         ? resolved
@@ -300,7 +300,7 @@ export class Gathering {
         limitBytes: Math.max(64_000, tailLines * 1_000),
       });
     let isEarlier = previous;
-    const log = await this.#inTime("logs", async () => {
+    const log = await this.#readBeforeDeadline("logs", async () => {
       const first = await read(previous, lines);
       // The kubelet may have removed the earlier container already.
       if (!isRefusal(first) || !previous || first.code === "cluster-forbids") return first;
@@ -308,12 +308,14 @@ export class Gathering {
       return await read(false, lines);
     });
     if (log === null) return;
-    const longer = beginsInTrace(log.text, lines) ? await this.#inTime("", () => read(isEarlier, traceLines)) : null;
+    const longer = beginsInTrace(log.text, lines)
+      ? await this.#readBeforeDeadline("", () => read(isEarlier, traceLines))
+      : null;
     this.#logs.push({ pod, container, text: longer === null ? log.text : withWholeTrace(longer.text, lines) });
   }
 
   facts(subject: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
-    this.#over.abort();
+    this.#finished.abort();
     const [forbiddenGuesses, forbidden] = [true, false].map((isGuess) =>
       [...this.#forbidden].filter((label) => this.#guessed.has(label) === isGuess),
     );
@@ -336,7 +338,7 @@ export class Gathering {
       unread: [
         ...this.leftOut,
         ...sentence("You may not read", forbidden),
-        ...sentence("No answer", [...this.#silent]),
+        ...sentence("No answer", [...this.#timedOut]),
         ...sentence("Not checked for recent changes", [...this.#unreadSettings]),
         ...stopped,
       ],
@@ -350,14 +352,14 @@ export class Gathering {
   }
 
   /** Returns null for a refused or late read, and records it for the answer unless `label` is empty. */
-  async #inTime<T extends object>(label: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
-    const answer = await Promise.race([ask(), this.#late]);
+  async #readBeforeDeadline<T extends object>(label: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
+    const answer = await Promise.race([ask(), this.#deadline]);
     if (label === "") return answer === "late" || isRefusal(answer) ? null : answer;
-    if (answer === "late") this.#silent.add(label);
+    if (answer === "late") this.#timedOut.add(label);
     else if (!isRefusal(answer)) return answer;
     else if (answer.code === "cluster-forbids") this.#forbidden.add(label);
     // A missing log, or a kind that the cluster lacks, is not worth reporting.
-    else if (label !== "logs" && answer.code !== "no-such-kind") this.#silent.add(label);
+    else if (label !== "logs" && answer.code !== "no-such-kind") this.#timedOut.add(label);
     return null;
   }
 }

@@ -2,7 +2,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { releaseAnnotation } from "../causes/helm-release.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import type { Gathering } from "./gathering.ts";
 
 const maxReleases = 10;

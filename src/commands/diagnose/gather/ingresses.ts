@@ -4,7 +4,7 @@ import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { servedBy } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { ingressServiceNames, selects, templateLabels } from "../snapshot.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 

@@ -8,7 +8,7 @@ import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
 import { type Container, containersOf } from "../../../kubernetes/health/containers.ts";
 import { repeatingIn } from "../../../kubernetes/health/signs.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Outline } from "./fact-source.ts";
 import { type FactKind, type Gathering, isFactKind, maxPerKind } from "./gathering.ts";
 import { gatherPodFacts } from "./pod-details.ts";

@@ -5,7 +5,7 @@ import { normalizeErrorText } from "../../../core/text/wording.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Diagnosis, RootCause } from "../diagnose.ts";
-import type { ObjectName } from "../named.ts";
+import type { ObjectName } from "../object-names.ts";
 import { hintBelow } from "../rank.ts";
 import { signalCauseSlugs } from "./causes-for-requests.ts";
 import { nextStepParts } from "./render.ts";

@@ -7,7 +7,7 @@ import { counted } from "../../../core/text/plural.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type Diagnosis, risksToShow } from "../diagnose.ts";
 import type { Next } from "../finding.ts";
-import { type ObjectName, objectKey } from "../named.ts";
+import { type ObjectName, objectKey } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand, formatTarget } from "./command.ts";
 import { checksTitle, followUpChecks } from "./follow-up-checks.ts";

@@ -2,7 +2,7 @@
 // It can't be shared by groups or RBAC rules, because a rule of the policy can name one person or one pod.
 import { isDeepStrictEqual } from "node:util";
 import { memoizeWeak } from "../../../core/async/memoize.ts";
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { ClusterInfo } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";

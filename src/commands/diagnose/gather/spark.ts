@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { appLabel } from "../../../kubernetes/spark/application.ts";
 import { driverPodName, hasFailed, newestFirst, scheduleName } from "../../../kubernetes/spark/state.ts";
-import { nameOf, type ObjectName } from "../named.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
 import { sparkContainer } from "../spark/exits.ts";
 import { isUnsettled } from "../spark/runs.ts";
 import type { Gathering } from "./gathering.ts";

@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isCustomApi } from "../custom.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { type FactKind, type Gathering, isFactKind } from "./gathering.ts";
 
 const surroundingKinds = [

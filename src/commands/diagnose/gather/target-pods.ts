@@ -4,8 +4,8 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { isRoute, servedBy } from "../custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "../custom.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
-import { type NeededKind, podDependencies } from "../needs.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
+import { type NeededKind, podDependencies } from "../pod-dependencies.ts";
 import { ingressServiceNames } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 

@@ -4,8 +4,8 @@ import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { maskText } from "../../../core/secrets/secrets.ts";
-import { nameOf, type ObjectName } from "../named.ts";
-import { podDependencies } from "../needs.ts";
+import { nameOf, type ObjectName } from "../object-names.ts";
+import { podDependencies } from "../pod-dependencies.ts";
 
 export interface Address {
   /** The Service need not exist: `host.example` may also be a host outside the cluster. */

@@ -6,7 +6,7 @@ import { dayMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import { inSameNamespace, type Port } from "../backends.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 export type Direction = "Ingress" | "Egress";

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { findEntrances, namespaceWorkloads, podsBehind, serviceEndpoints, workloadsBehind } from "../backends.ts";
-import { nameOf, type ObjectName, objectKey } from "../named.ts";
+import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { revisionNumber } from "../release.ts";
 import { type Snapshot, selects, templateLabels } from "../snapshot.ts";
 import { callsOf } from "./calls.ts";

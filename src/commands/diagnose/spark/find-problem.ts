@@ -15,7 +15,7 @@ import { brief } from "../brief.ts";
 import type { Next } from "../finding.ts";
 import { correctFirst, isLasting } from "../lasting-errors.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findUnscheduled, shortResource } from "../unscheduled.ts";
 import { memoryProblem } from "./memory.ts";

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { MemoryShortage } from "../../../kubernetes/spark/advice.ts";
 import type { Role } from "../../../kubernetes/spark/application.ts";
 import type { Finding, Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { nameOf } from "../object-names.ts";
 
 export interface SparkProblem extends Pick<Finding, "message" | "evidence" | "next"> {
   readonly slug: string;

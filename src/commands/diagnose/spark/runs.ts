@@ -14,7 +14,7 @@ import {
   parseExit,
   scheduleName,
 } from "../../../kubernetes/spark/state.ts";
-import { nameOf, objectKey } from "../named.ts";
+import { nameOf, objectKey } from "../object-names.ts";
 import { isLongOver } from "../past-failures.ts";
 import { namedIn } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";

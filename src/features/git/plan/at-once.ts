@@ -25,7 +25,11 @@ interface Planned extends PlannedCommit {
 export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned): Promise<DryRunDraft | Refusal> {
   const { app, change: commit, mergeWithinMs } = planned;
   if (commit.apps.length > 1)
-    return refuse("unsupported-strategy", "--now suspends one app, and this commit reaches several.", "");
+    return refuse(
+      "unsupported-strategy",
+      "--now suspends one app, and this commit reaches several.",
+      "Repeat your command without --now.",
+    );
   const cluster = asSuspend(input.clusters, input.commandContext.person, planned.cluster);
   const first = await firstToSuspend(cluster, app);
   if (first !== app)

@@ -5,11 +5,11 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
-import { type Asker, type Reading, toReading } from "./asking.ts";
 import { choicesByVerb, kindTitles, type VerbChoice } from "./by-kind.ts";
 import type { Found } from "./find-named.ts";
 import type { Named } from "./name.ts";
 import { relatedTo } from "./related.ts";
+import { type Asker, type Reading, toReading } from "./resolution.ts";
 import { findSlot, takes, withName } from "./slots.ts";
 
 /** A verb choice, and the line as that verb parses it. `parsed` is null if the verb can't parse the line. */

@@ -11,14 +11,14 @@ import { commandLine, parse, parseArguments, withoutProgram } from "../../../dis
 import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
 import { proseParam } from "../../../dispatch/parse/prose.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
-import { type Asker, type Reading, toReading } from "./asking.ts";
 import { choicesByVerb, verbChoices } from "./by-kind.ts";
 import { chooseVerb, nameParam, type Option } from "./choose-verb.ts";
+import { withExactDurations, withFlags } from "./filler-words.ts";
 import { findNamed } from "./find-named.ts";
 import { nameKinds } from "./name.ts";
 import { placeIn, withExactPlaces, withPlaceFlags } from "./places.ts";
+import { type Asker, type Reading, toReading } from "./resolution.ts";
 import { findSlot, slotWord } from "./slots.ts";
-import { withExactDurations, withFlags } from "./small-words.ts";
 import { metricsReading, silencesReading, tracesOfService } from "./workload-readings.ts";
 
 /** A line, taken apart as far as it can be without knowing what its name is. */

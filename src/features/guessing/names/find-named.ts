@@ -2,10 +2,10 @@
 
 import { isBuiltInKind, meansNamespace } from "../../../dispatch/parse/kind-names.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
-import { type Asker, lookUp, mayBePrefix } from "./asking.ts";
 import { type AnyKind, isKindWord, matchNames, type Named } from "./name.ts";
 import { placeIn } from "./places.ts";
 import { namedById } from "./related.ts";
+import { type Asker, lookUp, mayBePrefix } from "./resolution.ts";
 
 export interface Found {
   readonly names: readonly Named[];

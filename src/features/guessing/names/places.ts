@@ -2,8 +2,8 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
-import { type Asker, lookUp, mayBePrefix } from "./asking.ts";
 import { matchNames } from "./name.ts";
+import { type Asker, lookUp, mayBePrefix } from "./resolution.ts";
 
 type Flag = "cluster" | "namespace";
 

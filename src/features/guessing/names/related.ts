@@ -8,9 +8,9 @@ import { activeRunStates } from "../../../core/records/run.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { mayRead, mayShow } from "../../../dispatch/decide/may-read.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
-import { type Asker, lookUp } from "./asking.ts";
 import type { VerbChoice } from "./by-kind.ts";
 import type { AnyKind, Named } from "./name.ts";
+import { type Asker, lookUp } from "./resolution.ts";
 
 const idNamed = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
 

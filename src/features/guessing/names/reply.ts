@@ -10,10 +10,10 @@ import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { replyToGuess, toChoices } from "../reply.ts";
-import { askerAt, formatParsed, type Reading } from "./asking.ts";
 import { exactCommands, typedVerbIn } from "./exact-commands.ts";
+import { withExactDurations } from "./filler-words.ts";
 import { placeIn } from "./places.ts";
-import { withExactDurations } from "./small-words.ts";
+import { askerAt, formatParsed, type Reading } from "./resolution.ts";
 import { mayBeName } from "./workload-readings.ts";
 
 /**

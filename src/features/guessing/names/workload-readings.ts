@@ -6,9 +6,9 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { readableSystems } from "../../../dispatch/decide/readable-systems.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { podNamePattern } from "../../../kubernetes/pod-names.ts";
-import { type Asker, type Reading, toReading } from "./asking.ts";
 import { findNamed } from "./find-named.ts";
 import type { AnyKind, Named } from "./name.ts";
+import { type Asker, type Reading, toReading } from "./resolution.ts";
 
 /** Alerts are named in camel case, and metrics with underscores. */
 export const mayBeName = (text: string | undefined): text is string =>

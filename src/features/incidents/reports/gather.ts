@@ -20,7 +20,7 @@ import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { findPicture, metricsToPlot } from "../model/plot.ts";
 import type { ReportedRequest, ReportFacts } from "../model/report/facts.ts";
 import { marginMs } from "../model/report/plots.ts";
-import { readForIncident } from "../read-for.ts";
+import { readForIncident } from "../run-reads.ts";
 
 const limit = 10_000;
 
@@ -50,7 +50,7 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
     incident,
     entries,
     merged: merged.filter((other) => other !== null),
-    deeds: await gatherRequests(deps, incident, entries),
+    requests: await gatherRequests(deps, incident, entries),
     plots: plots.slice(-1),
     zone: deps.inForce().incidents.timeZone,
     linkTo: deps.linkTo,

@@ -6,7 +6,7 @@ import type { WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { withLastGroups } from "../../../dispatch/decide/requester.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { findReader } from "../../incidents/read-for.ts";
+import { findReader } from "../../incidents/run-reads.ts";
 import type { Task } from "../loop/tasks.ts";
 import { accountOfChannel } from "../subscriptions/account.ts";
 import { checkCreator, isUnanswered } from "../subscriptions/rights.ts";

@@ -8,7 +8,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Task } from "../loop/tasks.ts";
 import type { Observation } from "../topic.ts";
-import { firstNotified, judgeNews } from "./news.ts";
+import { firstNotified, judgeNews } from "./needs-new-message.ts";
 
 /** A problem that returns within this time reuses its message. That covers a crash every hour. */
 const reopenWithinMs = 2 * hourMs;

@@ -61,7 +61,7 @@ export class Notices {
   /** Leaves out the notices of paused watches, so that the topic does not treat them as ended. */
   of(task: Task): Pick<TopicContext, "notices" | "otherNotices" | "state"> {
     const paused = new Set(task.watches.filter(({ isPaused }) => isPaused).map(({ id }) => id));
-    const all = [...this.#in(task.channelId).values()].filter(({ state }) => state !== "unwatched");
+    const all = [...this.#channelNotices(task.channelId).values()].filter(({ state }) => state !== "unwatched");
     return {
       notices: all.filter((notice) => notice.task === task.id && !notice.watches.every((id) => paused.has(id))),
       otherNotices: all.filter(
@@ -80,7 +80,10 @@ export class Notices {
     const now = clock.now();
     const changed = [
       ...new Map(observations.map((observation) => [noticeId(task.id, observation.key), observation])),
-    ].filter(([id, observation]) => nextNotice(task, this.#in(channelId).get(id) ?? null, observation, now) !== null);
+    ].filter(
+      ([id, observation]) =>
+        nextNotice(task, this.#channelNotices(channelId).get(id) ?? null, observation, now) !== null,
+    );
     const isNewState =
       state !== undefined && JSON.stringify(state) !== JSON.stringify(this.#states.get(task.id) ?? null);
     if ((changed.length === 0 && !isNewState) || !isCurrent()) return;
@@ -88,7 +91,7 @@ export class Notices {
       ([id, observation]): Edit => ({ id, channelId, next: (was) => nextNotice(task, was, observation, now) }),
     );
     const { audience } = await this.#ask(task, edits);
-    await this.#inTurn(async () => {
+    await this.#enqueueWrite(async () => {
       if (!isCurrent()) return;
       await this.#write(edits, audience, async (tx) => {
         if (isNewState) await tx.watchStates.put({ id: task.id, state });
@@ -108,7 +111,7 @@ export class Notices {
     const now = this.#deps.clock.now();
     if (!hasNewTasks && now - this.#keptAt < upkeepEveryMs) return [];
     this.#keptAt = now;
-    await this.#inTurn(async () => {
+    await this.#enqueueWrite(async () => {
       if (now - this.#readAt >= rereadEveryMs && this.#all().some(isOpen)) await this.#read();
       const all = this.#all();
       const next: Edit["next"] = (before) => before && { ...before, state: "unwatched", endedAt: now };
@@ -131,7 +134,7 @@ export class Notices {
   async follow(task: Task, isCurrent: () => boolean): Promise<void> {
     const now = this.#deps.clock.now();
     const next: Edit["next"] = (before, incidents) => before && keptNotice(before, incidents, now);
-    const edits = [...this.#in(task.channelId).values()]
+    const edits = [...this.#channelNotices(task.channelId).values()]
       .filter((notice) => notice.task === task.id && isFollowed(task, notice))
       .map(({ id, channelId }) => ({ id, channelId, next }));
     const { audience, incidents, drafts } = await this.#ask(task, edits);
@@ -141,14 +144,14 @@ export class Notices {
       ({ draft, before }) => draft === before && isDeepStrictEqual(choosePlace(draft, before, placing), before.place),
     );
     if (isSame || !(await this.#rights.holds(task.watches.filter(({ isPaused }) => !isPaused)))) return;
-    await this.#inTurn(async () => {
+    await this.#enqueueWrite(async () => {
       if (isCurrent()) await this.#write(edits, audience);
     });
   }
 
   /** Removes all notices, once nothing is watched any more. */
   clear(): Promise<void> {
-    return this.#inTurn(() => this.#remove(this.#all(), [...this.#states.keys()]));
+    return this.#enqueueWrite(() => this.#remove(this.#all(), [...this.#states.keys()]));
   }
 
   #all(): readonly Notice[] {
@@ -161,17 +164,17 @@ export class Notices {
     this.#readAt = this.#deps.clock.now();
     this.#channels.clear();
     this.#states.clear();
-    for (const notice of notices) this.#in(notice.channelId).set(notice.id, notice);
+    for (const notice of notices) this.#channelNotices(notice.channelId).set(notice.id, notice);
     for (const { id, state } of states) this.#states.set(id, state);
   }
 
-  #in(channelId: string): Map<string, Notice> {
+  #channelNotices(channelId: string): Map<string, Notice> {
     const notices = this.#channels.get(channelId) ?? new Map<string, Notice>();
     this.#channels.set(channelId, notices);
     return notices;
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueueWrite(work: () => Promise<void>): Promise<void> {
     const done = this.#writing.then(work);
     // A commit whose answer was lost may have happened, so the store is read again.
     this.#writing = done.catch(() => this.#read()).catch(() => undefined);
@@ -184,13 +187,13 @@ export class Notices {
       for (const { id } of notices) await tx.watchNotices.remove(id);
       for (const id of states) await tx.watchStates.remove(id);
     });
-    for (const { id, channelId } of notices) this.#in(channelId).delete(id);
+    for (const { id, channelId } of notices) this.#channelNotices(channelId).delete(id);
     for (const id of states) this.#states.delete(id);
   }
 
   /** `task` is null if its watches have ended. Nothing then goes to an incident. */
   async #ask(task: Task | null, edits: readonly Edit[]) {
-    const existing = edits.map((edit) => ({ edit, before: this.#in(edit.channelId).get(edit.id) ?? null }));
+    const existing = edits.map((edit) => ({ edit, before: this.#channelNotices(edit.channelId).get(edit.id) ?? null }));
     const stored = existing.flatMap(({ before }) => before ?? []);
     const incidents = edits.length === 0 ? [] : await incidentsFor(this.#deps.store, stored);
     const drafts = existing.flatMap(({ edit, before }) => {
@@ -207,18 +210,18 @@ export class Notices {
     const { clock, nudge, inForce } = this.#deps;
     const now = clock.now();
     const written = await this.#transact(async (tx) => {
-      const existing = edits.flatMap(({ id, channelId }) => this.#in(channelId).get(id) ?? []);
+      const existing = edits.flatMap(({ id, channelId }) => this.#channelNotices(channelId).get(id) ?? []);
       const incidents = edits.length === 0 ? [] : await incidentsFor(tx, existing);
       const placing = { incidents, audience, limit: inForce().watches.limit, now };
       const channels = new Map<string, Map<string, Notice>>();
       /** The messages that several notices share: their channel by their key. */
       const [digests, inIncidents] = [new Map<string, string>(), new Map<string, string>()];
       const inChannels = [...new Set(edits.map(({ channelId }) => channelId))].flatMap((id) => [
-        ...this.#in(id).values(),
+        ...this.#channelNotices(id).values(),
       ]);
       const posted = new Set(inChannels.map(({ place }) => place.key));
       for (const { id, channelId, next } of edits) {
-        const notices = channels.get(channelId) ?? new Map(this.#in(channelId));
+        const notices = channels.get(channelId) ?? new Map(this.#channelNotices(channelId));
         channels.set(channelId, notices);
         const before = await tx.watchNotices.get(id);
         const draft = next(before, incidents);

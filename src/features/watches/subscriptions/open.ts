@@ -1,7 +1,7 @@
 // Provides the active watches to the loop, and keeps them up to date in the background.
 import type { Person } from "../../../core/person.ts";
 import type { Notice, Watch } from "../../../core/records/watch.ts";
-import { judgeNews } from "../notices/news.ts";
+import { judgeNews } from "../notices/needs-new-message.ts";
 import type { ActiveWatch, LoopDeps, Observation, TopicContext, TopicResult } from "../topic.ts";
 import { Wakeup } from "../wake.ts";
 import { accountNamed } from "./account.ts";

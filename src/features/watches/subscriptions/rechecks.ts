@@ -108,7 +108,7 @@ export class Rechecks {
     const [of, { digest }, wasPaused] = [this.#keyOf(watch), deps.policy(), this.isPaused(watch)];
     let verdict: Verdict = { kind: "unknown" };
     try {
-      const isFresh = this.#mayAskAnew();
+      const isFresh = this.#takeFreshCheck();
       if (!isFresh) await deps.people.loadChannels?.();
       const found = await judgeWatch(deps, watch, isFresh);
       if (!signal.aborted) await this.#apply(watch, found, digest);
@@ -122,7 +122,7 @@ export class Rechecks {
     return verdict;
   }
 
-  #mayAskAnew(): boolean {
+  #takeFreshCheck(): boolean {
     const now = this.#loop.handling.deps.clock.now();
     const recent = this.#freshChecksAt.filter((at) => Math.abs(now - at) < minuteMs);
     this.#freshChecksAt = recent.length < maxFreshChecks ? [...recent, now] : recent;

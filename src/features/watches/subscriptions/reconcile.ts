@@ -21,7 +21,7 @@ export class Reconciler {
   #following: { readonly annotations: Annotations; readonly stop: AbortController } | null = null;
   #channelIds = new Map<string, string | null>();
   #policy = "";
-  #lookAt = 0;
+  #nextCheckAt = 0;
   #isDue = true;
   #isRunning = false;
 
@@ -35,14 +35,14 @@ export class Reconciler {
     const { clock, policy, log } = this.#loop.handling.deps;
     const { digest } = policy();
     if (this.#isRunning) return Number.POSITIVE_INFINITY;
-    const needsLookup = digest !== this.#policy || clock.now() >= this.#lookAt;
-    if (!needsLookup && !this.#isDue) return this.#lookAt;
+    const needsLookup = digest !== this.#policy || clock.now() >= this.#nextCheckAt;
+    if (!needsLookup && !this.#isDue) return this.#nextCheckAt;
     [this.#policy, this.#isDue, this.#isRunning] = [digest, false, true];
     this.#run(needsLookup)
       .catch((error) => {
         if (!this.#loop.signal.aborted)
           log.warn("declared watches were not stored: retrying", { error: String(error) });
-        this.#lookAt = clock.now() + retryMs;
+        this.#nextCheckAt = clock.now() + retryMs;
       })
       .finally(() => {
         this.#isRunning = false;
@@ -121,7 +121,7 @@ export class Reconciler {
     const isOneMissing = [...ids.values()].includes(null);
     const inMs = ids.size < names.length ? retryMs : isOneMissing ? lookupAgainMs : Number.POSITIVE_INFINITY;
     this.#channelIds = ids;
-    this.#lookAt = deps.clock.now() + inMs;
+    this.#nextCheckAt = deps.clock.now() + inMs;
   }
 }
 

@@ -102,7 +102,7 @@ export class HealthWaits {
       const mayBeOver = cached === null || this.#isSteady(key, cached);
       if ((!mayBeOver && now < (watch.expiresAt ?? 0)) || now < (this.#askAt.get(key) ?? 0)) continue;
       this.#askAt.set(key, Number.POSITIVE_INFINITY);
-      this.#look(watch)
+      this.#checkWatch(watch)
         .catch((error) => log.warn("a watch until healthy failed: retrying", { watch: watch.id, error: String(error) }))
         .finally(() => this.#askAt.set(key, clock.now() + askAgainMs));
     }
@@ -115,7 +115,7 @@ export class HealthWaits {
     return now - (this.#steadySince.get(key) ?? now) >= steadyMs;
   }
 
-  async #look(watch: Watch): Promise<void> {
+  async #checkWatch(watch: Watch): Promise<void> {
     const { handling, transact, signal } = this.#loop;
     const { deps } = handling;
     if (deps.clock.now() < (watch.expiresAt ?? 0) && (await awaitsCluster(deps, watch))) return;

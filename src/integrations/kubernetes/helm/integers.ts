@@ -45,11 +45,13 @@ function pathAfter(start: ValuePath, later: readonly Assignment[]): ValuePath | 
 
 /** Lists the typings to try, likeliest first, without any two that would make the same call. */
 export function typingsToTry(release: JsonObject): readonly StoredIntegers[] {
-  const all = (["most", "large", "all", "none"] as const).map((one) => ({
-    one,
-    args: storedArgs(release, [], one).join("\n"),
+  const all = (["most", "large", "all", "none"] as const).map((typing) => ({
+    typing,
+    args: storedArgs(release, [], typing).join("\n"),
   }));
-  return all.filter(({ args }, index) => all.findIndex((other) => other.args === args) === index).map(({ one }) => one);
+  return all
+    .filter(({ args }, index) => all.findIndex((other) => other.args === args) === index)
+    .map(({ typing }) => typing);
 }
 
 function storedArgs(

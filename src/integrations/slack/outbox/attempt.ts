@@ -1,5 +1,5 @@
 // Limits how long one attempt to send a message takes. A slow search for an earlier post does not use up that time.
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Api } from "../clients.ts";
 

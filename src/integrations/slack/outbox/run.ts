@@ -1,6 +1,6 @@
 // Runs the outbox loop: starts a round of the sender when it is told of a message that can't wait, and on a timer.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { OutboxMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { makeSender, type OutboxStore, type SenderLease, type SenderOptions } from "./sender.ts";

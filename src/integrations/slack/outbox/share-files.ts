@@ -1,6 +1,6 @@
 // Shares the files of an outbox message. A file that Slack refuses is reported, and does not hold up its message.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";

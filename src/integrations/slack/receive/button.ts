@@ -1,6 +1,6 @@
 // Handles Slack buttons and menus: vote buttons open a form for the stored request, and the rest go to the surface.
 import type { ModalView } from "@slack/types";
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { openDirectChannel } from "../post.ts";

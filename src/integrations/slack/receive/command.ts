@@ -1,6 +1,6 @@
 // Handles slash commands: a fast answer goes in the acknowledgement, and a slow one follows it.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { CommandInput } from "../../../core/ports/surface.ts";
 import { ackBody, answer } from "./answer.ts";
 import type { Ack, InboundService } from "./context.ts";

@@ -5,9 +5,9 @@ import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
+import { leafLetters } from "./comparable-text.ts";
 import { decodeFile, fencedText, hasWordsInFence, outsideFence, threadTsOf } from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
-import { leafLetters } from "./letters.ts";
 
 export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
   const event = at(body, "event") ?? null;

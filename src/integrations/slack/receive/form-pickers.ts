@@ -1,6 +1,6 @@
 // Serves the pickers of an open form: sends the options for a search, and lists a new target's revisions.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureText, toFailure } from "../failure.ts";
 import { formView, maxSuggestedValue, slackOption } from "../render/form-view.ts";

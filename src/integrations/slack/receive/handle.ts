@@ -1,12 +1,11 @@
 // Acknowledges each incoming Slack payload, drops duplicates, and routes it to its handler.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { newRequestView } from "../render/form-view.ts";
 import { ackBody, answer, openView } from "./answer.ts";
-import { checkGroupShortcut, isInDirectMessage, movedToBot } from "./between-people.ts";
 import { handleButton } from "./button.ts";
 import { handleCommand } from "./command.ts";
 import type { Ack, InboundService, SlackContext } from "./context.ts";
@@ -14,6 +13,7 @@ import { decode } from "./decode.ts";
 import { needsIncidentChannel } from "./decode-event.ts";
 import { decodeTimelineEvent } from "./decode-timeline-event.ts";
 import { handleSuggestion, reloadForm } from "./form-pickers.ts";
+import { checkGroupShortcut, isInDirectMessage, movedToBot } from "./group-direct-messages.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";

@@ -1,6 +1,6 @@
 // Publishes a person's App Home tab whenever they open it or press something on it.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { failureText, toFailure } from "../failure.ts";
 import { retryOptions } from "../post.ts";

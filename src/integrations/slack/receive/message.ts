@@ -1,5 +1,5 @@
 // Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { CommandInput, Document, Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";

@@ -1,6 +1,6 @@
 // Limits how long a command may take, and defines the refusals for a timeout, a shutdown and overload.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";

@@ -1,6 +1,6 @@
 // Sends an answer to the requester alone, by the first route that Slack accepts, or to the whole conversation.
 
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import { voteButtonValues, withoutButtonTokens } from "../../../core/messages/vote-buttons.ts";

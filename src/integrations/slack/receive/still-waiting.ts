@@ -1,7 +1,7 @@
 // Sends a "still waiting" line that names a slow data source while a command runs. The answer follows as usual.
 
+import { withTimeout } from "../../../core/async/timeout.ts";
 import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
-import { withTimeout } from "../../../core/async/within.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 

@@ -1,6 +1,6 @@
 // Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
 import type { ModalView } from "@slack/types";
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";

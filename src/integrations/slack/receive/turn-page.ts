@@ -1,7 +1,7 @@
 // Turns the pages of an approval form, and opens its details.
 // Each page is rendered again from the stored request, so a changed plan is refused.
 import type { ModalView } from "@slack/types";
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { readVoteMemo } from "../render/memo.ts";

@@ -11,11 +11,11 @@ const maxTimelineEntries = 150;
 const privacyNote = "Share this report only with the incident's members.";
 
 export function draftReport(facts: ReportFacts): string {
-  const { incident, deeds, plots, zone } = facts;
+  const { incident, requests, plots, zone } = facts;
   const { id, isDrill, isPrivate, title } = incident;
   const orElse = (lines: readonly ReportLine[], text: string) =>
     lines.length > 0 ? lines : lineMaker(facts)("None recorded", text);
-  const done = deeds.map(
+  const done = requests.map(
     ({ at, summary, request, url }): ReportLine => ({
       label: zonedText(at, zone),
       text: summary,

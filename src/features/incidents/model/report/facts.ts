@@ -26,7 +26,7 @@ export interface ReportFacts {
   readonly merged: readonly Incident[];
   /** The entries of the incident and of those merged into it, oldest first. Each incident has at least its declaration. */
   readonly entries: readonly TimelineEntry[];
-  readonly deeds: readonly ReportedRequest[];
+  readonly requests: readonly ReportedRequest[];
   readonly plots: readonly Plot[];
   readonly zone: string;
   readonly linkTo: (message: NonNullable<TimelineEntry["message"]>) => string | null;

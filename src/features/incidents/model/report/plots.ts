@@ -43,14 +43,17 @@ export function recoveryInPlot(picture: Picture | undefined, incident: Incident)
  * Cuts the plot shortly after the incident's end, because metrics are read up to now, which may be much later. It marks
  * the releases, the changes including the fix, and the recovery.
  */
-export function fitToIncident(whole: Picture, { incident, deeds }: Pick<ReportFacts, "incident" | "deeds">): Picture {
+export function fitToIncident(
+  whole: Picture,
+  { incident, requests }: Pick<ReportFacts, "incident" | "requests">,
+): Picture {
   const { mitigatedAt, endedAt } = incident;
   const untilMs = Math.min(whole.untilMs, (endedAt ?? whole.untilMs) + marginMs);
   const series = whole.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
   const picture = { ...whole, untilMs, series };
   const recovery = recoveryInPlot(picture, incident);
-  const fix = findFix(deeds, incident, recovery);
-  const changes = relevantChanges(deeds, incident).map((request) => ({
+  const fix = findFix(requests, incident, recovery);
+  const changes = relevantChanges(requests, incident).map((request) => ({
     atMs: request.change.at,
     says: request === fix ? `fix: ${request.change.verb}` : request.change.verb,
   }));

@@ -34,7 +34,7 @@ function whyLine(facts: ReportFacts): readonly ReportLine[] {
 }
 
 function fixLine(facts: ReportFacts): readonly ReportLine[] {
-  const { incident, deeds, plots, zone } = facts;
+  const { incident, requests, plots, zone } = facts;
   const line = lineMaker(facts);
   const recovery = recoveryInPlot(plots[0]?.picture, incident);
   const normal = typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
@@ -42,7 +42,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
     { label, text, sources: [{ request, url }] },
   ];
   const label = "What fixed it";
-  const fix = findFix(deeds, incident, recovery);
+  const fix = findFix(requests, incident, recovery);
   const stateEntry = timelineEntries(facts, "state").findLast(
     ({ at, text }) => at >= incident.openedAt && comment.test(text),
   );
@@ -61,7 +61,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
   if (incident.drill !== undefined && incident.endedAt !== null)
     return line(label, "No change by the team through the bot: at the end of a drill, the bot undoes its fault.");
   if (normal !== null) return line(label, `Not known: ${normal}, and no change through the bot came before that.`);
-  const last = relevantChanges(deeds, incident).at(-1);
+  const last = relevantChanges(requests, incident).at(-1);
   const verdict =
     incident.state === "open"
       ? "Nothing yet: the incident is still open"

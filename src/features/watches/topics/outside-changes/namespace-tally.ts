@@ -27,13 +27,13 @@ const maxKept = 50;
 const maxNamed = 6;
 
 export class NamespaceChanges {
-  readonly #look: ChangeCheck;
+  readonly #check: ChangeCheck;
   /** The latest tally of each namespace. */
   readonly #tallies: Map<string, NamespaceTally>;
   readonly #read = new Map<string, KubeObject | "gone" | "unknown">();
 
   constructor(changeCheck: ChangeCheck, stored: readonly NamespaceTally[]) {
-    this.#look = changeCheck;
+    this.#check = changeCheck;
     this.#tallies = new Map(
       stored.toSorted((a, b) => a.lastAt - b.lastAt).map((entry) => [`${entry.what} ${entry.name}`, entry]),
     );
@@ -58,17 +58,17 @@ export class NamespaceChanges {
       count: (before?.count ?? 0) + 1,
     };
     this.#tallies.set(`${what} ${name}`, tally);
-    return toObservation(tally, this.#look.cluster.info.name);
+    return toObservation(tally, this.#check.cluster.info.name);
   }
 
   async #isWithNamespace({ what, namespace: name, at }: Write): Promise<boolean> {
-    const namespace = this.#read.get(name) ?? (await readNamespace(this.#look, name));
+    const namespace = this.#read.get(name) ?? (await readNamespace(this.#check, name));
     this.#read.set(name, namespace);
     if (namespace === "unknown") return false;
     if (namespace === "gone") return what === "deleted";
     const createdMs = 1_000 * createdAt(namespace);
     if (what === "created")
-      return at - createdMs < togetherMs && this.#look.watches.some(({ since }) => since < createdMs + 1_000);
+      return at - createdMs < togetherMs && this.#check.watches.some(({ since }) => since < createdMs + 1_000);
     const deleted = Date.parse(textAt(namespace, "metadata", "deletionTimestamp"));
     // A namespace that is newer than the deletion was created again.
     return deleted <= at + clockSkewMs || createdMs > at - 1_000;

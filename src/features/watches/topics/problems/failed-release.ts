@@ -3,7 +3,7 @@ import type { BlamedRelease } from "../../../../core/messages/message.ts";
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { rolloutStatus } from "../../../../kubernetes/rollout-status.ts";
-import { templateDigest } from "../../../../kubernetes/starts-as.ts";
+import { templateDigest } from "../../../../kubernetes/template-digest.ts";
 import { locate } from "../releases/change-check.ts";
 import { parseWorkloadKey } from "./workload-key.ts";
 

@@ -10,13 +10,13 @@ import { isOpen, type Release, releasedKinds, type Subject, type Sync } from "./
 const joinWithinMs = 2 * minuteMs;
 
 export class Ledger {
-  readonly #look: ChangeCheck;
+  readonly #check: ChangeCheck;
   /** The releases by key, oldest first. */
   readonly #releases: Map<string, Release>;
   readonly #syncs = new Map<string, Sync | "gone" | "hidden">();
 
   constructor(changeCheck: ChangeCheck, stored: readonly Release[]) {
-    this.#look = changeCheck;
+    this.#check = changeCheck;
     this.#releases = new Map(stored.toSorted((a, b) => a.grewAt - b.grewAt).map((release) => [release.key, release]));
   }
 
@@ -25,46 +25,46 @@ export class Ledger {
   }
 
   hasSync(subject: Subject, id: string): boolean {
-    return this.#of(subject).some(({ sync }) => sync?.id === id);
+    return this.#releasesOf(subject).some(({ sync }) => sync?.id === id);
   }
 
   /** Reads each subject's sync only once per check. */
   async syncOf(subject: Subject): Promise<Sync | "gone" | "hidden"> {
-    const previous = this.#of(subject).at(-1)?.sync ?? null;
-    const sync = this.#syncs.get(formatName(subject)) ?? (await readSync(this.#look, subject, previous));
+    const previous = this.#releasesOf(subject).at(-1)?.sync ?? null;
+    const sync = this.#syncs.get(formatName(subject)) ?? (await readSync(this.#check, subject, previous));
     this.#syncs.set(formatName(subject), sync);
     return sync;
   }
 
   async addRevision(revision: NewRevision): Promise<void> {
     const { part } = revision;
-    const subject = await findSubject(this.#look, revision);
+    const subject = await findSubject(this.#check, revision);
     const read = await this.syncOf(subject);
     const sync = typeof read === "string" ? null : read;
-    const open = this.#of(subject).findLast(isOpen);
+    const open = this.#releasesOf(subject).findLast(isOpen);
     if (open === undefined || !joins(open, revision, sync))
       return this.#begin({ subject, sync, revision, since: part.since }, part.namespace);
     const parts = [...open.parts.filter(({ uid }) => uid !== part.uid), part];
-    this.#releases.set(open.key, { ...open, parts, grewAt: this.#look.now });
+    this.#releases.set(open.key, { ...open, parts, grewAt: this.#check.now });
   }
 
   /** Adds a sync that has not rolled any workload yet, and may never. `began` is the watch's start time. */
   async addSync(subject: Subject, namespace: string, began: number): Promise<void> {
     const sync = await this.syncOf(subject);
     if (typeof sync === "string" || !sync.isNews || this.hasSync(subject, sync.id)) return;
-    const open = this.#of(subject).findLast(isOpen);
+    const open = this.#releasesOf(subject).findLast(isOpen);
     if (open !== undefined && (open.sync === null || isSameSync(open, sync))) return;
     await this.#begin({ subject, sync, revision: null, since: Math.max(sync.startedAt, began) }, namespace);
   }
 
-  #of(subject: Subject): readonly Release[] {
+  #releasesOf(subject: Subject): readonly Release[] {
     return this.all().filter((release) => formatName(release.subject) === formatName(subject));
   }
 
   async #begin(origin: Parameters<typeof findAuthor>[1], namespace: string): Promise<void> {
     const { subject, revision, since } = origin;
-    const { now } = this.#look;
-    const earlier = this.#of(subject);
+    const { now } = this.#check;
+    const earlier = this.#releasesOf(subject);
     const own = revision === null ? [] : [revision.part];
     // The parts that the previous release left unfinished also decide this release's outcome.
     const unfinished = earlier
@@ -75,7 +75,7 @@ export class Ledger {
     const sync = origin.sync === null ? null : { ...origin.sync, from };
     // The key is equal in every channel, so that they share one message in an incident. `noticesToRemove` reads its subject.
     const key = `${formatName(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
-    const author = await findAuthor(this.#look, origin);
+    const author = await findAuthor(this.#check, origin);
     const release = { key, subject, namespace, since, author, sync, parts: [...unfinished, ...own] };
     this.#releases.set(key, { ...release, grewAt: now, state: "rolling", shownAt: 0 });
   }

@@ -1,6 +1,6 @@
 // Moves a command from a direct message between two or more people to the sender's direct messages with the bot.
 // The bot is not in such a conversation and can't see who reads it, so it shows nothing there to anybody but the sender.
-import { withTimeout } from "../../../core/async/within.ts";
+import { withTimeout } from "../../../core/async/timeout.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";
 import type { Incoming } from "./incoming.ts";

@@ -2,7 +2,7 @@
 import { isMap, isScalar, isSeq, type Pair, type Scalar, type YAMLMap } from "yaml";
 import { oldName, type Schema } from "../core/config/settings.ts";
 import { type Path, type Problem, pathText } from "./problem.ts";
-import { checkScalar } from "./scalar-slips.ts";
+import { checkScalar } from "./scalar-mistakes.ts";
 
 /** A likely typing mistake. It is a warning if the file loads. Otherwise it may be the cause of an error. */
 export interface Slip extends Problem {

@@ -1,7 +1,7 @@
 // Detects Jobs that a pod's init container waits for, such as a migration before a release.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { nameOf } from "./named.ts";
+import { nameOf } from "./object-names.ts";
 
 /** Returns the init container that is still running while the pod is pending. */
 export function waitingInit(pod: KubeObject): Json | undefined {

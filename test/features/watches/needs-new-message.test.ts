@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { dayMs, hourMs, minuteMs } from "../../../src/core/time/duration.ts";
-import { firstNotified, judgeNews } from "../../../src/features/watches/notices/news.ts";
+import { firstNotified, judgeNews } from "../../../src/features/watches/notices/needs-new-message.ts";
 import { groupImpact } from "../../../src/features/watches/topics/alerts/groups.ts";
 import { declare, open, over, startChannel } from "./channel.ts";
 

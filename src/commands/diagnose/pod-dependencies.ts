@@ -2,7 +2,7 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { ObjectName } from "./named.ts";
+import type { ObjectName } from "./object-names.ts";
 
 export type NeededKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
 export type PodDependency = ObjectName & { readonly kind: NeededKind };
