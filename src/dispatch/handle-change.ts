@@ -25,6 +25,7 @@ import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { findCause } from "./lookups/find-cause.ts";
 import { withPatchOffer } from "./offer-patch.ts";
+import { commandToRequest } from "./offer-request.ts";
 import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
 import type { Invoked } from "./parse/invoke.ts";
@@ -239,6 +240,7 @@ async function dryRun(
     message: dryRunMessage(plan, decision, {
       missing,
       frozen,
+      command: commandToRequest(deps.verbs, understood, plan),
       halted: changesOnlySettings(plan) ? null : await haltNow(deps),
     }),
     audience: commandContext.isShared ? "channel" : "asker",

@@ -139,7 +139,7 @@ async function play(run: Run, { name, lost, when, isKilled, isClosed }: Case, ta
   }
   const says = () => slack.messages(card.channel).find(({ ts }) => ts === card.ts)?.text ?? "";
   await eventually(`the end: ${name}`, () =>
-    /is done and verified|failed|not confirmed|interrupted|superseded/.test(says()),
+    /is done and verified|failed|not confirmed|interrupted|superseded|is no longer watched/.test(says()),
   ).catch((cause) => {
     throw new Error(says(), { cause });
   });

@@ -57,8 +57,13 @@ function byHand(name: string, { replicas = 2, tag = "v1" }): void {
 
 test("Guarantee (git): A waiting commit keeps its votes after the same hot fix, and the app stays suspended", async () => {
   const card = await requestChange(env, ana, setImage("fix", "v2"));
+  assert.match(await ask("scale marketing/fix 3 --via cluster"), /The app fix takes this.*suspend \S+fix for 1h/s);
   await complete("suspend fix for 1h");
-  assert.match(await complete(setImage("fix", "v2")), /only the cluster changes.*repeat the command/);
+  assert.doesNotMatch(await ask(`${setImage("fix", "v2")} --dry-run`), /To keep it, change/);
+  assert.match(
+    await complete(setImage("fix", "v2")),
+    /only the cluster changes.*repeat the command.*Unless it is committed.*Keep it: plan a commit/s,
+  );
   assert.equal(inGit("fix"), manifestOf("fix", "v1"));
   assert.match(await ask("rollback marketing/fix --dry-run"), /to 1 \(fix:v1\)(?!, by commit)/);
   assert.match(

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applicationOf, imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import { approve, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startCommitRuns } from "../support/commit-runs.ts";
 import { lineOf, pressLabel, waitForEphemeral } from "../support/incidents.ts";
@@ -25,11 +26,15 @@ test("Guarantee (git): A request that ends after its commit says that it will be
   await run.approve();
   await run.says(/Waiting for .* to sync/);
   const stays = /Commit \w{7} is in main and will still be deployed/;
-  assert.match(await sendCommand(env, ana, `cancel ${run.id}`), stays);
-  assert.doesNotMatch(await run.says(stays), /skipped/i);
+  const answer = await sendCommand(env, ana, `cancel ${run.id}`);
+  assert.match(answer, stays);
+  assert.match(answer, /is no longer watched/);
+  assert.doesNotMatch(await run.says(stays), /skipped|superseded/i);
   const press = () => pressLabel(env, ana, run.card, "Plan the revert");
   const revert = await waitForEphemeral(env, ana, /Git is ahead of the cluster/, press);
   assert.match(lineOf(revert), new RegExp(`Commit to main.*\\+ image: ${before}`, "s"));
+  const request = pressablesOf(revert.blocks).find(({ label }) => label === "Request it");
+  assert.match(request?.value ?? "", new RegExp(`^set image \\S+ app=${before}$`));
   letArgoGo();
   await env.settled();
   assert.equal(env.image(), run.image);

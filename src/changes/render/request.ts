@@ -21,6 +21,7 @@ import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from 
 import {
   activeVotes,
   awaitsMerge,
+  isNoLongerWatched,
   isOver,
   type Request,
   type StepRecord,
@@ -37,6 +38,7 @@ import { moreInDiff } from "../format.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
+import { stateLabels } from "./state-labels.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const fieldsShown = 12;
@@ -280,22 +282,6 @@ export function lookingParts({ looking = [] }: Request): readonly Piece[] {
   );
 }
 
-const stateLabels = {
-  planned: "is being posted",
-  pending: "waits to be approved",
-  approved: "is approved and starts now",
-  executing: "is running",
-  verifying: "is written and being checked",
-  done: "is done and verified",
-  failed: "failed",
-  unconfirmed: "was written, but its result is not confirmed",
-  unknown: "was interrupted: a person must look",
-  superseded: "was superseded",
-  denied: "was denied",
-  expired: "expired",
-  cancelled: "was cancelled",
-} as const satisfies Record<Request["state"], string>;
-
 /** Formats the state. A request that is approved for later, or is on hold, is not said to start now. */
 export function formatState(request: Request): string {
   const { alreadyDone } = request;
@@ -304,6 +290,7 @@ export function formatState(request: Request): string {
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined) return stateLabels.executing;
   if (request.state === "verifying" && awaitsMerge(request)) return "waits for its pull request";
+  if (isNoLongerWatched(request)) return "is no longer watched";
   if (request.state !== "approved") return stateLabels[request.state];
   if (request.onHold === true) return "is approved but on hold";
   return isPlannedLater(request) ? "is approved" : stateLabels.approved;

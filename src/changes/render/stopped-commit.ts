@@ -13,6 +13,7 @@ export function leftCommitParts(request: Request): readonly Part[] {
   const change = findCommit(request.plan.changes);
   const { landed, isSynced } = request.execution?.commit ?? {};
   if (change === undefined || landed === undefined || !leavesCommit(request)) return [];
+  if (request.autoUndo?.state === "undone") return [];
   const commit = `Commit ${landed.id.slice(0, 7)} is in ${change.branch}`;
   const manual = change.apps.find(({ isSyncedByBot }) => isSyncedByBot)?.app.name;
   // After a failure, an app may not try again by itself.

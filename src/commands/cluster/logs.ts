@@ -70,12 +70,14 @@ export const logs = defineRead({
     const gaps = logGaps({ ...facts, now, counts }, args.since);
     if (shown.length === 0) {
       const isAll = args.grep === undefined && args.since === undefined;
+      // With a gap, the log does not even reach back as far as was asked.
+      const longer = args.since !== undefined && gaps.length === 0 ? "a longer --since, " : "";
       return withFixes(
         isAll && args.previous ? [] : [isAll ? { previous: "" } : { since: null, grep: null }],
         refuse(
           "no-logs",
           `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.${unsearchedNote(log, args.grep)}`,
-          "Try a longer --since, another --grep, or --previous for the log before the last restart.",
+          `Try ${longer}another --grep, or --previous for the log before the last restart.`,
         ),
       );
     }

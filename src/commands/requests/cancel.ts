@@ -2,6 +2,7 @@
 
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { code, message, personName } from "../../core/messages/message.ts";
+import { isNoLongerWatched } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
@@ -27,13 +28,18 @@ export const cancel = defineOwn({
       const text = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
       return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
     }
-    return message(`${cancelled.id} is ${cancelled.state}.`, [
+    if (isNoLongerWatched(cancelled)) {
+      const text = `${cancelled.id} is no longer watched: ${cancelled.plan.title}`;
+      return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
+    }
+    const state = cancelled.state === "superseded" ? "stopped" : cancelled.state;
+    return message(`${cancelled.id} is ${state}.`, [
       {
         kind: "text",
         icon: "ok",
         text: [
           code(cancelled.id),
-          ` is ${cancelled.state} by `,
+          ` is ${state} by `,
           personName(commandContext.person.account.userId),
           `: ${cancelled.plan.title}`,
         ],

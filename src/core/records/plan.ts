@@ -201,7 +201,10 @@ export interface Draft {
   /** The typed command, if the policy decides the plan as another verb's. Its rules apply too. */
   readonly typedAs?: StepQuestion;
   /** A better way to make the same change. The card has a button that requests it. */
-  readonly offer?: Choice;
+  readonly offer?: Choice & {
+    /** Set if the command works only once the change is done. It is shown then, with the button. */
+    readonly reminder?: string;
+  };
   /** The bot undoes the change by itself. */
   readonly end?: PlannedEnd;
   /** The commit that it runs or deploys. Rules can require its CI result. */

@@ -324,3 +324,7 @@ export function activeVotes(request: Request): readonly Vote[] {
 export function approvingUsers(request: Request): readonly string[] {
   return activeVotes(request).flatMap(({ choice, voter }) => (choice === "approve" ? [voter.userId] : []));
 }
+
+/** A cancel after the write is stored as `superseded`, although no other request took its place. */
+export const isNoLongerWatched = ({ state, says }: Request): boolean =>
+  state === "superseded" && says.startsWith("watching ended");

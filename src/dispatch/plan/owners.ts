@@ -28,7 +28,7 @@ const atOnce = 8;
 /** Notes for the card, or the refusal of a change that would provably not last. */
 export async function askOwners(
   clusters: Clusters,
-  { changes, risks }: Pick<Plan, "changes" | "risks">,
+  { changes, risks, offer }: Pick<Plan, "changes" | "risks" | "offer">,
   commandContext: CommandContext,
 ): Promise<readonly string[] | Refusal> {
   // An earlier step of the run may suspend the owner, and a plan with a commit does that itself.
@@ -44,9 +44,10 @@ export async function askOwners(
   );
   // An app may have taken over a release. Only the live objects show that.
   const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
+  const offersCommit = offer?.reminder !== undefined;
   const answers = (
     await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
-      findOwners(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext),
+      findOwners(clusters, { ...change, isManifest: ofHelm.includes(change), offersCommit }, commandContext),
     )
   ).flat();
   return (
@@ -65,7 +66,12 @@ function notesOnController({ before, operation, object }: PreviewedChange): read
 
 async function findOwners(
   clusters: Clusters,
-  { object: ref, after, isManifest }: PreviewedChange & { readonly isManifest: boolean },
+  {
+    object: ref,
+    after,
+    isManifest,
+    offersCommit,
+  }: PreviewedChange & Pick<Owned, "offersCommit"> & { readonly isManifest: boolean },
   { requestedAt: now, person }: CommandContext,
 ): Promise<readonly (string | Refusal)[]> {
   const cluster = clusters.get(ref.cluster);
@@ -88,6 +94,7 @@ async function findOwners(
       app,
       edit,
       now,
+      offersCommit,
       first: () => firstToSuspend(asSuspend(clusters, person, cluster), app),
     });
   });
@@ -99,6 +106,8 @@ interface Owned {
   readonly app: Live;
   readonly edit: Edit;
   readonly now: number;
+  /** The card says how the bot commits the change, so nobody is sent to the repository. */
+  readonly offersCommit: boolean;
   /** The app, or the owner that must be suspended before it. */
   readonly first: () => Promise<Live>;
 }
@@ -111,8 +120,9 @@ async function formatOwners(owned: Owned): Promise<readonly (string | Refusal)[]
   const source = await readSourceText(cluster, app);
   const withinMs = correctsWithinMs(app.object, now);
   const when = withinMs ? `within ${formatDuration(withinMs)}` : null;
+  const howToKeep = owned.offersCommit ? "" : ` To keep it, change ${source}.`;
   if (withinMs === null || withinMs > refusedWithinMs || (await mayHoldBack(owned)))
-    return [`${title} may revert this ${when ?? "at its next sync"}. To keep it, change ${source}.`];
+    return [`${title} may revert this ${when ?? "at its next sync"}.${howToKeep}`];
   const first = await owned.first();
   const [name, command] = [fullName(edit.ref), suspendCommand(first, hourMs)];
   const above = first === app ? "" : ` ${appTitle(first.object)} must be suspended before the app can be.`;

@@ -87,7 +87,7 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const routed = checkVia(ports, input, await routeEdits(ports, { ...input, decide }, direct));
   if (isRefusal(routed)) return routed;
   const { draft, changes } = routed;
-  const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);
+  const ownerNotes = await askOwners(ports.clusters, { ...draft, changes }, commandContext);
   if (isRefusal(ownerNotes)) return ownerNotes;
   const noToken = await checkMayCreateToken(ports.clusters, draft);
   if (noToken !== null) return noToken;

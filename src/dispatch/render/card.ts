@@ -19,7 +19,7 @@ import {
   voteParts,
 } from "../../changes/render/request.ts";
 import { calledText, remindButtons, reviewButtons } from "../../changes/render/review.ts";
-import { commitAgainButtons, leavesCommit, leftCommitParts } from "../../changes/render/stopped-commit.ts";
+import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -46,6 +46,7 @@ import { cardChangeParts, foldedRiskParts, isWholeOnCard, sortRisks } from "./ca
 import { commitStepParts } from "./commit-steps.ts";
 import { contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
+import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts";
 
 export interface CardFacts {
@@ -257,27 +258,11 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     const keep: readonly Button[] = mayStillUndo(request)
       ? [{ action: "cancel-request", label: "Keep the change", value }]
       : [];
-    return [
-      {
-        kind: "buttons",
-        buttons: [...undoButtons(request, undoCommand), ...keep, ...endButtons(request, undoCommand)],
-      },
-    ];
+    const undo = undoButtons(request, undoCommand);
+    const buttons = [...undo, ...keep, ...endButtons(request, undo.length === 0 ? undoCommand : null)];
+    return [...reminderParts(request), { kind: "buttons", buttons }];
   }
   return [];
-}
-
-const endButtons = (request: Request, undoCommand: string): readonly Button[] => [
-  ...commitAgainButtons(request),
-  ...offerButtons(request),
-  { action: "run-command", label: leavesCommit(request) ? "Plan the revert" : "Plan the undo", value: undoCommand },
-];
-
-/** The button makes a change permanent, so it is hidden if the change failed or the bot is undoing it. */
-function offerButtons({ plan: { offer }, state, autoUndo }: Request): readonly Button[] {
-  const isUndone = ["requested", "held", "undone"].includes(autoUndo?.state ?? "");
-  if (offer === undefined || isUndone || (state !== "pending" && state !== "done")) return [];
-  return [{ action: "run-command", label: offer.label, value: offer.command }];
 }
 
 /** The button creates a separate request for whoever presses it. */
@@ -375,7 +360,7 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
     ...unusualStepParts(request),
   ];
   if (undoCommand !== null && request.execution !== null)
-    parts.push({ kind: "buttons", buttons: endButtons(request, undoCommand) });
+    parts.push(...reminderParts(request), { kind: "buttons", buttons: endButtons(request, undoCommand) });
   return message(formatNotice(request), parts);
 }
 

@@ -3,9 +3,10 @@
 import { formatRuleNames } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, sentenceText } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
-import { type Message, message, type Part } from "../../core/messages/message.ts";
+import { code, type Message, message, type Part } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
 
 export interface DryRunFacts {
   /** The approvals that are needed, in words. */
@@ -14,9 +15,12 @@ export interface DryRunFacts {
   readonly frozen: Freeze | null;
   /** Why nothing starts now; null where nothing is halted. */
   readonly halted: string | null;
+  /** The command without `--dry-run`; null if it is not to be offered. */
+  readonly command: string | null;
 }
 
-export function dryRunMessage(plan: Plan, decision: Decision, { missing, frozen, halted }: DryRunFacts): Message {
+export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts): Message {
+  const { missing, frozen, halted, command } = facts;
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
     { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [wouldNeed(decision, missing)] },
@@ -24,8 +28,16 @@ export function dryRunMessage(plan: Plan, decision: Decision, { missing, frozen,
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
     { kind: "small", text: ["Nothing was changed."] },
+    ...(command === null || frozen !== null || halted !== null ? [] : requestParts(decision, command)),
   ];
   return message(`Dry run: ${plan.title}`, parts, isSmallPlan(plan) ? [] : diffAttachment(plan, "dry-run"));
+}
+
+/** A button can't start a change that needs no approval, so that one is shown to be typed. */
+function requestParts(decision: Decision, command: string): readonly Part[] {
+  if (decision.kind === "deny") return [];
+  if (decision.kind === "allow") return [{ kind: "text", text: ["To run it, type ", code(`/ops ${command}`)] }];
+  return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Request it", value: escapedText(command) }] }];
 }
 
 function frozenParts(frozen: Freeze | null): readonly Part[] {

@@ -45,7 +45,7 @@ export async function driveRequest(
 }
 
 const over =
-  / is done and verified|a person must look|result is not confirmed| (failed|expired|was denied|was cancelled|was superseded)\b/;
+  / is done and verified|a person must look|result is not confirmed| (failed|expired|was denied|was cancelled|was superseded|is no longer watched)\b/;
 
 /**
  * The newest card, once it is over, or is another one than people came to last and waits for them: who asked just before the bot

@@ -295,7 +295,7 @@ const ends: readonly (readonly [RegExp, ShownCard["says"]])[] = [
   [/ was denied \(r-\S+\)$/, "denied"],
   [/ was cancelled \(r-\S+\)$/, "cancelled"],
   [/ expired \(r-\S+\)$/, "expired"],
-  [/ was superseded \(r-\S+\)$/, "superseded"],
+  [/ (was superseded|is no longer watched) \(r-\S+\)$/, "superseded"],
   [/: version \d+ is replaced \(r-\S+\)$/, "replaced"],
 ];
 

@@ -32,9 +32,9 @@ test("Guarantee (git): A pull request counts as a change only from its merge on"
 
 test("however a request ends after its merge, its card says what becomes of the commit, and calls no step skipped", () => {
   const commit = { id: "abcdef012", url: "https://git.example.com/c" };
-  const shown = (state: string, progress: object) => {
+  const shown = (state: string, progress: object, autoUndo?: object) => {
     const plan = { changes: [{ ...change, branch: "main", apps: [{ app: { name: "shop" }, isSyncedByBot: false }] }] };
-    const request = { state, endedAt: 1, plan, execution: { commit: { commit, ...progress } } };
+    const request = { state, endedAt: 1, plan, autoUndo, execution: { commit: { commit, ...progress } } };
     return JSON.stringify(commitStepParts(request as unknown as Request));
   };
   for (const state of ["superseded", "unconfirmed", "unknown", "cancelled", "failed"]) {
@@ -45,6 +45,7 @@ test("however a request ends after its merge, its card says what becomes of the 
     assert.doesNotMatch(unsynced + synced, /skipped/);
     assert.match(shown(state, {}), /^(?!.*is in main).*skipped/);
   }
+  assert.doesNotMatch(shown("superseded", { landed: commit, isSynced: true }, { state: "undone" }), /reverted/);
   assert.doesNotMatch(shown("done", { landed: commit, isSynced: true }), /reverted|watched/);
 });
 

@@ -44,6 +44,8 @@ export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
 }
 
 const maxNamed = 3;
+const alreadyInCluster =
+  "The cluster has the new values already. The commit makes them last. Its risks compare with Git, not with what runs.";
 
 /** Returns lines for the card, or none if Git and the cluster agree. */
 export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }: Declared): readonly string[] {
@@ -53,7 +55,7 @@ export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }:
   const heading = isAhead ? "Git is ahead of the cluster" : "Git and the cluster differ";
   return [
     visible(`${heading}: ${formatFields(differing, live)}.`),
-    ...(isInCluster(decided, live) ? ["The cluster has the new values already. The commit makes them last."] : []),
+    ...(isInCluster(decided, live) ? [alreadyInCluster] : []),
   ];
 }
 

@@ -6,7 +6,9 @@ import { findCommit } from "../../../core/records/git.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { commandText } from "../../../dispatch/parse/command-text.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
@@ -29,7 +31,7 @@ export async function routeViaGit(deps: Deps, given: OwnerInput): Promise<Routed
   const input = { ...given, ...deployed };
   const { app, source } = deployed;
   if (commandContext.suspendedAhead?.includes(fullName(app.ref))) return null;
-  if (app.isSuspended && !mayCommitWhileSuspended(given)) return withCommitHint(input);
+  if (app.isSuspended && !mayCommitWhileSuspended(given)) return withCommitHint(deps, input);
   if (commandContext.suspendedAhead !== undefined && !isRefusal(direct)) {
     const [change] = objectChanges(direct.changes);
     // A step that changes nothing today is still planned as a commit, since it may change something when it runs.
@@ -59,10 +61,20 @@ function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }
 }
 
 /** Says how to commit later, except for a step, which nobody repeats, and a rollback, which may then go further back. */
-function withCommitHint({ direct, app, commandContext: { isStep, isAhead } }: Input): Routed {
+function withCommitHint({ verbs }: Deps, { direct, app, invocation, commandContext }: Input): Routed {
+  const { isStep, isAhead } = commandContext;
   if (isRefusal(direct) || isStep === true || isAhead === true || direct.draft.restores !== undefined) return null;
   const line = `${app.ref.name} is suspended, so only the cluster changes. To commit it afterwards, repeat the command.`;
-  return { ...direct, draft: { ...direct.draft, highlights: [...(direct.draft.highlights ?? []), line] } };
+  const draft = { ...direct.draft, highlights: [...(direct.draft.highlights ?? []), line] };
+  const action = verbs.get(invocation?.verb ?? "");
+  if (invocation === undefined || action === undefined) return { ...direct, draft };
+  const { undoIfWorse: _undoIfWorse, via: _via, ...args } = invocation.args;
+  const offer = {
+    label: "Keep it: plan a commit",
+    command: escapedText(commandText(action, args)),
+    reminder: `Only the cluster was changed. Unless it is committed, ${app.ref.name} reverts it after its suspension.`,
+  };
+  return { ...direct, draft: { ...draft, offer } };
 }
 
 async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Routed> {
