@@ -52,7 +52,7 @@ export async function buildQuestion(
 ): Promise<Question | Refusal> {
   const grantee = plan.access?.beneficiary;
   const isRequester = grantee === undefined || isHuman(context.person, grantee.human);
-  const beneficiary = isRequester ? null : await known(people, grantee.userId);
+  const beneficiary = isRequester ? null : await lookUpPolicyRequester(people, grantee.userId);
   if (isRefusal(beneficiary)) return beneficiary;
   const procedure = findRunbookChange(plan);
   const where = placeContext({ clusters, effects });
@@ -150,7 +150,10 @@ export function aboutPlan(
   return { places, ...risksAsked(plan.risks) };
 }
 
-export async function known(people: QuestionDeps["people"], userId: string): Promise<PolicyRequester | Refusal> {
+export async function lookUpPolicyRequester(
+  people: QuestionDeps["people"],
+  userId: string,
+): Promise<PolicyRequester | Refusal> {
   const person = await people.person(userId);
   return isRefusal(person) ? person : toPolicyRequester(person);
 }

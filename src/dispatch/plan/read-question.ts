@@ -8,7 +8,7 @@ import type { SystemPlace } from "../../core/verbs/context.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
-import { base, known, type QuestionContext, type QuestionDeps } from "./question.ts";
+import { base, lookUpPolicyRequester, type QuestionContext, type QuestionDeps } from "./question.ts";
 
 /** `declared` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
 export function questionOfRead(
@@ -52,6 +52,6 @@ export async function questionOfImmediate(
   const question = questionOfRead(clusters, invoked, context);
   const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
   if (to === undefined || !/^[UW][A-Z0-9]+$/.test(to)) return question;
-  const beneficiary = await known(people, to);
+  const beneficiary = await lookUpPolicyRequester(people, to);
   return isRefusal(beneficiary) ? beneficiary : toQuestion({ ...question, beneficiary });
 }

@@ -8,6 +8,6 @@ src/audit/checkpointer.ts:
   'everyMinute: !this.#stop.signal.aborted': It only saves work. Only `close` aborts the signal, and it runs a round of its own as soon as the loop has ended.
   'sign: !this.#keyIsRecorded': It only saves a write. A recorded key that is not the signer's stops the round before it signs, so the same value would be stored again.
 src/app/restores.ts:
-  'refresh: this.#known.isRecorded !== true': It only saves a transaction, which looks again and records nothing twice.
+  'refresh: this.#restore.isRecorded !== true': It only saves a transaction, which looks again and records nothing twice.
 src/app/cluster-identities.ts:
   'compare: stored.other !== ""': It only saves a write of the value that is stored already.

@@ -5,7 +5,7 @@ src/dispatch/auto-undo/job.ts:
 src/dispatch/renames/compare.ts:
   'compareClusters: name !== from.name': The same name with the same uid takes the first branch, where `isNew` drops it.
 src/dispatch/renames/follow.ts:
-  'readState: !accepted.some((one) => one.name === name)': A configured cluster would be compared a second time, without its environment. It has no freeze to lose by that, so nothing is described.
+  'readState: !accepted.some((cluster) => cluster.name === name)': A configured cluster would be compared a second time, without its environment. It has no freeze to lose by that, so nothing is described.
   'followRenames: canonicalJson(next) === canonicalJson(state.known)': It only saves a transaction that stores the same list.
   'followRenames: names.size > 0': It only saves work. Without new names each record keeps its own.
 src/dispatch/renames/records.ts:
