@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changeForEdits } from "../../src/commands/cluster/edits/call.ts";
+import { editDraft } from "../../src/commands/cluster/edits/draft.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { type FieldPath, invertEdits, podSpecPath } from "../../src/core/records/edit.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { applyEdits, editsBetween, editsByManifest, valueAt } from "../../src/kubernetes/edits.ts";
 
 const app: FieldPath = [...podSpecPath, "containers", { name: "app" }];
@@ -74,4 +76,23 @@ test("defaults, empty values and another spelling of a quantity are no differenc
   assert.deepEqual(editsByManifest(stored, manifest, []), [
     { path: [...app, "image"], before: "app:1", after: "app:2" },
   ]);
+});
+
+test("an edit may add a variable, and is refused inside a container that the cluster or the owner lacks", () => {
+  const kind = { group: "apps", version: "v1", kind: "Deployment", resource: "deployments", namespaced: true };
+  const ref = { cluster: "production", kind, namespace: "shop", name: "web" };
+  const live = { ref, object: { metadata: { name: "web" }, ...workload({}) } };
+  const undo = () => ({ invocation: { verb: "set", args: {} }, says: "Set it again" });
+  const answerTo = (path: FieldPath, after: Json, declared?: JsonObject): string => {
+    const parts = { live, wanted: [{ path, after }], title: () => "planned", undo, alreadySo: "" };
+    const planned = editDraft(parts as never, { declared: declared && { object: declared } } as never);
+    return isRefusal(planned) ? `${planned.message} ${planned.hint}` : planned.title;
+  };
+  const variable: FieldPath = ["env", { name: "A" }];
+  const missing: FieldPath = [...podSpecPath, "containers", { name: "web" }];
+  assert.equal(answerTo([...app, ...variable], a), "planned");
+  assert.match(answerTo([...missing, ...variable], a), /has no container “web”\. Its containers: proxy, app$/);
+  assert.match(answerTo([...missing, "tty"], true), /has no container “web”/);
+  const withoutApp = applyEdits(live.object, [{ path: app, after: undefined }]);
+  assert.match(answerTo([...app, ...variable], a, withoutApp), /^In Git or Helm, .* “app”\. Its containers: proxy$/);
 });

@@ -5,16 +5,22 @@ import { formatObjectInProse } from "../../src/changes/drafts/change.ts";
 import { editDraft } from "../../src/commands/cluster/edits/draft.ts";
 import { patchWorkloads } from "../../src/commands/cluster/rights/access.ts";
 import { workloads } from "../../src/commands/cluster/workloads/workloads.ts";
-import { textAt } from "../../src/core/json/json.ts";
+import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { fullName } from "../../src/core/kube/kube.ts";
-import { podSpecPath } from "../../src/core/records/edit.ts";
+import { type FieldPath, podSpecPath } from "../../src/core/records/edit.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
 import { undoIfWorseFlag, viaFlag } from "../../src/core/verbs/edit-flags.ts";
 import { target, word } from "../../src/core/verbs/params.ts";
+import { valueAt } from "../../src/kubernetes/edits.ts";
 import { readWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
 
 const name = "LOG_LEVEL";
-const path = [...podSpecPath, "containers", { name: "app" }, "env", { name }];
+const containers = [...podSpecPath, "containers"];
+
+/** The path of the variable in the workload's first container. */
+function variablePath(workload: JsonObject): FieldPath {
+  return [...containers, { name: textAt(valueAt(workload, containers), 0, "name") }, "env", { name }];
+}
 
 export const loglevel = defineChange({
   name: "loglevel",
@@ -38,7 +44,7 @@ export const loglevel = defineChange({
     editDraft(
       {
         live,
-        wanted: [{ path, after: level === "none" ? undefined : { name, value: level } }],
+        wanted: [{ path: variablePath(live.object), after: level === "none" ? undefined : { name, value: level } }],
         title: () => `Set the log level of ${formatObjectInProse(live.ref)} to ${level}`,
         undo: ([back]) => {
           const args = { target: fullName(live.ref), level: textAt(back?.after, "value") || "none" };

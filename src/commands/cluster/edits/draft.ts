@@ -17,12 +17,14 @@ import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { holderFacts } from "../../rollouts/argo/template.ts";
 import { checkRolledOut } from "../../rollouts/argo/use-rollout.ts";
 import { changeForEdits } from "./call.ts";
+import { checkParents, pathToItem } from "./parents.ts";
 
 export interface EditParts {
   /** The target. Read a workload with `readWithRollouts`. */
   readonly live: Live | WorkloadWithRollouts;
   /** The object that gets the edits, if it differs from the target. See `findTemplateHolder`. */
   readonly holder?: Live;
+  /** To add an item to a list, end the path in its name. All items above must exist. */
   readonly wanted: readonly Pick<Edit, "path" | "after">[];
   /** This and `risks` get the edits that change something. */
   readonly title: (edits: readonly Edit[]) => string;
@@ -35,6 +37,12 @@ export interface EditParts {
 
 export function editDraft(parts: EditParts, { declared }: CommandContext): Draft | Refusal {
   const { live, holder = live, wanted } = parts;
+  const [name, paths] = [fullName(holder.ref), wanted.map(({ path }) => path)];
+  const missing =
+    checkParents(holder.object, paths, name) ??
+    // The owner may lack the innermost item, such as a variable that a hot fix has added.
+    (declared && checkParents(declared.object, paths.map(pathToItem), `In Git or Helm, ${name}`));
+  if (missing) return missing;
   const present = declared?.object ?? holder.object;
   const fields = wanted.map(({ path, after }) => ({ path, before: valueAt(present, path), after }));
   const edits = { object: holder.ref, fields };
