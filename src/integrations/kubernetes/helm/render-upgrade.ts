@@ -1,6 +1,6 @@
 // Renders a Helm upgrade so that only what was typed changes, using number types that reproduce the manifest.
 
-import type { JsonObject } from "../../../core/json/json.ts";
+import { type JsonObject, listAt } from "../../../core/json/json.ts";
 import type { UpgradeSpec } from "../../../core/ports/helm.ts";
 import {
   type Assignment,
@@ -88,6 +88,12 @@ function checkUnchanged({ place, release, charts }: Renderer, rendered: JsonObje
   const names = changedTemplates(release, rendered);
   if (names.length === 0) return null;
   const { pin } = charts.running;
+  if (pin === undefined && listAt(release, "chart", "templates").length === 0)
+    return refuse(
+      "unstable-dry-run",
+      `The chart that is stored with Helm release ${place.name} has no templates, so an upgrade would remove the release's objects.`,
+      "Upgrade it in a terminal, with the chart that it came from.",
+    );
   const other = pin === undefined ? "" : `another chart than ${pin.name} ${pin.version} of ${pin.repository}, `;
   return refuse(
     "unstable-dry-run",
