@@ -329,7 +329,7 @@ test("help begins with what everybody needs, and has the rest one tap away, but 
   assert.match(all, /^\/ops kubeconfig /m);
   assert.doesNotMatch(all, /^\/ops (temp|fetch|done|login) /m);
   assert.equal(await openHelp("fetch"), await openHelp("kubeconfig"));
-  assert.match(await openHelp("Set Image"), /set image checkout app=/);
+  assert.match(await openHelp("Set Image"), /set image checkout checkout=/);
   assert.match(await openHelp("delete"), /^no-such-verb: There is no command “delete” that you may use here/);
 });
 

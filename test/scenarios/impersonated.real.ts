@@ -124,7 +124,8 @@ function changeBy({ name, params, examples }: AnyAction): string {
   const words = Object.entries(params).flatMap(([key, { place, target }]) => {
     const thing = things.find(([kind]) => target?.kinds.includes(kind)) ?? anything;
     if (target !== undefined) return [thing[1]];
-    const said = parsed.typed[key];
+    // The container here is `app`.
+    const said = parsed.typed[key]?.replace(/^checkout=/, "app=");
     if (said === undefined) return [];
     return place === "flag" || place === "switch" ? [`--${flagName(key)}`, said] : [said];
   });

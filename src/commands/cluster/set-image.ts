@@ -36,7 +36,7 @@ export const setImage = defineChange({
   edits: podSpecPath,
   summary: "Change container images",
   examples: [
-    "set image checkout app=registry.example.com/checkout:1.8.3",
+    "set image checkout checkout=registry.example.com/checkout:1.8.3",
     "set image shop/checkout *=registry.example.com/checkout:1.8.3 because of the fix",
   ],
   params: {
