@@ -98,7 +98,7 @@ export interface Deps {
   readonly runner: string;
   /** Returns why changes are blocked (broken audit log, wrong clock), or null. */
   readonly checkChangesAllowed: () => Refusal | null;
-  /** Returns why nothing can be recorded, or null. Only this keeps access from ending. */
+  /** Returns why nothing can be recorded, or null. This is the only condition that keeps temporary access from ending. */
   readonly checkAuditWritable: () => Refusal | null;
   /** Called after a request changed a setting. Cached copies are reloaded before it resolves. */
   readonly settingChanged: (setting: PlannedSetting) => Promise<void>;

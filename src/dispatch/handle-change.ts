@@ -45,24 +45,24 @@ import { planTyped } from "./rollback-via-owner.ts";
 /** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
 export async function handleChange(
   commandDeps: CommandDeps,
-  understood: ResolvedCommand,
+  resolved: ResolvedCommand,
   demandedBy?: string,
 ): Promise<Reply> {
   const { deps } = commandDeps;
-  const { parsed, person, ports, input } = understood;
+  const { parsed, person, ports, input } = resolved;
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return refusal(locked);
   // The id comes before the plan: what a plan creates may carry it.
-  const reason = reasonOutside(understood.commandContext.incident, parsed.reason);
-  const commandContext = { ...understood.commandContext, requestId: newRequestId(deps.random), reason };
+  const reason = reasonOutside(resolved.commandContext.incident, parsed.reason);
+  const commandContext = { ...resolved.commandContext, requestId: newRequestId(deps.random), reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const { invoked, plan: planned } = await planTyped(commandDeps, understood.invoked, { commandContext, digestKey });
+  const { invoked, plan: planned } = await planTyped(commandDeps, resolved.invoked, { commandContext, digestKey });
   const plan = isRefusal(planned) ? planned : withTypedAs(parsed, planned);
-  const where = { userId: person.account.userId, person, input };
+  const sender = { userId: person.account.userId, person, input };
   if (isRefusal(plan) && demandedBy !== undefined)
-    return recordedRefusal(commandDeps, parsed, where, { ...plan, ...undoDemanded(demandedBy, plan.message) });
+    return recordedRefusal(commandDeps, parsed, sender, { ...plan, ...undoDemanded(demandedBy, plan.message) });
   if (isRefusal(plan)) {
-    const meant = await understood.otherReading?.(plan.code);
+    const meant = await resolved.otherReading?.(plan.code);
     if (meant) return meant;
     const isIncomplete =
       plan.code === "missing-argument" && (input.origin.surface !== "form" || input.values !== undefined);
@@ -74,13 +74,13 @@ export async function handleChange(
         kind: "form",
         form: { ...form, verb: invoked.action.name, text: form.text + (parsed.dryRun ? " --dry-run" : "") },
       };
-    const refused = await recordedRefusal(commandDeps, parsed, where, withPolicyCause(deps, invoked, plan));
+    const refused = await recordedRefusal(commandDeps, parsed, sender, withPolicyCause(deps, invoked, plan));
     const { conflicts = [] } = plan;
-    const asks = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
-    return asks ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
+    const hasConflicts = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
+    return hasConflicts ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
   }
   if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
-    return recordedRefusal(commandDeps, parsed, where, notForAgents(invoked.action.name));
+    return recordedRefusal(commandDeps, parsed, sender, notForAgents(invoked.action.name));
   const baseQuestion = await buildQuestion(deps, invoked, plan, {
     person,
     now: commandContext.requestedAt,
@@ -93,27 +93,26 @@ export async function handleChange(
     baseQuestion,
     isRefusal(authors) ? undefined : typedIn(commandContext, invoked.action.name, authors),
   );
-  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
+  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, sender, question);
   const policy = await policyWithFreezes(deps, question);
-  if (isRefusal(policy)) return recordedRefusal(commandDeps, parsed, where, policy);
+  if (isRefusal(policy)) return recordedRefusal(commandDeps, parsed, sender, policy);
   const decision = decidePolicy(policy, question);
-  const demanding = decision.kind === "deny" ? null : unmetUndoRule(policy, question, plan);
-  if (demanding !== null && (demandedBy !== undefined || !(undoIfWorseParam in invoked.action.params)))
+  const undoRule = decision.kind === "deny" ? null : unmetUndoRule(policy, question, plan);
+  if (undoRule !== null && (demandedBy !== undefined || !(undoIfWorseParam in invoked.action.params)))
     return recordedRefusal(
       commandDeps,
       parsed,
-      where,
-      lacksUndo(demanding, plan, noUndoOfVerb(invoked.action).message),
+      sender,
+      lacksUndo(undoRule, plan, noUndoOfVerb(invoked.action).message),
     );
-  if (demanding !== null)
-    return handleChange(commandDeps, { ...understood, invoked: withUndoFlag(invoked) }, demanding);
+  if (undoRule !== null) return handleChange(commandDeps, { ...resolved, invoked: withUndoFlag(invoked) }, undoRule);
   const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
-    return dryRun(commandDeps, understood, { plan, decision, frozen });
+    return dryRun(commandDeps, resolved, { plan, decision, frozen });
   if (decision.kind === "deny") {
-    const denial = deniedCommand(commandDeps, understood, decision, parsed.dryRun ? undefined : plan.title);
+    const denial = deniedCommand(commandDeps, resolved, decision, parsed.dryRun ? undefined : plan.title);
     const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun };
-    return recordedRefusal(commandDeps, parsed, where, await withPatchOffer(commandDeps, denial, denied), question);
+    return recordedRefusal(commandDeps, parsed, sender, await withPatchOffer(commandDeps, denial, denied), question);
   }
   // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.
   if (decision.kind === "allow" && input.origin.surface === "button") {
@@ -123,9 +122,9 @@ export async function handleChange(
       "A button can't start a change that needs no approval.",
       `Type \`/ops ${typed}\``,
     );
-    return recordedRefusal(commandDeps, parsed, where, pressed);
+    return recordedRefusal(commandDeps, parsed, sender, pressed);
   }
-  if (isRefusal(authors)) return recordedRefusal(commandDeps, parsed, where, authors);
+  if (isRefusal(authors)) return recordedRefusal(commandDeps, parsed, sender, authors);
   const request = await createRequest(deps, {
     invoked,
     plan,
@@ -139,17 +138,17 @@ export async function handleChange(
     deliveryKey: input.origin.deliveryKey,
     proposal: input.proposal,
     isTyped: true,
-    findCause: () => findCause(commandDeps, understood),
+    findCause: () => findCause(commandDeps, resolved),
   });
-  if (isRefusal(request)) return recordedRefusal(commandDeps, parsed, where, request);
+  if (isRefusal(request)) return recordedRefusal(commandDeps, parsed, sender, request);
   if ("waiting" in request)
     return { kind: "nothing", ...(request.waiting === null ? {} : { waiting: request.waiting }) };
   const isPublic = input.origin.threadTs !== null || commandContext.incident !== undefined;
   if ("first" in request) {
     const { first } = request;
-    const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
+    const isOwn = first.requester.userId === sender.userId && first.requester.agent?.client === person.agent?.client;
     if (!isOwn && person.agent !== undefined)
-      return recordedRefusal(commandDeps, parsed, where, notProposedTwice(first));
+      return recordedRefusal(commandDeps, parsed, sender, duplicateProposalRefusal(first));
     if (isPublic && person.agent === undefined) {
       const message = sharedRepeatMessage(first, { isOwn, link: deps.linkTo(first.card) });
       return { kind: "message", message, audience: "channel", request: first.id };
@@ -157,7 +156,7 @@ export async function handleChange(
     const waiting = await findMissingApprovals(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
     const reply = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
-    const mayVote = waiting.eligible.some(({ userId }) => userId === where.userId);
+    const mayVote = waiting.eligible.some(({ userId }) => userId === sender.userId);
     const review = buttonRow(mayVote && person.agent === undefined ? reviewButtons(first) : []);
     return {
       kind: "message",
@@ -191,7 +190,7 @@ function withUndoFlag({ args, invocation, ...invoked }: Invoked): Invoked {
 }
 
 /** An agent can follow and withdraw only its own plans, so it gets no plan here. */
-function notProposedTwice({ id, requester }: Request): Refusal {
+function duplicateProposalRefusal({ id, requester }: Request): Refusal {
   return refuse(
     "already-so",
     `${formatRequester(requester)} already asked for this: ${id}.`,
@@ -215,19 +214,19 @@ function mayDiff(policy: Policy, question: Question): boolean {
 
 async function dryRun(
   commandDeps: CommandDeps,
-  understood: ResolvedCommand,
+  resolved: ResolvedCommand,
   planned: { readonly plan: Plan; readonly decision: Decision; readonly frozen: Freeze | null },
 ): Promise<Reply> {
   const { deps } = commandDeps;
   const { plan, decision, frozen } = planned;
-  const { person, commandContext, invoked } = understood;
+  const { person, commandContext, invoked } = resolved;
   const details = {
     command: commandText(invoked.action, invoked.invocation.args),
     title: plan.title,
     objects: lockedChanges(plan),
     risks: [...new Set(plan.risks.map((risk) => risk.kind))],
     decision: decision.kind,
-    ...(await privacyDetails(deps, understood.parsed, commandContext.channelId)),
+    ...(await privacyDetails(deps, resolved.parsed, commandContext.channelId)),
   };
   const event = {
     ...plainEvent("request.dry-run", { actor: person, channel: commandContext.channelId, details }),
@@ -240,7 +239,7 @@ async function dryRun(
     message: dryRunMessage(plan, decision, {
       missing,
       frozen,
-      command: commandToRequest(deps.verbs, understood, plan),
+      command: commandToRequest(deps.verbs, resolved, plan),
       halted: changesOnlySettings(plan) ? null : await haltNow(deps),
     }),
     audience: commandContext.isShared ? "channel" : "asker",

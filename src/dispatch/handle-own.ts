@@ -16,20 +16,20 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   const { deps } = commandDeps;
   const { invoked, commandContext, person, ports, parsed, input } = command;
   const { action } = invoked;
-  const where = { userId: person.account.userId, person, input };
+  const sender = { userId: person.account.userId, person, input };
   const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
-  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, where, question);
+  if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, sender, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
-    return recordedRefusal(commandDeps, parsed, where, deniedCommand(commandDeps, command, decision));
+    return recordedRefusal(commandDeps, parsed, sender, deniedCommand(commandDeps, command, decision));
   if (action.typedOnly === true && input.origin.surface === "button") {
     const typed = commandText(action, invoked.invocation.args);
     const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
-    return recordedRefusal(commandDeps, parsed, where, pressed);
+    return recordedRefusal(commandDeps, parsed, sender, pressed);
   }
   const form = await openOwnForm(command);
   if (isRefusal(form))
-    return (await command.otherReading?.(form.code)) ?? recordedRefusal(commandDeps, parsed, where, form);
+    return (await command.otherReading?.(form.code)) ?? recordedRefusal(commandDeps, parsed, sender, form);
   if (form !== null) return { kind: "form", form: { verb: action.name, ...form } };
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
@@ -44,7 +44,7 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel)
     return { kind: "nothing", isAnnounced: true };
   return isRefusal(done)
-    ? ((await command.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, where, done))
+    ? ((await command.otherReading?.(done.code)) ?? recordedRefusal(commandDeps, parsed, sender, done))
     : { kind: "message", message: done, audience: "asker" };
 }
 

@@ -35,7 +35,7 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
   return decision.kind === "deny"
     ? deniedCommand(commandDeps, command, decision)
-    : withExpiredGroupsNote(deps, await answerFor(commandDeps, command), { person, action: invoked.action });
+    : withExpiredGroupsNote(deps, await filteredAnswer(commandDeps, command), { person, action: invoked.action });
 }
 
 export function noteRead(
@@ -58,7 +58,7 @@ async function readTargets({
 }
 
 /** Leaves out requests that are private to others. */
-async function answerFor({ deps }: CommandDeps, context: ReadContext): Promise<Message | Refusal> {
+async function filteredAnswer({ deps }: CommandDeps, context: ReadContext): Promise<Message | Refusal> {
   if (!context.invoked.action.needs.some((port) => returnsRequests(deps, port))) return buildAnswer(context);
   const left = new Set<string>();
   const answer = await buildAnswer({

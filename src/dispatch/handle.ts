@@ -80,27 +80,27 @@ async function withHints({ deps }: CommandDeps, { input, parsed }: ParsedInput, 
   return refusal(withoutGuessedChange(parsed, withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, why)));
 }
 
-async function otherReply(
+async function rereadCommand(
   commandDeps: CommandDeps,
   typed: ParsedInput,
   code: Failed["code"],
-  refused: Refuse,
+  refused: RefuseReply,
 ): Promise<Reply | null> {
   const run = async (input: CommandInput, parsed: Parsed): Promise<Reply> =>
     withHints(commandDeps, { input, parsed }, await replyToParsed(commandDeps, { ...input, isReread: true }, parsed));
-  return (await guessingIn(commandDeps)?.reread(commandDeps, { ...typed, code, run, refused })) ?? null;
+  return (await guessingHooks(commandDeps)?.reread(commandDeps, { ...typed, code, run, refused })) ?? null;
 }
 
-const guessingIn = ({ deps }: CommandDeps) => firstResult(deps, ({ guessing }) => guessing);
+const guessingHooks = ({ deps }: CommandDeps) => firstResult(deps, ({ guessing }) => guessing);
 
-type Refuse = (refusal: Refusal) => Promise<Reply>;
+type RefuseReply = (refusal: Refusal) => Promise<Reply>;
 
 async function replyToParsed(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const { deps } = commandDeps;
   const { origin } = input;
   if (isRefusal(parsed))
     return (
-      (await otherReply(commandDeps, { input, parsed }, parsed.code, async (why) => refusal(why))) ?? refusal(parsed)
+      (await rereadCommand(commandDeps, { input, parsed }, parsed.code, async (why) => refusal(why))) ?? refusal(parsed)
     );
   const person = await deps.people.person(origin.account.userId);
   if (isRefusal(person))
@@ -122,13 +122,13 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
   const where = { userId: origin.account.userId, person, input };
   const channel = await deps.people.channel(origin.channelId);
   if (isRefusal(channel)) return recordedRefusal(commandDeps, parsed, where, channel);
-  const refused: Refuse = (why) => recordedRefusal(commandDeps, parsed, where, why);
-  const otherReading = (code: Failed["code"]) => otherReply(commandDeps, { input, parsed }, code, refused);
+  const refused: RefuseReply = (why) => recordedRefusal(commandDeps, parsed, where, why);
+  const otherReading = (code: Failed["code"]) => rereadCommand(commandDeps, { input, parsed }, code, refused);
   const denied = checkEverAllowed(deps, parsed.action, person);
   if (denied !== null) return (await otherReading(denied.code)) ?? refused(denied);
   const badReason = await checkReason(deps, parsed, { input, person });
   if (badReason !== null) return refusal(badReason);
-  const meant = guessingIn(commandDeps)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
+  const meant = guessingHooks(commandDeps)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
   if (meant !== null) return meant;
   const commandContext = await buildCommandContext(deps, input, { parsed, person, channel });
   if (isRefusal(commandContext)) return recordedRefusal(commandDeps, parsed, where, commandContext);

@@ -10,7 +10,7 @@ import { commandText } from "./parse/command-text.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import { type PlanInput, preparePlan } from "./plan/prepare.ts";
 
-interface Denied extends Pick<PlanInput, "commandContext" | "digestKey"> {
+interface DeniedEdit extends Pick<PlanInput, "commandContext" | "digestKey"> {
   readonly invoked: Invoked;
   readonly plan: Plan;
   readonly dryRun: boolean;
@@ -19,7 +19,7 @@ interface Denied extends Pick<PlanInput, "commandContext" | "digestKey"> {
 export async function withPatchOffer(
   { deps, portsFor }: Pick<ExecutionDeps, "deps" | "portsFor">,
   denial: Refusal,
-  { invoked: { action, ...typed }, plan: denied, dryRun, ...context }: Denied,
+  { invoked: { action, ...typed }, plan: denied, dryRun, ...context }: DeniedEdit,
 ): Promise<Refusal> {
   if (!(viaParam in action.params) || releaseIn(denied.changes) === undefined) return denial;
   const args = { ...(typed.args as object), [viaParam]: "cluster" };

@@ -1,4 +1,4 @@
-// Spells the command that requests what a dry run has shown.
+// Formats the command that requests what a dry run has shown.
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../core/records/plan.ts";
@@ -13,8 +13,8 @@ import type { Verbs } from "./parse/parsed.ts";
 const maxLength = 1_000;
 
 /** Returns null for anybody but a person in Slack, and where the text would hold a secret or be read as another command. */
-export function commandToRequest(verbs: Verbs, understood: ResolvedCommand, plan: Plan): string | null {
-  const { input, person, parsed, invoked, commandContext } = understood;
+export function commandToRequest(verbs: Verbs, resolved: ResolvedCommand, plan: Plan): string | null {
+  const { input, person, parsed, invoked, commandContext } = resolved;
   if (input.isFromPerson !== true || person.agent !== undefined || input.document !== null || plan.sensitive)
     return null;
   if (plan.changes.some((change) => change.kind === "effect" && change.unshown !== undefined)) return null;
@@ -24,7 +24,7 @@ export function commandToRequest(verbs: Verbs, understood: ResolvedCommand, plan
   const command = commandText(invoked.action, args, { reason });
   const sent = escapedText(command);
   if (sent.length > maxLength || /[`\n]/.test(command)) return null;
-  const again = parse(sent, verbs);
-  if (isRefusal(again) || again.action.name !== invoked.action.name || again.reason !== reason) return null;
-  return isDeepStrictEqual({ ...again.typed }, { ...args }) ? command : null;
+  const reparsed = parse(sent, verbs);
+  if (isRefusal(reparsed) || reparsed.action.name !== invoked.action.name || reparsed.reason !== reason) return null;
+  return isDeepStrictEqual({ ...reparsed.typed }, { ...args }) ? command : null;
 }

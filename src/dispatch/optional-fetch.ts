@@ -35,7 +35,7 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, context: P
   const plan = await preparePlan(deps, ports, input);
   if (isRefusal(plan) || !objectChanges(plan.changes).some(({ awaits }) => awaits?.judge === fluxFetch.name))
     return plan;
-  const without = (withoutFetch: string) =>
+  const planWithout = (withoutFetch: string) =>
     preparePlan(deps, ports, { ...input, commandContext: { ...commandContext, withoutFetch } });
   const decision = await decide(deps, plan, context);
   if (isRefusal(decision)) return decision;
@@ -43,9 +43,9 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, context: P
   const reach = fetch?.deploys?.some(({ isRemote }) => isRemote)
     ? "A fetch also reaches apps that you can't list or that deploy to other clusters"
     : "A fetch reaches the source and all of its apps";
-  if (decision.kind === "deny") return without(`${reach}, and that is not allowed: ${decision.reason}`);
+  if (decision.kind === "deny") return planWithout(`${reach}, and that is not allowed: ${decision.reason}`);
   if (isStep !== true || decision.kind === "allow") return plan;
-  const plain = await without(`${reach}, and that needs more approvals.`);
+  const plain = await planWithout(`${reach}, and that needs more approvals.`);
   const needed = isRefusal(plain) ? plain : await decide(deps, plain, context);
   if (isRefusal(needed)) return needed;
   return needed.kind === "approvals" && isEnough(needed.requirement, decision) ? plan : plain;

@@ -37,11 +37,11 @@ export async function handleCardButton(
     case "show-request":
       return handle(commandDeps, asCommand(origin, `request ${card?.id ?? value}`));
     case "cancel-request":
-      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
+      if (card === null || !(await isGenuineCard(commandDeps, card.id, press.card))) break;
       return handle(commandDeps, asCommand(origin, `cancel ${card?.id ?? value}`));
     case "start-looking":
     case "stop-looking":
-      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
+      if (card === null || !(await isGenuineCard(commandDeps, card.id, press.card))) break;
       return handleLookingButton(commandDeps.deps, {
         person,
         origin,
@@ -49,7 +49,7 @@ export async function handleCardButton(
         kind: action === "start-looking" ? "look" : "look-away",
       });
     case "withdraw-vote": {
-      if (card === null || !(await isFromUs(commandDeps, card.id, press.card))) break;
+      if (card === null || !(await isGenuineCard(commandDeps, card.id, press.card))) break;
       const withdrawn = await withdraw(commandDeps.deps, person, { ...origin, id: card.id });
       return isRefusal(withdrawn)
         ? { kind: "refusal", refusal: withdrawn }
@@ -63,7 +63,7 @@ export async function handleCardButton(
 }
 
 /** Buttons on a forged card must not cancel or withdraw anything. App Home has no message, and is the bot's own. */
-async function isFromUs({ deps }: CommandDeps, id: RequestId, card: CardOrigin): Promise<boolean> {
+async function isGenuineCard({ deps }: CommandDeps, id: RequestId, card: CardOrigin): Promise<boolean> {
   if (card.ts === "") return true;
   const request = await deps.store.requests.get(id);
   return request !== null && isOwnCard(deps, request, card);

@@ -30,8 +30,8 @@ export async function readUnattended(
   const { deps } = commandDeps;
   const parsed = parse(escapedText(command), deps.verbs);
   if (isRefusal(parsed)) return parsed;
-  const never = checkEverAllowed(deps, parsed.action, person);
-  if (never !== null) return never;
+  const denied = checkEverAllowed(deps, parsed.action, person);
+  if (denied !== null) return denied;
   const ports = commandDeps.portsFor(person, parsed.action);
   const commandContext: CommandContext = { person, requestedAt: deps.clock.now(), channelId, isShared: true };
   const settled = settleArguments(parsed, commandContext);

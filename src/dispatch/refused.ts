@@ -16,7 +16,7 @@ export function refusal(reason: Refusal): Reply {
   return { kind: "refusal", refusal: reason };
 }
 
-interface Refused {
+interface RefusedCommand {
   readonly userId: string;
   readonly person: Person | null;
   readonly input: CommandInput;
@@ -26,7 +26,7 @@ interface Refused {
 export async function recordedRefusal(
   commandDeps: CommandDeps,
   parsed: Parsed,
-  refused: Refused,
+  refused: RefusedCommand,
   reason: Refusal,
   question?: Question,
 ): Promise<Reply> {
@@ -53,9 +53,9 @@ export async function recordedRefusal(
     details,
   });
   // A deployment that waits for a gate is requested again at each poll, with the same key.
-  const gated = reason.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
+  const key = reason.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
   await deps.store.transact(async (tx) => {
-    if (!gated || (await isFirst(tx, `gated:${gated}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
+    if (!key || (await isFirst(tx, `gated:${key}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
   });
   return refusal(reason);
 }

@@ -45,7 +45,7 @@ export async function planTyped(planner: Planner, invoked: Invoked, context: Rol
   const ref = invoked.action.name === verb && target?.kind === "object" ? target.object : null;
   if (ref?.kind.kind === "Rollout") return planForRollout({ planner, invoked, context, ref });
   if (ref !== null) return planForWorkload({ planner, invoked, context, ref });
-  return { invoked, plan: await planOf(planner, invoked, context) };
+  return { invoked, plan: await planVerb(planner, invoked, context) };
 }
 
 /**
@@ -54,14 +54,14 @@ export async function planTyped(planner: Planner, invoked: Invoked, context: Rol
  */
 async function planForWorkload(rollback: Rollback): Promise<Planned> {
   const { planner, invoked, context } = rollback;
-  const plan = await planOf(planner, invoked, withOwner(context, "git"));
+  const plan = await planVerb(planner, invoked, withOwner(context, "git"));
   const isCommit = isRefusal(plan) ? plan.isOfCommit === true : findCommit(plan.changes) !== undefined;
-  if (!isCommit) return withoutCommit(rollback, plan);
-  const committed = await toLastHealthy(rollback, plan);
+  if (!isCommit) return planWithoutCommit(rollback, plan);
+  const committed = await planLastHealthy(rollback, plan);
   const prospect = await assess(rollback, committed);
   if (!isRefusal(prospect) && prospect.burden === null) return committed;
   const direct = withOwner(context, "cluster");
-  const other = await withoutCommit({ ...rollback, context: direct }, await planOf(planner, invoked, direct));
+  const other = await planWithoutCommit({ ...rollback, context: direct }, await planVerb(planner, invoked, direct));
   if (!isRefusal(prospect)) {
     const otherwise = await assess(rollback, other);
     if (isRefusal(otherwise) || !isHarder(prospect, otherwise)) return committed;
@@ -75,12 +75,12 @@ async function planForWorkload(rollback: Rollback): Promise<Planned> {
   };
 }
 
-async function toLastHealthy({ planner, invoked: typed, context }: Rollback, plan: Plan | Refusal): Promise<Planned> {
+async function planLastHealthy({ planner, invoked: typed, context }: Rollback, plan: Plan | Refusal): Promise<Planned> {
   const to = isRefusal(plan) ? undefined : plan.lastHealthy;
   if (to === undefined) return { invoked: typed, plan };
   const invocation = { ...typed.invocation, args: { ...typed.invocation.args, to: String(to) } };
   const invoked = { ...typed, args: { ...(typed.args as object), to }, invocation };
-  return { invoked, plan: await planOf(planner, invoked, withOwner(context, "git")) };
+  return { invoked, plan: await planVerb(planner, invoked, withOwner(context, "git")) };
 }
 
 const withOwner = (context: RollbackContext, owner: "git" | "cluster"): RollbackContext => ({
@@ -88,14 +88,14 @@ const withOwner = (context: RollbackContext, owner: "git" | "cluster"): Rollback
   commandContext: { ...context.commandContext, owner },
 });
 
-async function withoutCommit(rollback: Rollback, plan: Plan | Refusal): Promise<Planned> {
+async function planWithoutCommit(rollback: Rollback, plan: Plan | Refusal): Promise<Planned> {
   const isOwned = isRefusal(plan)
     ? plan.code === "owner-reverts"
     : plan.risks.some(({ kind }) => kind === "gitops-owns" || kind === "helm-owns");
   return isOwned ? planForOwned(rollback, plan) : { invoked: rollback.invoked, plan };
 }
 
-const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, context: RollbackContext) =>
+const planVerb = ({ deps, portsFor }: Planner, invoked: Invoked, context: RollbackContext) =>
   planWithOptionalFetch(deps, portsFor(context.commandContext.person, invoked.action), { invoked, ...context });
 
 interface Rollback {
@@ -136,11 +136,11 @@ async function planForOwned(rollback: Rollback, plain: Plan | Refusal): Promise<
   if (route.command === null) return fallBack(route.because);
   // The policy is asked about what the plain rollback would do, even if the owner would revert that.
   const simulated = isRefusal(plain)
-    ? await planOf(planner, invoked, { ...context, commandContext: { ...context.commandContext, isAhead: true } })
+    ? await planVerb(planner, invoked, { ...context, commandContext: { ...context.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
-  const about = aboutPlan(simulated, placeContext(planner.deps));
-  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, route, about);
+  const scope = aboutPlan(simulated, placeContext(planner.deps));
+  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, route, scope);
   // Offering a step that unblocks the owner's route is better than a rollback that the owner reverts.
   const step = route.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
@@ -177,7 +177,7 @@ async function planCommand(rollback: Omit<Rollback, "ref">, command: string): Pr
     ? parsed
     : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
-  return { invoked, plan: await planOf(planner, invoked, context) };
+  return { invoked, plan: await planVerb(planner, invoked, context) };
 }
 
 const isAccepted = async (rollback: Rollback, command: string): Promise<boolean> =>
@@ -186,7 +186,7 @@ const isAccepted = async (rollback: Rollback, command: string): Promise<boolean>
 async function planThrough(
   rollback: Rollback,
   { command, because }: RollbackRoute,
-  about: ReturnType<typeof aboutPlan>,
+  scope: ReturnType<typeof aboutPlan>,
 ): Promise<Planned> {
   const { invoked: typed } = rollback;
   const { invoked, plan } = await planCommand(rollback, command ?? "");
@@ -196,7 +196,7 @@ async function planThrough(
   const notes = [because, ...plan.notes];
   return {
     invoked,
-    plan: { ...plan, title, notes, typedAs: { ...typed.invocation, ...about, step: verb, verbKind: "change" } },
+    plan: { ...plan, title, notes, typedAs: { ...typed.invocation, ...scope, step: verb, verbKind: "change" } },
   };
 }
 

@@ -29,9 +29,9 @@ export async function readMetrics(deps: Deps, workload: ObjectRef, query: Metric
   const servers = all.filter((server) => mayReadErrors(deps, server, query.person));
   if (all.length > 0 && servers.length === 0) return { kind: "none", why: "the requester may not read metrics" };
   const found = await Promise.all(servers.map((server) => readFrom(server, workload, query)));
-  const ofKind = (kind: Metrics["kind"]): Metrics | undefined => found.find((result) => result.kind === kind);
+  const firstOf = (kind: Metrics["kind"]): Metrics | undefined => found.find((result) => result.kind === kind);
   const failing = found.find((result) => "manyFail" in result);
-  return ofKind("read") ?? failing ?? ofKind("missing") ?? found[0] ?? { kind: "none", why: "there are no metrics" };
+  return firstOf("read") ?? failing ?? firstOf("missing") ?? found[0] ?? { kind: "none", why: "there are no metrics" };
 }
 
 async function readFrom(
@@ -53,11 +53,11 @@ async function readFrom(
     const manyFail = count >= minFewRequests && errors >= 0.25;
     return { kind: "none", why: "there are no metrics of its requests from before", ...(manyFail && { manyFail }) };
   }
-  const alone = { kind: "read", server: key, traffic, neighbours: [] } as const;
-  const found = judgeTraffic(alone, moment);
-  if (typeof found === "string" || found?.kind !== "worse") return alone;
+  const metrics = { kind: "read", server: key, traffic, neighbours: [] } as const;
+  const found = judgeTraffic(metrics, moment);
+  if (typeof found === "string" || found?.kind !== "worse") return metrics;
   // The whole namespace is queried only if the result could clear the change of blame.
-  const lately = { fromMs: untilMs - scaled(holdMs, moment) - traffic.spanMs, untilMs };
-  const neighbours = await gauge.neighbours(workload, { before, after: lately });
-  return { ...alone, neighbours: isRefusal(neighbours) ? null : neighbours };
+  const recent = { fromMs: untilMs - scaled(holdMs, moment) - traffic.spanMs, untilMs };
+  const neighbours = await gauge.neighbours(workload, { before, after: recent });
+  return { ...metrics, neighbours: isRefusal(neighbours) ? null : neighbours };
 }

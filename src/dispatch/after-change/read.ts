@@ -27,7 +27,7 @@ export interface WorkloadRead {
 const forbidden = "the requester may not read its pods";
 
 /** In the bot's own words, since a server's text may name what the card's readers may not see. */
-const whyUnread = ({ code }: Refusal): string =>
+const unreadReason = ({ code }: Refusal): string =>
   code === "cluster-forbids" || code === "not-linked" ? forbidden : "its pods could not be read";
 
 export async function readWorkload(
@@ -36,7 +36,7 @@ export async function readWorkload(
   { person, moment, isScale }: { readonly person: Person; readonly moment: Moment; readonly isScale: boolean },
 ): Promise<WorkloadRead> {
   const { object, before } = workload;
-  // Without the object nobody knows whose change the metrics show.
+  // Without the object, the metrics can't be attributed to this change.
   const unread = (why: string): WorkloadRead => ({
     workload,
     reading: { name: object.name, before, pods: why, metrics: { kind: "missing", why } },
@@ -44,17 +44,17 @@ export async function readWorkload(
   const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(object.cluster);
   if (cluster === null) return unread("its cluster is no longer configured");
   if (!mayRead(deps, person, { verb: "status", places: [{ kind: "object", object }] })) return unread(forbidden);
-  const late = (): Metrics => ({ kind: "missing", why: "the metrics did not arrive in time" });
+  const timedOut = (): Metrics => ({ kind: "missing", why: "the metrics did not arrive in time" });
   const query = { person, moment, wasDown: before?.ready === 0 };
-  const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, query), late);
+  const metrics = await withTimeout(deps.clock, metricsTimeoutMs, readMetrics(deps, object, query), timedOut);
   const first = await cluster.read(object);
-  if (isRefusal(first)) return unread(whyUnread(first));
+  if (isRefusal(first)) return unread(unreadReason(first));
   const isChanged = (live: KubeObject | null): Promise<boolean> =>
     isChangedSince(cluster, workload, { live, since: moment.startedAt });
   if (first === null) return { ...unread("it does not exist"), live: null, isChanged: await isChanged(null) };
   const read = await readPods(deps, cluster, { object, live: first });
   const withPods = (neighboursFail: boolean | null): Reading => {
-    const pods = isRefusal(read) ? whyUnread(read) : { ...read, isScale, neighboursFail };
+    const pods = isRefusal(read) ? unreadReason(read) : { ...read, isScale, neighboursFail };
     return { name: object.name, before, pods, metrics };
   };
   // The whole namespace is listed only if the result could clear the change of blame.
@@ -63,5 +63,5 @@ export async function readWorkload(
   const reading = isBlamed ? withPods(await readNeighboursFail(cluster, object, moment)) : alone;
   // Read last, so that a later change is seen before anything that it caused.
   const live = await cluster.read(object);
-  return isRefusal(live) ? unread(whyUnread(live)) : { workload, live, isChanged: await isChanged(live), reading };
+  return isRefusal(live) ? unread(unreadReason(live)) : { workload, live, isChanged: await isChanged(live), reading };
 }

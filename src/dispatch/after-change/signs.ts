@@ -48,17 +48,17 @@ export interface Signs extends PodsNow {
 export const podName = (pod: KubeObject): string => textAt(pod, "metadata", "name");
 
 /** Kubernetes keeps times in whole seconds. */
-const isSince = (ms: number | null, { startedAt }: Moment): boolean => (ms ?? 0) > startedAt - 1_000;
+const isAfterStart = (ms: number | null, { startedAt }: Moment): boolean => (ms ?? 0) > startedAt - 1_000;
 
 export function findSigns(before: PodsBefore, now: PodsNow, moment: Moment): Signs {
   const isYoung = (pod: KubeObject | undefined): boolean =>
-    pod === undefined || isSince(momentAt(pod, "metadata", "creationTimestamp"), moment);
+    pod === undefined || isAfterStart(momentAt(pod, "metadata", "creationTimestamp"), moment);
   // An autoscaler also adds pods of the old revision.
   const isOfChange = (revision: string, pod: KubeObject | undefined): boolean =>
     now.isScale || (before.revision !== undefined && revision !== "" ? revision !== before.revision : isYoung(pod));
   const byName = new Map(now.pods.map((pod) => [podName(pod), pod]));
   const signs = now.health.symptoms
-    .filter(({ isPresent, lastAt }) => isPresent || isSince(lastAt, moment))
+    .filter(({ isPresent, lastAt }) => isPresent || isAfterStart(lastAt, moment))
     .map((symptom): Sign => {
       const object = byName.get(symptom.pod);
       const status = object && containersOf(object).find(({ name }) => name === symptom.container);

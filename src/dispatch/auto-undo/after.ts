@@ -15,7 +15,7 @@ type Read = KubeObject | null | Refusal;
 
 /** The clusters with the object as the change will leave it. Dry runs still go to the real one, with the requester's rights. */
 export function clustersAfter(clusters: Clusters, change: PreviewedChange): Clusters {
-  const changed = (live: Read, name: string): Read =>
+  const withChange = (live: Read, name: string): Read =>
     live === null || isRefusal(live) || name !== fullName(change.object)
       ? live
       : { ...live, spec: specAfter(live, change) };
@@ -26,8 +26,8 @@ export function clustersAfter(clusters: Clusters, change: PreviewedChange): Clus
       if (cluster === null) return null;
       return {
         ...cluster,
-        read: async (ref) => changed(await cluster.read(ref), fullName(ref)),
-        readSub: async (ref, sub) => changed(await cluster.readSub(ref, sub), sub === "scale" ? fullName(ref) : ""),
+        read: async (ref) => withChange(await cluster.read(ref), fullName(ref)),
+        readSub: async (ref, sub) => withChange(await cluster.readSub(ref, sub), sub === "scale" ? fullName(ref) : ""),
       };
     },
   };

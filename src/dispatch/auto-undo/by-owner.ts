@@ -30,9 +30,9 @@ export async function undoByOwner(
   const [forward] = plan.changes;
   const inverse = forward === undefined ? "It changes nothing." : invertChange(forward);
   if (typeof inverse === "string") return noExactUndo(inverse);
-  const [back] = objectChanges(direct.changes);
+  const [reverse] = objectChanges(direct.changes);
   // The owner's change may also set what follows from the edits, such as a label with the version.
-  if (back?.object.uid !== change.object.uid || !onlyReverts(changeSides(back), changeSides(change)))
+  if (reverse?.object.uid !== change.object.uid || !onlyReverts(changeSides(reverse), changeSides(change)))
     return noExactUndo("The undo would not restore the same fields.");
   if (forward?.kind === "commit") {
     if (commitUndos === undefined) return noExactUndo("Nothing can check the repository for it.");

@@ -67,7 +67,7 @@ export async function checkUndoFits(clusters: Clusters, undo: Plan, left: LeftSt
   return refuse("no-exact-undo", `The pods of the earlier revision fail too (${crash}).`, hint);
 }
 
-/** An undo may have been held for minutes. `change` is the request that it undoes. */
+/** Checks that the harm lasts, since an undo may have been on hold for minutes. `change` is the request that it undoes. */
 export function checkStillWorse(change: Request | null): Refusal | null {
   const { verdict, ownFailureAt } = change?.afterChange ?? {};
   if (verdict === undefined || verdict.kind === "worse" || verdict.kind === "unknown") return null;

@@ -49,7 +49,7 @@ export async function recordAutoUndo(
   return next;
 }
 
-/** After a later request, the harm is already known. */
+/** False for a superseded change, because whoever made the later request already knows of the harm. */
 export const isKnownWorse = ({ afterChange, state }: Request): boolean =>
   afterChange?.verdict?.kind === "worse" && state !== "superseded";
 

@@ -20,7 +20,7 @@ export async function checkRestorable(
   return (await checkNotHeld(ports, object)) ?? checkHealthy(ports.clusters, goals, object);
 }
 
-/** The undo would bring back the temporary value, and nothing would end it. */
+/** Refuses during a temporary change: the undo would bring back the temporary value, and nothing would end it. */
 async function checkNotHeld({ pastChanges }: Ports, object: ObjectRef): Promise<Refusal | null> {
   const isHeld = (await pastChanges.held()).some((held) => fullName(held.object) === fullName(object));
   return isHeld ? noExactUndo(`A temporary change of ${object.name} is not over yet.`) : null;

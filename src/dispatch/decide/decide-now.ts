@@ -28,6 +28,6 @@ export async function policyWithFreezes(
 ): Promise<Policy | Refusal> {
   if (opts.throughFreezes === true) return { ...deps.policy(), freezes: [] };
   if (question.verbKind !== "change" || question.places.length === 0) return deps.policy();
-  const set = await freezesOrRefusal(deps);
-  return isRefusal(set) ? set : withFreezes(deps.policy(), set);
+  const freezes = await freezesOrRefusal(deps);
+  return isRefusal(freezes) ? freezes : withFreezes(deps.policy(), freezes);
 }

@@ -12,14 +12,14 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 
-type Configured = Pick<Deps, "config">;
+type ConfigDeps = Pick<Deps, "config">;
 
 const note = `Your groups have expired, so this answer is without them. ${signInAgainHint}`;
 const notePart: Part = { kind: "text", icon: "warn", text: sentence(note) };
 
 /** Adds the warning to the answer of a verb that reads clusters, or lists what the person can approve. */
 export function withExpiredGroupsNote<A extends Message | Refusal>(
-  deps: Configured,
+  deps: ConfigDeps,
   answer: A,
   { person, action }: { readonly person: Person; readonly action: Pick<AnyAction, "name" | "needs"> },
 ): Message | Refusal {
@@ -36,7 +36,7 @@ export function expiredGroupsParts(person: Person): readonly Part[] {
 }
 
 /** Refusals that membership in a policy group could lift. The policy's own denials already mention that. */
-const byPolicyGroups: ReadonlySet<RefusalCode> = new Set([
+const policyGroupCodes: ReadonlySet<RefusalCode> = new Set([
   "not-eligible",
   "not-yours",
   "not-linked",
@@ -44,18 +44,18 @@ const byPolicyGroups: ReadonlySet<RefusalCode> = new Set([
   "private-incident",
 ]);
 /** A cluster hides what a person may not list. */
-const byClusterGroups: ReadonlySet<RefusalCode> = new Set(["cluster-forbids", "no-such-target", "no-such-namespace"]);
+const clusterGroupCodes: ReadonlySet<RefusalCode> = new Set(["cluster-forbids", "no-such-target", "no-such-namespace"]);
 
-export function askToSignInAgain(deps: Configured, person: Person, refusal: Refusal): Refusal {
+export function askToSignInAgain(deps: ConfigDeps, person: Person, refusal: Refusal): Refusal {
   if (refusal.code === "cluster-forbids" && refusal.hint === signInAgainHint)
     return { ...refusal, code: "groups-too-old" };
   const mayHelp =
-    (byPolicyGroups.has(refusal.code) && lacksPolicyGroups(person)) ||
-    (byClusterGroups.has(refusal.code) && lacksClusterGroups(deps, person));
+    (policyGroupCodes.has(refusal.code) && lacksPolicyGroups(person)) ||
+    (clusterGroupCodes.has(refusal.code) && lacksClusterGroups(deps, person));
   return mayHelp ? withExpiryHint(refusal) : refusal;
 }
 
-export function replyToSignInAgain(deps: Configured, person: Person, reply: Reply): Reply {
+export function replyToSignInAgain(deps: ConfigDeps, person: Person, reply: Reply): Reply {
   return reply.kind === "refusal" ? { ...reply, refusal: askToSignInAgain(deps, person, reply.refusal) } : reply;
 }
 
@@ -68,7 +68,7 @@ function lacksPolicyGroups({ isLapsed, unknownGroups, unconfirmedGroups }: Perso
   return isLapsed === true && (unknownGroups ?? unconfirmedGroups) !== undefined;
 }
 
-function lacksClusterGroups({ config }: Configured, { isLapsed, runsAs }: Person): boolean {
+function lacksClusterGroups({ config }: ConfigDeps, { isLapsed, runsAs }: Person): boolean {
   return isLapsed === true && runsAs === undefined && config.clusters.some(sendsGroups);
 }
 
@@ -80,7 +80,7 @@ function sendsGroups({ impersonation }: Config["clusters"][number]): boolean {
  * A cluster that is queried without the person's groups reports a missing permission, and verbs quote that in their
  * answers. This replaces the text but keeps the code, because verbs continue without what is forbidden.
  */
-export function withExpiredGroupsHint(deps: Configured, clusters: Clusters): Clusters {
+export function withExpiredGroupsHint(deps: ConfigDeps, clusters: Clusters): Clusters {
   return {
     ...clusters,
     as(caller) {
@@ -92,7 +92,7 @@ export function withExpiredGroupsHint(deps: Configured, clusters: Clusters): Clu
   };
 }
 
-function rewordClusters(deps: Configured, clusters: Clusters): Clusters {
+function rewordClusters(deps: ConfigDeps, clusters: Clusters): Clusters {
   return {
     ...withExpiredGroupsHint(deps, clusters),
     get(name) {

@@ -8,19 +8,19 @@ import { listFreezes } from "../emergencies/known-freezes.ts";
 import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { type LiveSimulationDeps, placesSeen, simulateAtPlaces } from "../plan/simulate-live.ts";
 
-type View = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;
+type SimDeps = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;
 
 export async function freezesAtTarget(
-  deps: View,
+  deps: SimDeps,
   now: number,
   query: FreezeQuery,
 ): Promise<readonly FreezeTimes[] | Refusal> {
-  const [listed, set] = [await listFreezes(deps, now), await freezesOrRefusal(deps)];
+  const [listed, manual] = [await listFreezes(deps, now), await freezesOrRefusal(deps)];
   if (isRefusal(listed)) return listed;
-  if (isRefusal(set)) return set;
+  if (isRefusal(manual)) return manual;
   const questions = await simulateAll(deps, query);
   if (isRefusal(questions)) return questions;
-  const policy = withFreezes(deps.policy(), set);
+  const policy = withFreezes(deps.policy(), manual);
   return listed.flatMap((times) => {
     const at = times.begins ?? now;
     const freeze = policy.freezes.find(({ name }) => name === times.name);
@@ -37,7 +37,7 @@ interface VerbQuestion {
   readonly question: Question;
 }
 
-async function simulateAll(deps: View, { target, person }: FreezeQuery): Promise<readonly VerbQuestion[] | Refusal> {
+async function simulateAll(deps: SimDeps, { target, person }: FreezeQuery): Promise<readonly VerbQuestion[] | Refusal> {
   const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), target);
   const questions: VerbQuestion[] = [];
   for (const { name: verb, kind } of deps.verbs.values()) {

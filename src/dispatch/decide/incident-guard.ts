@@ -50,9 +50,9 @@ export async function incidentGuard(
   deps: Pick<Deps, "policy" | "store">,
   { endsWith }: Pick<Request, "endsWith">,
 ): Promise<(tx: IncidentReader) => Promise<Refusal | null>> {
-  const keyIn = async (store: IncidentReader) =>
+  const readKey = async (store: IncidentReader) =>
     asksAboutIncidents(deps.policy()) ? (await ongoingIncidents(store)).map(powersKey).join() : "";
-  const before = await keyIn(deps.store);
+  const before = await readKey(deps.store);
   return async (tx) => {
     const incident = endsWith === undefined ? null : await followMerges(tx, endsWith);
     if (incident !== null && !isOngoing(incident))
@@ -61,7 +61,7 @@ export async function incidentGuard(
         `It ends with ${incident.id}, which is resolved.`,
         "If you still need it, request it again.",
       );
-    if ((await keyIn(tx)) === before) return null;
+    if ((await readKey(tx)) === before) return null;
     return refuse(
       "busy",
       "An incident changed just now.",

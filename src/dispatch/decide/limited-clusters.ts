@@ -20,7 +20,7 @@ export function limitedClusters(deps: LimitContext, clusters: Clusters, { runsAs
     ...clusters,
     get(name) {
       const cluster = clusters.get(name);
-      return cluster && limitCluster(cluster, (read) => checkAny(deps, userIds, { ...read, cluster: name }));
+      return cluster && limitCluster(cluster, (read) => checkAnyMayRead(deps, userIds, { ...read, cluster: name }));
     },
   };
 }
@@ -30,7 +30,7 @@ interface ReadAccess extends Access {
   readonly isNamespaced: boolean;
 }
 
-async function checkAny(
+async function checkAnyMayRead(
   deps: LimitContext,
   userIds: readonly string[],
   read: ReadAccess & { readonly cluster: string },
@@ -39,12 +39,12 @@ async function checkAny(
   let unanswered: Refusal | null = null;
   for (const userId of userIds) {
     const person = await deps.people.person(userId);
-    const may = isRefusal(person)
+    const verdict = isRefusal(person)
       ? person.code === "identity-unknown" && person
       : isWithinPolicy(deps, person, read) &&
         (await deps.clusters.as({ kind: "person", person, role: null }).get(cluster)?.mayRead(access));
-    if (may === true) return null;
-    if (isRefusal(may)) unanswered = may;
+    if (verdict === true) return null;
+    if (isRefusal(verdict)) unanswered = verdict;
   }
   // Missing data must not look like an object that may not be read.
   if (unanswered !== null) return refuse("cluster-unreachable", unanswered.message, unanswered.hint);

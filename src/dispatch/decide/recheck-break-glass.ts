@@ -19,15 +19,15 @@ export function breakGlassQuestion(deps: Deps, request: Request, person: Person)
 /** Checks at execution that the person who used break-glass still may, under the current policy. */
 export async function recheckBreakGlass(deps: Deps, request: Request, plan: Plan): Promise<Refusal | null> {
   const breakGlass = activeBreakGlassUse(request);
-  const none = refuse(
+  const outdated = refuse(
     "breakglass-forbidden",
     `${request.id} changed after break-glass was used on it.`,
     `Read the new plan and use it again: \`/ops breakglass ${request.id} because …\``,
   );
-  if (breakGlass === null) return none;
+  if (breakGlass === null) return outdated;
   const by = await deps.people.person(breakGlass.by.userId);
   if (isRefusal(by)) return by;
-  if (!isHuman(by, breakGlass.by.human)) return none;
+  if (!isHuman(by, breakGlass.by.human)) return outdated;
   const planned = { ...request, plan };
   const question = await breakGlassQuestion(deps, planned, by);
   return isRefusal(question) ? question : checkBreakGlass(deps.policy().breakGlass, { request: planned, by, question });

@@ -6,7 +6,7 @@ import type { Deps } from "../deps.ts";
 const signInHintPattern =
   / ?(?:You are not signed in\.|Type `\/ops login`, then try again\.|To sign in(?::|, type) `\/ops login`)/g;
 
-/** The reply to a command of this account. */
+/** Takes the reply to a command of `userId`, and returns it unchanged unless a missing sign-in may be the cause. */
 export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId: string, reply: Reply): Promise<Reply> {
   if (reply.kind !== "refusal" || !mayNeedSignIn(deps, reply.refusal)) return reply;
   const person = await deps.people.person(userId);

@@ -33,10 +33,10 @@ export async function lookUpVoters(people: People, request: Request, alsoUserId?
 
 /** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */
 function collectHumanIds(request: Request, person: Person): ReadonlySet<HumanId> {
-  const own = activeVotes(request).filter(
+  const votes = activeVotes(request).filter(
     ({ voter, human }) => voter.userId === person.account.userId && isHuman(person, human),
   );
-  return new Set([person.human, ...own.map(({ human }) => human)]);
+  return new Set([person.human, ...votes.map(({ human }) => human)]);
 }
 
 export function voterUserIds(request: Request): readonly string[] {

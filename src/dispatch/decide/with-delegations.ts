@@ -18,7 +18,7 @@ export interface DelegationDeps {
  * twice. A lookup is refused while the delegator can't be looked up, because the delegate's rights are then unknown.
  */
 export function withDelegations(people: People, { store, clock }: DelegationDeps): People {
-  const inForce = async (): Promise<readonly Delegation[]> => {
+  const listActive = async (): Promise<readonly Delegation[]> => {
     const now = clock.now();
     return (await store.delegations.inForce(now)).filter((item) => isInForce(item, now));
   };
@@ -35,10 +35,10 @@ export function withDelegations(people: People, { store, clock }: DelegationDeps
     ...people,
     async person(userId) {
       const person = await people.person(userId);
-      return isRefusal(person) ? person : withRights(person, await inForce());
+      return isRefusal(person) ? person : withRights(person, await listActive());
     },
     async findDelegates(groups) {
-      const delegations = (await inForce()).filter((item) => item.groups.some((group) => groups.includes(group)));
+      const delegations = (await listActive()).filter((item) => item.groups.some((group) => groups.includes(group)));
       const delegates = await Promise.all(
         [...new Set(delegations.map((delegation) => delegation.to.userId))].map(async (userId) => {
           const person = await people.person(userId);

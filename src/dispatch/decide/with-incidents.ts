@@ -42,7 +42,7 @@ export function requestedIn({ incident, invocation, requester, authors }: Reques
   return { incident, verb: invocation.verb, requester, authors };
 }
 
-/** Without `origin` incidents only restrict. Every decision on a change comes through here, so CI results and gates are added too. */
+/** Without `origin`, incidents can only restrict. Every decision on a change runs this, so it also adds CI results and gates. */
 export async function withIncidents(
   deps: Deps,
   base: Question | Refusal,
@@ -63,7 +63,7 @@ export async function withIncidents(
   const setBy =
     isRefusal(setter) || parts.every(({ places }) => places.length === 0)
       ? setter
-      : await withDoubt(deps, incident, setter);
+      : await withAlertDoubt(deps, incident, setter);
   // `halt` has no place, is never relaxed, and must not wait for the directory.
   if (isRefusal(setBy)) return question.places.length === 0 ? { ...question, incidents: { open } } : setBy;
   const { state, isDrill } = incident;
@@ -74,7 +74,7 @@ export async function withIncidents(
 }
 
 /** Runs at every decision, so also right before a relaxed request executes. */
-async function withDoubt(deps: Deps, incident: Incident, setBy: SeveritySetter): Promise<SeveritySetter> {
+async function withAlertDoubt(deps: Deps, incident: Incident, setBy: SeveritySetter): Promise<SeveritySetter> {
   if (setBy.kind !== "alert" || !setBy.isTrusted || setBy.hasStopped === true) return setBy;
   const doubt = await firingDoubt(deps, incident, setBy.name);
   return doubt === null ? setBy : { ...setBy, doubt };

@@ -18,7 +18,7 @@ export interface BreakGlassRecipients {
 type RecipientDeps = Pick<Deps, "people" | "channelId" | "channels" | "log" | "clock">;
 
 /** Somebody is waiting in an emergency. A name that Slack does not resolve in this time is listed as not notified. */
-const namesWithinMs = 5_000;
+const lookupTimeoutMs = 5_000;
 
 export async function breakGlassRecipients(
   deps: RecipientDeps,
@@ -36,10 +36,10 @@ export async function breakGlassRecipients(
 }
 
 async function resolveChannel(deps: RecipientDeps, name: string): Promise<string | null> {
-  const over = new AbortController();
-  const late = deps.clock.wait(namesWithinMs, over.signal).then(() => null);
-  const id = await Promise.race([deps.channelId(name).catch(() => null), late]);
-  over.abort();
+  const cancel = new AbortController();
+  const timeout = deps.clock.wait(lookupTimeoutMs, cancel.signal).then(() => null);
+  const id = await Promise.race([deps.channelId(name).catch(() => null), timeout]);
+  cancel.abort();
   return id === null || isRefusal(id) ? null : id;
 }
 

@@ -81,8 +81,8 @@ async function checkBreakable(deps: Deps, id: RequestId, by: Person): Promise<Br
   if (isRefusal(question)) return question;
   const refusal = checkBreakGlass(rule, { request, by, question });
   if (refusal !== null || rule === undefined) return refusal ?? breakGlassNotSetUp();
-  const held = checkBreakGlassDuration(rule, request) ?? (await checkNotBlocked(deps, request, rule));
-  if (held !== null) return held;
+  const blocker = checkBreakGlassDuration(rule, request) ?? (await checkNotBlocked(deps, request, rule));
+  if (blocker !== null) return blocker;
   const open = await openUses(deps.store, by);
   return checkUnreviewedUses(open, rule.openUses, deps.clock.now()) ?? { request, rule };
 }
@@ -127,8 +127,8 @@ async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakG
   const found = await checkBreakable(deps, use.id, use.by);
   if (isRefusal(found)) return found;
   const { request, rule } = found;
-  const wrong = checkConfirmation(deps, request, use) ?? checkBreakGlassReason(rule, use.reason);
-  if (wrong !== null) return wrong;
+  const invalid = checkConfirmation(deps, request, use) ?? checkBreakGlassReason(rule, use.reason);
+  if (invalid !== null) return invalid;
   const recipients = await breakGlassRecipients(deps, rule, request, use.by);
   const { throughFreezes, startWithinMs } = rule;
   const shown = { version: request.version, digest: request.plan.digest };
@@ -152,19 +152,19 @@ async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakG
 
 /** Checks that this person typed the confirmation into their own form, for exactly this version and digest. */
 function checkConfirmation(deps: Deps, request: Request, { by, token, typed }: BreakGlassAttempt): Refusal | null {
-  const again = `Try again: \`/ops breakglass ${request.id} because …\``;
+  const hint = `Try again: \`/ops breakglass ${request.id} because …\``;
   const subject = { request, choice: "break-glass", userId: by.account.userId } as const;
   if (!isVoteToken(token, subject, deps.clock.now()))
     return refuse(
       "not-confirmed",
       `This form of ${request.id} expired, was opened by somebody else, or shows an older plan.`,
-      again,
+      hint,
     );
   const target = confirmationName(request.plan);
   if (parseRequestId(typed.id) === request.id && typed.target.trim() === target) return null;
   return refuse(
     "not-confirmed",
     `Nothing was started: you typed “${typed.id}” and “${typed.target}” instead of “${request.id}” and “${target}”.`,
-    again,
+    hint,
   );
 }

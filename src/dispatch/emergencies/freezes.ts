@@ -28,7 +28,7 @@ export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock
   return async () => {
     const asOf = clock.now();
     if ((await read()).length === 0) return { freezes: [], asOf };
-    // A rename changes both at once. Read in this order, a freeze never has a name that the clusters have dropped.
+    // A rename changes freezes and clusters at once. Reading the freezes last keeps them from naming a dropped cluster.
     const clusters = parseKnownClusters(await store.settings.get("known-clusters"));
     return { freezes: await read(), asOf, clusters };
   };

@@ -130,13 +130,13 @@ export async function reviewDue(deps: Deps, job: Job): Promise<void> {
   if (isOverdue ? review.overdueAt !== null : review.remindedAt !== null) return;
   const { group, escalateTo } = review.rule;
   const people = await lookUpMembers(deps, isOverdue ? [group, ...(escalateTo === null ? [] : [escalateTo])] : [group]);
-  const channels = isOverdue ? await channelsNow(deps) : [];
+  const channels = isOverdue ? await lookUpChannels(deps) : [];
   await deps.store.transact(async (tx) => {
-    const now = await tx.reviews.get(id);
-    if (now === null || now.revision !== review.revision) return;
+    const row = await tx.reviews.get(id);
+    if (row === null || row.revision !== review.revision) return;
     const at = deps.clock.now();
-    const next = { ...now, revision: now.revision + 1, ...(isOverdue ? { overdueAt: at } : { remindedAt: at }) };
-    if (!(await tx.reviews.replace(next, now.revision))) throw new Error(`review ${id} changed within its transaction`);
+    const next = { ...row, revision: row.revision + 1, ...(isOverdue ? { overdueAt: at } : { remindedAt: at }) };
+    if (!(await tx.reviews.replace(next, row.revision))) throw new Error(`review ${id} changed within its transaction`);
     const about = isOverdue ? "overdue" : "reminder";
     const to = [...channels, ...people.filter((userId) => !isConcerned(review, userId))];
     await notifyEach(tx, review, { to, about, message: dueMessage(review, about) });
@@ -165,7 +165,7 @@ async function lookUpMembers(deps: Deps, groups: readonly GroupName[]): Promise<
   return [...ids];
 }
 
-async function channelsNow(deps: Deps): Promise<readonly string[]> {
+async function lookUpChannels(deps: Deps): Promise<readonly string[]> {
   const ids: string[] = [deps.channels.audit];
   for (const name of deps.policy().breakGlass?.tell ?? []) {
     const id = await deps.channelId(name);

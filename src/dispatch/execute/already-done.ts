@@ -35,7 +35,7 @@ export async function endIfAlreadyDone(
   const { deps } = execution;
   const isUnchanged = !isRefusal(replan) && replan.digest === request.plan.digest;
   if (isUnchanged || !canBeDoneByAnother(request)) return null;
-  const other = await lastToReach(deps, request);
+  const other = await findLastWithSameGoal(deps, request);
   if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
   const hasSameTerms = other !== undefined && isSameChange(other, request);
   if (!hasSameTerms && (await isTemporary(deps, request))) return null;
@@ -50,7 +50,7 @@ export async function endIfAlreadyDone(
   return transition(deps, request.id, { kind: "already-done", by, digest: request.plan.digest });
 }
 
-async function lastToReach({ store }: Deps, request: Request): Promise<Request | undefined> {
+async function findLastWithSameGoal({ store }: Deps, request: Request): Promise<Request | undefined> {
   const states = ["verifying", "done", "failed", "unconfirmed", "unknown", "superseded"] as const;
   return (await requestsLike(store.requests, request, states))
     .filter((item) => item.execution !== null && (item.endedAt ?? Infinity) >= request.createdAt)
@@ -72,8 +72,8 @@ async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean>
 }
 
 async function idToShow({ store }: Deps, other: Request, to: Request): Promise<RequestId | null> {
-  const hiding = await findPrivateIncident(store, other);
-  return hiding === null || hiding.id === to.incident ? other.id : null;
+  const incident = await findPrivateIncident(store, other);
+  return incident === null || incident.id === to.incident ? other.id : null;
 }
 
 /** Use this only with another request as evidence, because these refusals alone can also mean "not now". */
@@ -106,8 +106,8 @@ async function isObjectAsPlanned({ clusters }: ExecutionContext, change: Preview
   const { object } = change;
   const live = await clusters.get(object.cluster)?.read(object);
   if (live === undefined || isRefusal(live)) return false;
-  const isThere = live !== null && (object.uid === "" || textAt(live, "metadata", "uid") === object.uid);
-  return isMadeIn(change, isThere ? normalizeForChange(change, live) : null);
+  const exists = live !== null && (object.uid === "" || textAt(live, "metadata", "uid") === object.uid);
+  return isMadeIn(change, exists ? normalizeForChange(change, live) : null);
 }
 
 async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
@@ -122,13 +122,13 @@ export async function endDuplicatesLater({ clock }: Deps, tx: Tx, done: Request)
 }
 
 /** A duplicate that can't be checked now keeps waiting, and is checked again before it runs. */
-export async function endDuplicates(executing: ExecutionDeps, id: RequestId): Promise<undefined> {
-  const { store } = executing.deps;
+export async function endDuplicates(executionDeps: ExecutionDeps, id: RequestId): Promise<undefined> {
+  const { store } = executionDeps.deps;
   const done = await store.requests.get(id);
   for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
     // The approvers of a planned start want the state at that time.
-    if ((request.plan.notBefore ?? 0) > executing.deps.clock.now()) continue;
-    const execution = await actAs(executing, request);
+    if ((request.plan.notBefore ?? 0) > executionDeps.deps.clock.now()) continue;
+    const execution = await actAs(executionDeps, request);
     if (!isRefusal(execution)) await endIfAlreadyDone(execution, request, await planAgain(execution, request));
   }
   return undefined;

@@ -117,45 +117,45 @@ async function applyObjectChange(
 ): Promise<StepDone> {
   let { change } = task;
   let known = task.known;
-  let reached = request;
+  let latest = request;
   const retries = throttleRetriesFor(change);
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     if (attempt > 1 && task.mustLeave()) return { kind: "left" };
     if (known !== undefined) {
-      const resolved = await resolveUnknownOutcome(execution, reached, { ...task, change });
+      const resolved = await resolveUnknownOutcome(execution, latest, { ...task, change });
       if (resolved.kind !== "not-done") return resolved;
-      const refusal = await task.maySend(reached);
-      if (refusal !== null) return handleRefusal(execution, reached, task, `Not sent again: ${refusal.message}`);
+      const refusal = await task.maySend(latest);
+      if (refusal !== null) return handleRefusal(execution, latest, task, `Not sent again: ${refusal.message}`);
     }
-    const sent = await send(execution, reached, { ...task, change });
+    const sent = await send(execution, latest, { ...task, change });
     if (sent.kind === "stopped" || sent.kind === "lost") return sent;
-    reached = sent.request;
+    latest = sent.request;
     const { result } = sent;
     if (result.kind === "turned-away") {
-      const waited = await retries.wait(execution, reached, task, result);
+      const waited = await retries.wait(execution, latest, task, result);
       if (waited.kind === "left" || waited.kind === "lost") return waited;
-      if (waited.kind === "none") return handleRefusal(execution, reached, task, waited.message);
+      if (waited.kind === "none") return handleRefusal(execution, latest, task, waited.message);
       attempt -= 1;
       continue;
     }
     if (result.kind !== "stale" && result.kind !== "unknown")
-      return settle(execution, reached, { ...task, change }, result);
+      return recordResult(execution, latest, { ...task, change }, result);
     if (result.kind === "unknown") {
-      const marked = await recordChangeStep(execution, reached, task, { state: "unknown", says: result.says });
+      const marked = await recordChangeStep(execution, latest, task, { state: "unknown", says: result.says });
       if (isRefusal(marked)) return lostOrHalted(marked);
       known = marked.execution?.steps.find((step) => step.index === task.index);
       continue;
     }
     // The name may be taken by the first call, which arrived late after all.
     if (known !== undefined && change.operation === "create") continue;
-    const again = isEviction(change.call) ? change : await replanChange(execution, reached, change);
-    if (isRefusal(again)) return handleRefusal(execution, reached, task, again.message);
-    change = again;
+    const replanned = isEviction(change.call) ? change : await replanChange(execution, latest, change);
+    if (isRefusal(replanned)) return handleRefusal(execution, latest, task, replanned.message);
+    change = replanned;
     known = undefined;
   }
   return handleRefusal(
     execution,
-    reached,
+    latest,
     task,
     `${fullName(change.object)} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`,
   );
@@ -175,7 +175,7 @@ async function send(execution: ExecutionContext, request: Request, task: ChangeS
     state: "intended",
     says: `${change.call.method} ${change.call.path}`,
   });
-  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(execution, request, task, intended);
+  if (isRefusal(intended) && intended.code === "halted") return stopBeforeSend(execution, request, task, intended);
   const isRepeated = isRefusal(intended) && intended.code === "already-so";
   const held = isRepeated ? await transition(deps, request.id, heartbeat) : intended;
   if (isRefusal(held)) return lostOrHalted(held);
@@ -196,12 +196,12 @@ async function send(execution: ExecutionContext, request: Request, task: ChangeS
     },
   });
   if (result.kind === "late") return { kind: "lost", message: "the lease ran out before the call was sent" };
-  if (result.kind === "forbidden") return stoppedBefore(execution, held, task, result.refusal);
+  if (result.kind === "forbidden") return stopBeforeSend(execution, held, task, result.refusal);
   return { kind: "sent", request: held, result };
 }
 
 /** The call has become forbidden. If its intent is recorded, this records that it was not sent. */
-async function stoppedBefore(
+async function stopBeforeSend(
   execution: ExecutionContext,
   request: Request,
   task: ChangeStep<PreviewedChange>,
@@ -215,7 +215,7 @@ async function stoppedBefore(
   return { kind: "stopped", outcome: "failed", message: formatStopped(unsent, refusal) };
 }
 
-async function settle(
+async function recordResult(
   execution: ExecutionContext,
   request: Request,
   task: ChangeStep<PreviewedChange>,
@@ -280,8 +280,8 @@ async function replanChange(
   const plan = await planAgain(execution, request);
   if (isRefusal(plan)) return plan;
   const name = fullName(approved.object);
-  const again = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
-  if (again !== undefined && sameChange(again, approved)) return again;
+  const replanned = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
+  if (replanned !== undefined && sameChange(replanned, approved)) return replanned;
   return {
     kind: "refusal",
     code: "plan-drifted",

@@ -27,25 +27,25 @@ const settleMs = 2 * writeDeadlineMs;
 
 /** Sends once per recorded intent. Resends only if the effect allows it, and only after reading the current state. */
 export async function applyEffectChange(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   step: EffectStep,
 ): Promise<StepDone> {
-  const effect = openEffect(executing.deps, request, step);
-  if (isRefusal(effect)) return handleRefusal(executing, request, step, effect.message);
+  const effect = openEffect(execution.deps, request, step);
+  if (isRefusal(effect)) return handleRefusal(execution, request, step, effect.message);
   let reached = request;
   let isUnknown = step.known !== undefined;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-    const checked = await inspectBeforeSend(executing, reached, { ...step, effect, isUnknown });
+    const checked = await inspectBeforeSend(execution, reached, { ...step, effect, isUnknown });
     if (checked.kind !== "to-send") return checked;
     reached = checked.request;
-    const sent = await send(executing, reached, { ...step, effect });
+    const sent = await send(execution, reached, { ...step, effect });
     if (sent.kind !== "sent") return sent;
     reached = sent.request;
     if (sent.outcome.kind === "done")
-      return recordWritten(executing, reached, step, sent.outcome.says ?? "Done as approved.");
-    if (sent.outcome.kind === "refused") return handleRefusal(executing, reached, step, sent.outcome.refusal.message);
-    const marked = await recordChangeStep(executing, reached, step, { state: "unknown", says: sent.outcome.says });
+      return recordWritten(execution, reached, step, sent.outcome.says ?? "Done as approved.");
+    if (sent.outcome.kind === "refused") return handleRefusal(execution, reached, step, sent.outcome.refusal.message);
+    const marked = await recordChangeStep(execution, reached, step, { state: "unknown", says: sent.outcome.says });
     if (isRefusal(marked)) return lostOrHalted(marked);
     reached = marked;
     isUnknown = true;
@@ -57,74 +57,74 @@ type Inspection = { readonly kind: "to-send"; readonly request: Request } | Step
 
 /** Reads the current state: done, as approved and so ready to send, or changed in a way that nobody approved. */
 async function inspectBeforeSend(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
 ): Promise<Inspection> {
   const { change, effect, isUnknown, holder } = task;
   if (isUnknown || (await effect.isMoving?.()) === true) {
-    const alive = await transition(executing.deps, request.id, {
+    const alive = await transition(execution.deps, request.id, {
       kind: "heartbeat",
       ...holder,
       leaseMs: settleMs + leaseMs,
     });
     if (isRefusal(alive)) return lostOrHalted(alive);
-    await executing.deps.clock.wait(settleMs);
+    await execution.deps.clock.wait(settleMs);
   }
-  const now = await effect.readState();
-  if (isRefusal(now))
-    return isUnknown ? unknownOutcome(change, now.message) : handleRefusal(executing, request, task, now.message);
-  const isDone = now === "done" || now === "stays" || typeof now === "object";
-  if (isUnknown && isDone) return foundDone(executing, request, task);
-  if (typeof now === "object") return recordWritten(executing, request, task, `It stays as it is: ${now.stays}.`);
-  if (now === "stays") return recordWritten(executing, request, task, "It stays as it is.");
-  if (now !== "undone")
-    return handleRefusal(executing, request, task, `${changeName(change)} changed since it was looked at.`);
+  const state = await effect.readState();
+  if (isRefusal(state))
+    return isUnknown ? unknownOutcome(change, state.message) : handleRefusal(execution, request, task, state.message);
+  const isDone = state === "done" || state === "stays" || typeof state === "object";
+  if (isUnknown && isDone) return recordFoundDone(execution, request, task);
+  if (typeof state === "object") return recordWritten(execution, request, task, `It stays as it is: ${state.stays}.`);
+  if (state === "stays") return recordWritten(execution, request, task, "It stays as it is.");
+  if (state !== "undone")
+    return handleRefusal(execution, request, task, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
   const step = findStep(request, task.index);
   if (isOnlyAnswered(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
   const refusal = await task.maySend(request);
-  if (refusal !== null) return handleRefusal(executing, request, task, `Not sent again: ${refusal.message}`);
+  if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
   return { kind: "to-send", request };
 }
 
 type SendResult = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | StepDone;
 
 async function send(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: EffectStep & { readonly effect: Effect },
 ): Promise<SendResult> {
   const { change, effect, holder } = task;
-  const { deps } = executing;
+  const { deps } = execution;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
   if (isRefusal(alive)) return { kind: "lost", message: alive.message };
-  const intended = await recordChangeStep(executing, request, task, {
+  const intended = await recordChangeStep(execution, request, task, {
     state: "intended",
     says: effectView(change).sends,
   });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   const held = isRefusal(intended) ? alive : intended;
   const blocker = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
-  if (blocker !== null) return handleRefusal(executing, held, task, `Not sent: ${blocker.message}`);
+  if (blocker !== null) return handleRefusal(execution, held, task, `Not sent: ${blocker.message}`);
   if (deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0))
     return { kind: "lost", message: "the lease ran out before the call was sent" };
   return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now()) };
 }
 
 async function recordWritten(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: EffectStep,
   text: string,
 ): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, task, { state: "written", says: text });
+  const step = await recordChangeStep(execution, request, task, { state: "written", says: text });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
 
-async function foundDone(executing: ExecutionDeps, request: Request, task: EffectStep): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, task, {
+async function recordFoundDone(execution: ExecutionDeps, request: Request, task: EffectStep): Promise<StepDone> {
+  const step = await recordChangeStep(execution, request, task, {
     state: "found-done",
     says: "Already done when checked.",
   });
@@ -132,12 +132,12 @@ async function foundDone(executing: ExecutionDeps, request: Request, task: Effec
 }
 
 async function handleRefusal(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: EffectStep,
   text: string,
 ): Promise<StepDone> {
-  const step = await recordChangeStep(executing, request, task, { state: "refused", says: text });
+  const step = await recordChangeStep(execution, request, task, { state: "refused", says: text });
   if (isRefusal(step)) return lostOrHalted(step);
   return { kind: "stopped", outcome: "failed", message: `Stopped at ${changeName(task.change)}: ${text}` };
 }
@@ -176,10 +176,10 @@ export async function watchEffect(
   const { reached } = effectView(change);
   let last = "nothing was asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
-    const now = await effect.readState();
-    if (now === "done" || now === "stays" || (typeof now === "object" && "stays" in now))
+    const state = await effect.readState();
+    if (state === "done" || state === "stays" || (typeof state === "object" && "stays" in state))
       return { kind: "reached", message: `${reached}.` };
-    last = isRefusal(now) ? now.message : `not yet so: ${reached}`;
+    last = isRefusal(state) ? state.message : `not yet so: ${reached}`;
     return null;
   });
   return outcome ?? { kind: "aborted", message: last };

@@ -56,11 +56,11 @@ async function runUnderLease(
     if (isRefusal(held)) return held.message;
     return (await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) }))?.message ?? null;
   };
-  const over = new AbortController();
+  const stop = new AbortController();
   const heartbeat = (async () => {
-    while (!over.signal.aborted) {
+    while (!stop.signal.aborted) {
       await renew().catch(() => deps.log.warn("the lease of a Helm run was not renewed", { request: request.id }));
-      await deps.clock.wait(leaseMs, over.signal);
+      await deps.clock.wait(leaseMs, stop.signal);
     }
   })();
   try {
@@ -69,7 +69,7 @@ async function runUnderLease(
     const found = await inspectRelease(helm, change, request.id);
     return error === null ? found : { ...found, message: `${found.message} Helm says: ${error}.` };
   } finally {
-    over.abort();
+    stop.abort();
     await heartbeat;
   }
 }

@@ -15,8 +15,8 @@ import { leaseMs } from "./context.ts";
 import type { MustLeave } from "./shutdown.ts";
 
 /** Twice the default timeout of a Flux source, for each change. The request keeps its locks meanwhile. */
-const withinMs = 2 * minuteMs;
-const everyMs = 500;
+const timeoutMs = 2 * minuteMs;
+const pollMs = 500;
 
 /** Returns null once the change before `index` has taken effect, or if it awaits nothing. It only reads, so it can be repeated after a crash. */
 export async function awaitChangeBefore(
@@ -28,8 +28,8 @@ export async function awaitChangeBefore(
   if (change?.kind !== "object" || change.awaits === undefined) return null;
   const { deps } = execution;
   // The deadline counts from the execution's start, so that a restart does not reset it.
-  const until = (request.execution?.startedAt ?? 0) + index * withinMs;
-  for (let renewAt = 0; !mustLeave(); await deps.clock.wait(everyMs)) {
+  const until = (request.execution?.startedAt ?? 0) + index * timeoutMs;
+  for (let renewAt = 0; !mustLeave(); await deps.clock.wait(pollMs)) {
     if (deps.clock.now() >= renewAt) {
       const message = `waiting for ${fullName(change.object)}`;
       const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs, message });
@@ -40,7 +40,7 @@ export async function awaitChangeBefore(
     if (kind === "succeeded") return null;
     if (kind === "failed") return { kind: "stopped", outcome: "failed", message };
     if (deps.clock.now() >= until) {
-      const late = `${message} The bot waits ${formatDuration(index * withinMs)} for that. The controller may still act on it.`;
+      const late = `${message} The bot waits ${formatDuration(index * timeoutMs)} for that. The controller may still act on it.`;
       return { kind: "stopped", outcome: "failed", message: late };
     }
   }

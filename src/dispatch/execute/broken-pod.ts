@@ -27,7 +27,7 @@ export async function watchForBrokenPod(
 ): Promise<void> {
   let reported: string | null = null;
   while (!signal.aborted) {
-    const pod = await brokenPod(cluster, set);
+    const pod = await findBrokenPod(cluster, set);
     if (signal.aborted) return;
     if ((pod?.uid ?? null) !== reported) found(pod);
     reported = pod?.uid ?? null;
@@ -35,7 +35,7 @@ export async function watchForBrokenPod(
   }
 }
 
-async function brokenPod(cluster: Cluster, set: ObjectRef): Promise<ObjectRef | null> {
+async function findBrokenPod(cluster: Cluster, set: ObjectRef): Promise<ObjectRef | null> {
   const object = await cluster.read(set);
   if (isRefusal(object) || object === null || textAt(object, "spec", "podManagementPolicy") === "Parallel") return null;
   const kind = await cluster.kindOf("pods");

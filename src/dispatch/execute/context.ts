@@ -32,15 +32,15 @@ export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; r
  * Uses the requester's current link and groups, never the stored ones. Refuses if the account now belongs to somebody
  * else, or if the directory refuses.
  */
-export async function actAs(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
-  const { deps } = executing;
+export async function actAs(execution: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
+  const { deps } = execution;
   const requester = await lookUpRequester(deps, request);
   if (isRefusal(requester)) return requester;
-  const another = checkSamePerson(request.requester, requester);
-  if (another !== null) return another;
+  const mismatch = checkSamePerson(request.requester, requester);
+  if (mismatch !== null) return mismatch;
   // Whichever verb was typed, the policy has decided an upgrade as `helm upgrade`.
   const verb = releaseIn(request.plan.changes)?.action === "upgrade" ? helmUpgradeVerb : request.invocation.verb;
-  return { ...executing, requester, clusters: clustersAs(deps.clusters, requester, verb) };
+  return { ...execution, requester, clusters: clustersAs(deps.clusters, requester, verb) };
 }
 
 /**

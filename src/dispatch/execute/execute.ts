@@ -40,15 +40,15 @@ import { handOver, startVerification, supersedeWatchers, untilVerifying } from "
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
 
-export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
-  const { deps } = executing;
+export async function execute(executor: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+  const { deps } = executor;
   const justPlanned = takeJustPlanned(deps, id);
   const locked = await deps.store.transact((tx) => lockTargets(deps, tx, id));
   if (!("request" in locked)) return locked;
   const { request, waits } = locked;
   if (waits !== null) return retryLater(deps, request, waits);
   refreshIdentities(deps, request);
-  const execution = await actAs(executing, request);
+  const execution = await actAs(executor, request);
   if (isRefusal(execution)) return giveUp(deps, request, execution);
   const claimed = await replanAndClaim(execution, request, justPlanned);
   if (isRefusal(claimed)) return giveUp(deps, request, claimed);
@@ -60,7 +60,7 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
     await freeUnlessClaimed(deps, id);
     return { kind: "done" };
   }
-  await interrupt(executing, claimed);
+  await interrupt(executor, claimed);
   const holder: Holder = { runner: deps.runner, fence: claimed.execution.fence };
   const carried = await applyChanges(execution, claimed, {
     holder,
@@ -109,16 +109,16 @@ async function retryLater(deps: Deps, request: Request, message: string): Promis
 }
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
-export async function interrupt(executing: ExecutionDeps, request: Request): Promise<void> {
+export async function interrupt(executor: ExecutionDeps, request: Request): Promise<void> {
   // Until the pull request of an undo is merged, its change is still watched: the harm may end.
   if (request.undoes !== undefined)
-    return supersedeWatchers(executing, request, isUnmerged(request) ? [] : [request.undoes.request]);
+    return supersedeWatchers(executor, request, isUnmerged(request) ? [] : [request.undoes.request]);
   const { verb } = request.plan.typedAs ?? request.invocation;
-  if (executing.deps.verbs.get(verb)?.stops !== true) return;
+  if (executor.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {
-    const watched = await executing.deps.store.requests.list({ states: ["verifying"], object: key, limit: 20 });
+    const watched = await executor.deps.store.requests.list({ states: ["verifying"], object: key, limit: 20 });
     await supersedeWatchers(
-      executing,
+      executor,
       request,
       watched.map((item) => item.id),
     );
@@ -149,8 +149,8 @@ async function replanAndClaim(
   const decision = await decideAgain(deps, request, plan, { throughFreezes: goesThroughFreezes(deps, request) });
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny" && decision.code === "gate-closed") return refuseDenied(decision, { verb: plan.verb });
-  const gated = await checkStart(deps, request);
-  if (gated !== null) return gated;
+  const blocker = await checkStart(deps, request);
+  if (blocker !== null) return blocker;
   if (plan.digest !== request.plan.digest) {
     if (decision.kind === "deny") return refuseDenied(decision, { verb: plan.verb });
     const replanned = await transition(deps, request.id, {

@@ -20,7 +20,7 @@ import { cardKey } from "../request/card-key.ts";
 import { createRequest } from "../request/create.ts";
 
 /** An API server serves the kinds of a new definition some seconds after it has established it. */
-const servedWithinMs = 60_000;
+const kindServedMs = 60_000;
 const retryDelayMs = 2_000;
 
 /** Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready. */
@@ -33,7 +33,7 @@ export async function requestFollowUp(
   if (first === null || !awaitsFollowUp(first)) return undefined;
   const result = await requestNextStage(commandDeps, first);
   const now = deps.clock.now();
-  const isEarly = isRefusal(result) && result.code === "no-such-kind" && now - (first.endedAt ?? now) < servedWithinMs;
+  const isEarly = isRefusal(result) && result.code === "no-such-kind" && now - (first.endedAt ?? now) < kindServedMs;
   if (isEarly) return { againAt: now + retryDelayMs };
   await deps.store.transact(async (tx) => {
     if (isRefusal(result)) await notifyRefused(tx, first, result);

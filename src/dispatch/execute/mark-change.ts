@@ -17,7 +17,7 @@ import { findPrivateIncident } from "../privacy/request-incident.ts";
 const retryDelayMs = 300_000;
 const maxRetryMs = dayMs;
 /** Kept short, because reminders share the same workers. */
-const withinMs = 5_000;
+const timeoutMs = 5_000;
 
 type MarkContext = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
 
@@ -35,12 +35,12 @@ export async function markChange(
   const change = isPrivate ? { ...whole, verb: "private", title: "A private change", by: "", places: [] } : whole;
   const isRelevant = (server: MarkServer): boolean =>
     server.clusters.length === 0 || clusters.size === 0 || server.clusters.some((cluster) => clusters.has(cluster));
-  const within = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
   const marked = await Promise.all(
     systems
       .marks()
       .filter(isRelevant)
-      .map(({ marks, clusterScope }) => marks.mark(withAliases(change, clusterScope, clusters), within)),
+      .map(({ marks, clusterScope }) => marks.mark(withAliases(change, clusterScope, clusters), deadline)),
   );
   const refused = marked.find((result) => isRefusal(result));
   const now = clock.now();
@@ -64,7 +64,7 @@ function changedScope(
   const { id, plan, execution } = request;
   const where = { environmentOf: () => "", clustersOf: (system: string) => effects.get(system)?.clusters ?? [] };
   const places = plan.changes.flatMap((change) => changeView(change).places(where));
-  const named = places.flatMap(({ cluster, namespace, name }) => [cluster, namespace ?? "", name]);
+  const names = places.flatMap(({ cluster, namespace, name }) => [cluster, namespace ?? "", name]);
   return {
     clusters: new Set(places.map(({ cluster }) => cluster).filter((name) => name !== "")),
     change: {
@@ -74,7 +74,7 @@ function changedScope(
       startedAt: execution?.startedAt ?? endedAt,
       endedAt,
       by: formatActors(request),
-      places: named.filter((name) => name !== ""),
+      places: names.filter((name) => name !== ""),
     },
   };
 }

@@ -23,12 +23,12 @@ export async function checkMayWrite(deps: Deps, request: Request, opts: FreezeOp
   if (changesOnlySettings(request.plan)) return null;
   const halted = await haltFor(deps.store, request.requester);
   if (halted !== null) return haltedRefusal(haltSetting(halted));
-  const over =
+  const expired =
     (await checkStepNotOver(deps, request)) ??
     (await checkTimeNotOver(deps, request)) ??
     checkUndoInTime(request, deps.clock.now());
-  if (over !== null) return over;
-  return opts.throughFreezes === true ? null : frozenNow(deps, request);
+  if (expired !== null) return expired;
+  return opts.throughFreezes === true ? null : checkNotFrozen(deps, request);
 }
 
 async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
@@ -39,7 +39,7 @@ async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Pro
   return clock.now() >= (run.turn.givenUpAt ?? Infinity) ? refuse("expired", "The step's time is over.", hint) : null;
 }
 
-async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> {
+async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | null> {
   const action = findVerb(deps, request.invocation.verb);
   const now = deps.clock.now();
   const policy = await policyWithFreezes(deps, { verbKind: "change", places: [nowhere] });
@@ -53,8 +53,8 @@ async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> 
   const question = await buildQuestion(deps, { action, invocation: request.invocation }, request.plan, context);
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
-  const own = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
-  const freeze = frozenBy({ ...policy, freezes: inForce }, own);
+  const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
+  const freeze = frozenBy({ ...policy, freezes: inForce }, scoped);
   return freeze === null
     ? null
     : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");

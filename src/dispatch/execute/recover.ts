@@ -32,13 +32,13 @@ import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { startVerification } from "./verify.ts";
 
-const haltedAgainMs = 3_000;
+const haltRetryMs = 3_000;
 /** Meanwhile a replica of the version that planned the request can take it. */
-const newerAgainMs = 3_000;
+const versionRetryMs = 3_000;
 
 /** Takes over a request whose lease has expired, under the next fence. A request that is still held continues by itself. */
-export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
-  const { deps } = executing;
+export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+  const { deps } = executor;
   const request = await deps.store.requests.get(id);
   if (
     request === null ||
@@ -47,11 +47,11 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
   )
     return { kind: "done" };
   if (deps.clock.now() < request.execution.leaseUntil) return { kind: "later", at: request.execution.leaseUntil };
-  if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + newerAgainMs };
+  if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + versionRetryMs };
   // Recovery bumps resource versions in the cluster, so it waits during a halt too.
   const isHalted = request.state === "executing" && (await haltFor(deps.store, request.requester)) !== null;
-  if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltedAgainMs };
-  const acting = await recoveryContext(executing, request);
+  if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltRetryMs };
+  const acting = await recoveryContext(executor, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") return { kind: "later", at: deps.clock.now() + leaseMs };
   const taken = await transition(deps, id, { kind: "recovered", runner: deps.runner, leaseMs });
   // Somebody claimed the request again after it was read. This job is its recovery job, so it must stay.
@@ -68,7 +68,7 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
   }
   refreshIdentities(deps, taken);
   const { undoes } = taken;
-  if (undoes !== undefined) await interrupt(executing, taken);
+  if (undoes !== undefined) await interrupt(executor, taken);
   const carried = await applyChanges(acting, taken, {
     holder,
     mustLeave,
@@ -80,16 +80,16 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
 }
 
 /** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */
-async function recoveryContext(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
+async function recoveryContext(executor: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
   if (request.isUnreadable === true) return unreadable(request);
-  const { deps } = executing;
-  const execution = await actAs(executing, request);
+  const { deps } = executor;
+  const execution = await actAs(executor, request);
   if (!isRefusal(execution) || execution.code === "identity-unknown") return execution;
   const objects = objectChanges(request.plan.changes);
   const impersonates = objects.some(({ object }) => clusterConfig(deps, object.cluster)?.impersonation !== undefined);
   return impersonates || releaseIn(request.plan.changes) !== undefined || request.under !== undefined
     ? execution
-    : { ...executing, requester: execution, clusters: deps.clusters };
+    : { ...executor, requester: execution, clusters: deps.clusters };
 }
 
 /** Nobody may check in place of a requester who is gone. The outcome stays unknown, and a person must look. */
@@ -112,8 +112,8 @@ function uncheckedEnd(
  * frozen, and with approvals that still count. A merge or a sync has a deadline of its own, in place of `startBy`.
  */
 export async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
-  const through = { throughFreezes: goesThroughFreezes(deps, request) };
-  const blocker = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
+  const options = { throughFreezes: goesThroughFreezes(deps, request) };
+  const blocker = (await checkMayWrite(deps, request, options)) ?? (await checkStart(deps, request));
   if (blocker !== null) return blocker;
   if (request.state === "executing" && request.startBy !== null && deps.clock.now() >= request.startBy) {
     return refuse(
@@ -122,7 +122,7 @@ export async function checkStillAllowed(deps: Deps, request: Request): Promise<R
       formatRequestAgainHint(deps.verbs, request),
     );
   }
-  const decision = await decideAgain(deps, request, request.plan, through);
+  const decision = await decideAgain(deps, request, request.plan, options);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: request.invocation.verb });
   const fresh = decision.kind === "approvals" ? decision.requirement : null;

@@ -42,7 +42,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
 } {
   let retries = 0;
   let since: number | null = null;
-  const isOver = (now: number, { afterMs, says }: ThrottledResponse): boolean => {
+  const isExhausted = (now: number, { afterMs, says }: ThrottledResponse): boolean => {
     since ??= now;
     if (isEviction(change.call) && says !== undefined) return now + afterMs - since > evictionWithinMs;
     retries += 1;
@@ -51,7 +51,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
   return {
     wait: async ({ deps }, request, context, response) => {
       const { afterMs, says } = response;
-      if (isOver(deps.clock.now(), response))
+      if (isExhausted(deps.clock.now(), response))
         return {
           kind: "none",
           message:

@@ -22,11 +22,11 @@ type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutSho
 
 /** Writes the setting and its audit record in one transaction. */
 export async function setSetting(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: ChangeStep<SettingChange>,
 ): Promise<StepDone> {
-  const { deps } = executing;
+  const { deps } = execution;
   const { index, change, holder } = task;
   const step: StepRecord = {
     index,
@@ -36,17 +36,17 @@ export async function setSetting(
     resourceVersion: null,
     auditId: null,
   };
-  const set = await transition(
+  const updated = await transition(
     deps,
     request.id,
     { kind: "step-recorded", ...holder, step },
     { also: (tx) => writeSetting(deps, tx, request, change) },
   );
-  if (isRefusal(set) && set.code === "plan-drifted")
-    return { kind: "stopped", outcome: "failed", message: `${set.message} Nothing was changed.` };
-  if (isRefusal(set)) return lostOrHalted(set);
+  if (isRefusal(updated) && updated.code === "plan-drifted")
+    return { kind: "stopped", outcome: "failed", message: `${updated.message} Nothing was changed.` };
+  if (isRefusal(updated)) return lostOrHalted(updated);
   await deps.settingChanged(change.setting);
-  return { kind: "stepped", request: set };
+  return { kind: "stepped", request: updated };
 }
 
 function settingName({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
@@ -73,7 +73,7 @@ async function writeSetting(deps: Deps, tx: Tx, request: Request, change: Settin
   });
   await recordAudit(deps, tx, event);
   if (setting === "policy") {
-    await recordAudit(deps, tx, policyLoaded(request, change));
+    await recordAudit(deps, tx, policyLoadedEvent(request, change));
     for (const [cluster, uid] of Object.entries(mapAt(change.after, "clusterUids")))
       await acceptCluster(tx, { cluster, uid: String(uid), by: request.id, request: request.id }, (accepted) =>
         recordAudit(deps, tx, accepted),
@@ -108,7 +108,7 @@ function settingValue(deps: Deps, request: Request, { setting, after }: SettingC
   return { ...after, reason, by: { userId: request.requester.userId, name: request.requester.name } };
 }
 
-function policyLoaded(request: Request, { before, after }: SettingChange): AuditEvent {
+function policyLoadedEvent(request: Request, { before, after }: SettingChange): AuditEvent {
   const details = { policy: textAt(after, "digest"), before: textAt(before, "digest"), by: request.id };
   return { ...plainEvent("policy.loaded", { actor: null, details }), request: request.id };
 }

@@ -8,14 +8,14 @@ import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 
 export async function recordChangeStep(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   request: Request,
   task: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
     readonly followedBy?: readonly LifecycleEvent[];
   },
   step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
 ): Promise<Request | Refusal> {
-  const whole: StepRecord = {
+  const record: StepRecord = {
     index: task.index,
     object: changeView(task.change).name,
     resourceVersion: null,
@@ -23,7 +23,7 @@ export async function recordChangeStep(
     ...step,
   };
   const { holder, followedBy = [] } = task;
-  return transition(executing.deps, request.id, { kind: "step-recorded", ...holder, step: whole }, { followedBy });
+  return transition(execution.deps, request.id, { kind: "step-recorded", ...holder, step: record }, { followedBy });
 }
 
 export function lostOrHalted(refusal: Refusal): CutShort {

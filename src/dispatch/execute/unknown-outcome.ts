@@ -52,7 +52,7 @@ export async function resolveUnknownOutcome(
     const found = await readWithRetries(execution, request, { ...task, cluster });
     if (found.kind === "stopped" || found.kind === "lost") return found;
     const { fresh } = found;
-    if (showsDone(change, fresh, request.id)) return foundDone(execution, request, { ...task, live: fresh });
+    if (showsDone(change, fresh, request.id)) return confirmDone(execution, request, { ...task, live: fresh });
     if (mayBeOverwritten(change, fresh))
       return unknownOutcome(change, request, "its status has changed since, so the call was not sent again");
     // A later version of the pod would not stop a late eviction: it names the uid alone.
@@ -65,13 +65,13 @@ export async function resolveUnknownOutcome(
   return waitOut(execution, request, { ...task, cluster });
 }
 
-type Found = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
+type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
 
 async function readWithRetries(
   execution: ExecutionContext,
   request: Request,
   { change, cluster, holder }: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
-): Promise<Found> {
+): Promise<ReadResult> {
   const { deps } = execution;
   for (let attempt = 1; ; attempt += 1) {
     const fresh = await readFresh(cluster, change);
@@ -97,7 +97,7 @@ async function waitOut(
   await deps.clock.wait(settleMs);
   const after = await readFresh(cluster, change);
   if (isRefusal(after)) return unknownOutcome(change, request, after.message);
-  if (showsDone(change, after, request.id)) return foundDone(execution, request, { ...task, live: after });
+  if (showsDone(change, after, request.id)) return confirmDone(execution, request, { ...task, live: after });
   if (after === null && mayCreateAgain(change, request, deps.clock.now())) return { kind: "not-done" };
   // Evicting the same pod twice is harmless.
   return isEviction(change.call)
@@ -116,7 +116,7 @@ function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Re
 }
 
 /** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
-async function foundDone(
+async function confirmDone(
   execution: ExecutionContext,
   request: Request,
   task: ChangeStep<PreviewedChange> & { readonly live: KubeObject | null },

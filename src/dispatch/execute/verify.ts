@@ -31,7 +31,7 @@ import { watchStatus } from "./watch-status.ts";
 import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
-const leaving = "leaving";
+const shutdownReason = "leaving";
 const heartbeatMs = 10_000;
 
 /** The events after a request's last write. */
@@ -68,17 +68,17 @@ interface VerifyContext {
 async function verify(execution: ExecutionContext, context: VerifyContext): Promise<void> {
   const { deps } = execution;
   const { request, holder, signal } = context;
-  const late = new AbortController();
-  const stop = AbortSignal.any([signal, late.signal]);
+  const timeout = new AbortController();
+  const stop = AbortSignal.any([signal, timeout.signal]);
   let timer: Promise<void> | undefined;
   const startTimer = (): void => {
-    timer ??= deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => late.abort());
+    timer ??= deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => timeout.abort());
   };
   if (!awaitsMerge(request)) startTimer();
   let isLost = false;
   const lost = (): void => {
     isLost = true;
-    late.abort();
+    timeout.abort();
   };
   const heartbeat = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
   if (request.afterChange !== undefined) execution.checks.start(request, stop);
@@ -86,12 +86,12 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
   let outcomes: readonly GoalOutcome[] = [];
   try {
     outcomes = await watchGoals(execution, { request, signal: stop, startTimer });
-    tookTooLong = late.signal.aborted && !signal.aborted;
+    tookTooLong = timeout.signal.aborted && !signal.aborted;
   } finally {
-    late.abort();
+    timeout.abort();
     await Promise.all([timer, heartbeat]);
   }
-  if (signal.reason === leaving) return handOver(deps, request, holder);
+  if (signal.reason === shutdownReason) return handOver(deps, request, holder);
   if (signal.aborted || isLost) return;
   const followed = finalOutcome(outcomes, tookTooLong, request.plan.verifyWithinMs);
   const confirm = followed.outcome === "done" ? await confirmResult(deps, request) : null;
@@ -181,7 +181,7 @@ async function watchGoals(execution: ExecutionContext, watch: Omit<GoalWatch, "p
         ...watch,
         progress: (step) => {
           all[index] = step;
-          report(sum(all));
+          report(sumProgress(all));
         },
       }),
     ),
@@ -199,7 +199,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   const { request, signal, progress, startTimer } = options;
   const { deps, clusters } = execution;
   if (goal.kind === "setting") {
-    const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
+    const outcome = checkSettingGoal(goal, await deps.store.settings.get(goal.setting));
     const other = isHalt(goal.setting) && goal.value === false ? await otherHalt(deps, goal.setting) : null;
     return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };
   }
@@ -273,7 +273,7 @@ async function watchStatefulSet(
 }
 
 /** For a halt or a list entry, checks whether it is on or off. For any other setting, compares the digest. */
-function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
+function checkSettingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
   if (isHalt(setting) || item !== undefined) {
     const on = (item === undefined ? now : findEntry(now, item)) !== null;
     const halt = `The halt of ${setting === "halted" ? "all changes" : "agents"} is ${on ? "in force" : "lifted"}.`;
@@ -285,7 +285,7 @@ function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }
   return { kind: "failed", message: `The active ${setting} is ${digest || "none"}, not ${String(value)}.` };
 }
 
-function sum(all: readonly (Progress | null)[]): Progress {
+function sumProgress(all: readonly (Progress | null)[]): Progress {
   const steps = all.filter((step) => step !== null);
   const message = steps.find((step) => step.done < step.total)?.message ?? steps.at(-1)?.message ?? "";
   const broken = steps.find((step) => step.broken !== undefined)?.broken;
@@ -336,21 +336,21 @@ export function progressReporter(deps: Deps, request: Pick<Request, "id">): (pro
 
 /** Stops watching these requests, because a later request supersedes them. */
 export async function supersedeWatchers(
-  executing: ExecutionDeps,
+  execution: ExecutionDeps,
   by: Request,
   ids: readonly RequestId[],
 ): Promise<void> {
   const verb = by.undoes === undefined ? by.invocation.verb : "undo";
   for (const id of ids) {
-    const ended = await transition(executing.deps, id, { kind: "supersede", verb, request: by.id });
-    if (!isRefusal(ended)) stopWatching(executing.watchers, id);
+    const ended = await transition(execution.deps, id, { kind: "supersede", verb, request: by.id });
+    if (!isRefusal(ended)) stopWatching(execution.watchers, id);
   }
 }
 
 /** Resolves when all requests that this process watches are handed over. */
 export async function handOverWatchers(watchers: Watchers): Promise<void> {
   const watched = [...watchers.values()];
-  for (const { abort } of watched) abort.abort(leaving);
+  for (const { abort } of watched) abort.abort(shutdownReason);
   await Promise.all(watched.map(({ ended }) => ended));
 }
 

@@ -5,16 +5,16 @@ import type { Deps } from "../deps.ts";
 import { transition } from "../request/transition.ts";
 
 /** Returns the text for the card. */
-function formatQueueReason(behind: JobWaitReason): string {
-  if (behind.kind === "cluster") return `waiting: ${behind.underWay} other changes are running on ${behind.cluster}`;
-  const { request } = behind.before;
-  return behind.isUnderWay
+function formatQueueReason(reason: JobWaitReason): string {
+  if (reason.kind === "cluster") return `waiting: ${reason.underWay} other changes are running on ${reason.cluster}`;
+  const { request } = reason.before;
+  return reason.isUnderWay
     ? `waiting for ${request}, which is changing the same target`
     : `waiting for ${request}, which comes first on the same target`;
 }
 
 /** Updates the card. The transition refuses if the request is over or already says so, which is fine. */
-export async function reportQueued(deps: Deps, job: Job, behind: JobWaitReason): Promise<void> {
-  await transition(deps, job.request, { kind: "waits", message: formatQueueReason(behind) });
+export async function reportQueued(deps: Deps, job: Job, reason: JobWaitReason): Promise<void> {
+  await transition(deps, job.request, { kind: "waits", message: formatQueueReason(reason) });
   deps.nudge();
 }

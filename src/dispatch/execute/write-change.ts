@@ -57,8 +57,8 @@ export async function writeChange(input: WriteInput): Promise<WriteResult> {
   const isEvicted = isEviction(change.call);
   if (isEvicted && showsDone(change, fresh, input.requestId)) return { kind: "gone" };
   // Whatever else changed in the pod, its uid shows that it is the approved one.
-  const moved = isEvicted ? null : staleReason(change, fresh);
-  if (moved !== null) return { kind: "stale", says: moved };
+  const stale = isEvicted ? null : staleReason(change, fresh);
+  if (stale !== null) return { kind: "stale", says: stale };
   const blocker = await input.checkBeforeSend();
   if (blocker !== null) return notSent(blocker);
   const outcome = await cluster.write(withoutLastOperation(change), {
@@ -116,13 +116,13 @@ export function pathsChangedSince(
   if (change.operation === "delete" || live === null || change.after === null) return [];
   const own = new Set(fieldDifferences(change.before, change.after).map((field) => field.path));
   const isOwn = change.operation === "create" ? () => true : (path: string) => own.has(path);
-  return fromApproved(change, live)
+  return diffFromApproved(change, live)
     .filter((field) => isOwn(field.path) && (change.operation === "update" || field.before !== undefined))
     .map((field) => field.path)
     .filter((path) => !unstable.includes(path));
 }
 
-function fromApproved(change: PreviewedChange, object: KubeObject) {
+function diffFromApproved(change: PreviewedChange, object: KubeObject) {
   const given = [change.call.body, change.before];
   return fieldDifferences(
     withoutAllocated(change.after, given),
@@ -137,7 +137,7 @@ function unapprovedPaths(
   unstable: readonly string[],
 ): readonly string[] {
   if (change.operation === "delete" || stored === null || change.after === null) return [];
-  return fromApproved(change, stored)
+  return diffFromApproved(change, stored)
     .map((field) => field.path)
     .filter((path) => !unstable.includes(path));
 }
@@ -163,7 +163,7 @@ export function showsDone(change: PreviewedChange, live: KubeObject | null, requ
   // A creation has no fields before it, so all that it sets are compared.
   if (change.operation === "create") return pathsChangedSince(change, live, []).length === 0;
   const planned = fieldDifferences(change.before, change.after);
-  const differing = new Set(fromApproved(change, live).map((field) => field.path));
+  const differing = new Set(diffFromApproved(change, live).map((field) => field.path));
   return planned.length > 0 && planned.every((field) => !differing.has(field.path));
 }
 

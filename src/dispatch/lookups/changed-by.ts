@@ -42,13 +42,13 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
   const names = [...Map.groupBy(changes, writers)].map(
     ([name, [newest]]): string => `${name} (${minutesSince(newest?.at ?? now)} ago)`,
   );
-  const named = names.slice(0, maxNamed).join(", ");
+  const shown = names.slice(0, maxNamed).join(", ");
   const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : "";
-  return { text: [`Changed in the last hour by ${named}${more}.`], isWarning: false };
+  return { text: [`Changed in the last hour by ${shown}${more}.`], isWarning: false };
 }
 
 /** A write begins a moment after its request does, and clocks differ. */
-const aroundMs = 5_000;
+const marginMs = 5_000;
 
 /** The store is read only if the bot made one of the changes. A private request and its requester are not named. */
 async function writerLookup(
@@ -64,7 +64,7 @@ async function writerLookup(
     if (!isOurs(change)) return change.by === null ? "an unknown writer" : visible(change.by);
     const request = requests.find((row) =>
       change.request === null
-        ? change.at > (changeStartedAt(row) ?? Infinity) - aroundMs && change.at < (row.endedAt ?? change.at) + aroundMs
+        ? change.at > (changeStartedAt(row) ?? Infinity) - marginMs && change.at < (row.endedAt ?? change.at) + marginMs
         : change.request === row.id,
     );
     if (request === undefined || hidden?.has(request.id) === true) return "the bot";

@@ -30,16 +30,16 @@ export async function findCause(commandDeps: CommandDeps, command: ResolvedComma
     cause.offers.some((offer) => isOffered(commandDeps, command, { offer, key }));
   const recalled = recallDiagnoses(commandDeps.deps, [input.text, key]);
   const service = incident?.service ?? null;
-  const named = service?.name == null ? null : serviceText(service);
-  const isOfService = named === null || (service?.name === object?.name && service?.namespace === object?.namespace);
+  const subject = service?.name == null ? null : serviceText(service);
+  const isService = subject === null || (service?.name === object?.name && service?.namespace === object?.namespace);
   let found = recalled;
-  if (!recalled.some(offersIt) && !(incident !== undefined && isOfService && recalled.length > 0)) {
+  if (!recalled.some(offersIt) && !(incident !== undefined && isService && recalled.length > 0)) {
     const shouldRun = object !== undefined && (isPressed || incident !== undefined) && !isHealthy(commandDeps, object);
-    const target = named ?? (shouldRun ? exactName(object) : null);
+    const target = subject ?? (shouldRun ? exactName(object) : null);
     found = target === null ? [] : await diagnose(commandDeps, command, target);
   }
-  const own = found.find(offersIt);
-  if (own !== undefined || incident === undefined) return own ?? null;
+  const offering = found.find(offersIt);
+  if (offering !== undefined || incident === undefined) return offering ?? null;
   const likeliest = found.find(({ cause }) => !cause.isRisk);
   return likeliest === undefined ? null : { ...likeliest, isBackground: true };
 }

@@ -42,7 +42,7 @@ export async function findingForVoter(deps: Deps, findingQuery: FindingQuery): P
     if (message !== null) best = { at, isBackground, message };
     // The stored finding requires every right of the person who found it, and lacks what they could not read.
     const isWhole = message?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);
-    return (isWhole ? null : await ownFinding(deps, findingQuery, message)) ?? { at, isBackground, message };
+    return (isWhole ? null : await diagnoseAsVoter(deps, findingQuery, message)) ?? { at, isBackground, message };
   };
   return withTimeout(deps.clock, waitMs, lookUp(), () => best).catch(() => best);
 }
@@ -51,7 +51,7 @@ const hadLogs = ({ wordings }: StoredFinding): boolean =>
   wordings.some(({ needs }) => needs.some(({ access }) => access.some(({ subresource }) => subresource === "log")));
 
 /** `readable` is the part of the stored finding that the voter may read. Only a fuller wording of the same cause replaces it. */
-async function ownFinding(
+async function diagnoseAsVoter(
   deps: Deps,
   findingQuery: FindingQuery,
   readable: string | null,

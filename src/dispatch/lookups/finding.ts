@@ -19,7 +19,7 @@ export async function toFinding(
   { cause, symptoms, at, by, isBackground }: DiagnosedFinding,
 ): Promise<Finding> {
   const signalServers = readableSignalServers(deps, by);
-  const rights = await Promise.all(cause.about.map((named) => rightsFor(deps, { by, cause }, named)));
+  const rights = await Promise.all(cause.about.map((subject) => rightsFor(deps, { by, cause }, subject)));
   const needs = cause.usesSignals ? rights.map((need) => ({ ...need, signalServers })) : rights;
   const withoutLogs = needs.map((need) => ({ ...need, access: need.access.filter((it) => it.subresource !== "log") }));
   const guarded = (message: string, needs: readonly ReadRights[]): GuardedFact => ({
@@ -42,16 +42,16 @@ export async function toFinding(
 async function rightsFor(
   deps: Deps,
   { by, cause }: Pick<DiagnosedFinding, "by" | "cause">,
-  named: NamedObject,
+  subject: NamedObject,
 ): Promise<ReadRights> {
-  const { cluster, name } = named;
-  const namespace = named.namespace || null;
-  const kind = name === "" ? undefined : await deps.clusters.get(cluster)?.kindOf(named.kind);
+  const { cluster, name } = subject;
+  const namespace = subject.namespace || null;
+  const kind = name === "" ? undefined : await deps.clusters.get(cluster)?.kindOf(subject.kind);
   const isKnown = kind !== undefined && !isRefusal(kind);
-  const around: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+  const scope: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const info = deps.clusters.get(cluster)?.info;
   const target: Target =
-    isKnown && info ? { kind: "object", object: { cluster: info.name, kind, namespace, name, uid: "" } } : around;
+    isKnown && info ? { kind: "object", object: { cluster: info.name, kind, namespace, name, uid: "" } } : scope;
   const quoted: readonly Access[] = [
     ...(isKnown ? [{ ...listAccess(kind, namespace), verb: "get" }] : []),
     listAccess(pods, namespace),
@@ -60,10 +60,10 @@ async function rightsFor(
   ];
   // Their right to read a log may have ended since.
   const isQuoted = ({ subresource }: Access): boolean => subresource === "log" && cause.withoutLog !== null;
-  const held = await Promise.all(
+  const allowed = await Promise.all(
     quoted.map(async (access) => isQuoted(access) || mayAccess(deps, by, cluster, access)),
   );
-  return { verb: "diagnose", target, access: quoted.filter((_, index) => held[index]) };
+  return { verb: "diagnose", target, access: quoted.filter((_, index) => allowed[index]) };
 }
 
 /** The fullest wording that the audience may read, with the impact if they may read that. Null if there is none. */

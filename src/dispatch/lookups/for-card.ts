@@ -55,10 +55,10 @@ export async function cardContext(
   };
 }
 
-function logFailure<T>({ log }: Deps, instead: T): (error: unknown) => T {
+function logFailure<T>({ log }: Deps, fallback: T): (error: unknown) => T {
   return (error) => {
     log.info("a card lacks some of its context", { why: errorMessage(error) });
-    return instead;
+    return fallback;
   };
 }
 
@@ -87,11 +87,11 @@ async function gather(deps: Deps, request: Request, findCause?: FindCause): Prom
 async function addContext(deps: Deps, { id }: Request, rest: RequestContext): Promise<void> {
   if (Object.keys(rest).length === 0) return;
   const next = await deps.store.transact(async (tx) => {
-    const now = await tx.requests.get(id);
-    if (now === null || (now.state !== "planned" && now.state !== "pending")) return null;
-    if ((await findPrivateIncident(tx, now)) !== null) return null;
-    const added = { ...now, revision: now.revision + 1, context: { ...now.context, ...rest } };
-    return (await tx.requests.replace(added, now.revision)) ? added : null;
+    const current = await tx.requests.get(id);
+    if (current === null || (current.state !== "planned" && current.state !== "pending")) return null;
+    if ((await findPrivateIncident(tx, current)) !== null) return null;
+    const added = { ...current, revision: current.revision + 1, context: { ...current.context, ...rest } };
+    return (await tx.requests.replace(added, current.revision)) ? added : null;
   });
   if (next === null) return;
   await refreshCard(deps, next, null);

@@ -17,19 +17,19 @@ export async function formContext(deps: Deps, opened: OpenedForm): Promise<Shown
   const { request, voter } = opened;
   // The pages of a long diff are recomputed at each page turn, so the content before it must not vary.
   if (request.diffInForm === true) return {};
-  const inTime = <T>(work: Promise<T>, instead: T): Promise<T> =>
-    withTimeout(deps.clock, waitMs, work, () => instead).catch(() => instead);
+  const orFallback = <T>(work: Promise<T>, fallback: T): Promise<T> =>
+    withTimeout(deps.clock, waitMs, work, () => fallback).catch(() => fallback);
   const audience = createAudience(deps, [voter]);
   const subjects = lookupSubjects(request.plan);
-  const late: Lookups = {
+  const timedOut: Lookups = {
     at: deps.clock.now(),
     lines: [{ text: ["Health and recent changes could not be looked up in time."], isWarning: true }],
     isPartial: false,
   };
   const stored = request.context?.finding;
   const [incident, lookups, finding] = await Promise.all([
-    request.incident === undefined ? null : inTime(deps.store.incidents.get(request.incident), null),
-    subjects === null ? undefined : inTime(lookUp(deps, subjects, audience), late),
+    request.incident === undefined ? null : orFallback(deps.store.incidents.get(request.incident), null),
+    subjects === null ? undefined : orFallback(lookUp(deps, subjects, audience), timedOut),
     stored && findingForVoter(deps, { ...opened, stored }),
   ]);
   // The finding may be about the service of an incident that has become private since.

@@ -80,10 +80,10 @@ export async function imageLine(
   { image, object, readyPods, ranBefore, except, isOneOfMany }: ImageQuestion,
 ): Promise<LookupLine> {
   const overviews = deps.clusters.all().map(({ name }) => deps.clusters.get(name)?.overview({ kind: "cluster" }));
-  const own = new Set(except.map(fullName));
+  const excluded = new Set(except.map(fullName));
   const running = overviews
     .flatMap((overview) => (overview?.live === true ? overview.workloads : []))
-    .filter((row) => row.desired > 0 && row.images.includes(image) && !own.has(fullName(row.object)));
+    .filter((row) => row.desired > 0 && row.images.includes(image) && !excluded.has(fullName(row.object)));
   const others = running.filter((row) => !isHealthy(row)).slice(0, maxCandidates / 2);
   const candidates = [...others, ...running.filter(isHealthy)].slice(0, maxCandidates);
   const allowed = await Promise.all(candidates.map((row) => audience(statusRights(row.object))));

@@ -58,8 +58,8 @@ export function lookupSubjects(plan: Plan): Subjects | null {
 function newImages({ before, after }: PreviewedChange): readonly string[] {
   const imagesFor = (object: typeof before): readonly string[] =>
     object === null ? [] : findImages(object).map((item) => item.slice(item.indexOf("=") + 1));
-  const had = imagesFor(before);
-  return imagesFor(after).filter((image) => !had.includes(image));
+  const oldImages = imagesFor(before);
+  return imagesFor(after).filter((image) => !oldImages.includes(image));
 }
 
 /** Never throws: a lookup that fails becomes a line that says so. */
@@ -97,12 +97,12 @@ export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience)
     );
   const found = await Promise.all([...targetLines, ...imageLines]);
   const lines = found.filter((line) => line !== null);
-  return { at, lines: [...lines, ...leftOut(subjects)], isPartial: lines.length < found.length };
+  return { at, lines: [...lines, ...omissionLines(subjects)], isPartial: lines.length < found.length };
 }
 
 const withPrefix = (prefix: string, line: LookupLine): LookupLine => ({ ...line, text: [prefix, ...line.text] });
 
-function leftOut({ targets, images }: Subjects): readonly LookupLine[] {
+function omissionLines({ targets, images }: Subjects): readonly LookupLine[] {
   const more = [
     ...(targets.length > maxTargets ? [counted(targets.length - maxTargets, "more object")] : []),
     ...(images.length > maxImages ? [counted(images.length - maxImages, "more image")] : []),

@@ -34,14 +34,14 @@ export async function findAccessScope(clusters: Clusters, query: TargetQuery): P
 }
 
 /** Uses the namespace of the thread's objects if they share one, else the channel's. A whole cluster must be named. */
-function fromContext(clusters: Clusters, { cluster: named, context }: TargetQuery): Target | Refusal {
-  const cluster = named ?? context.cluster;
+function fromContext(clusters: Clusters, { cluster: typedCluster, context }: TargetQuery): Target | Refusal {
+  const cluster = typedCluster ?? context.cluster;
   if (cluster === null) return { kind: "everything" };
   if (clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
   const isOne = new Set(context.objects.map((object) => object.namespace)).size <= 1;
   const namespace = isOne && cluster === context.cluster ? context.namespace : null;
   if (namespace !== null) return { kind: "namespace", cluster, namespace };
-  return named === null ? { kind: "everything" } : { kind: "cluster", cluster };
+  return typedCluster === null ? { kind: "everything" } : { kind: "cluster", cluster };
 }
 
 /** `shop`, `shop/`, `ns/shop`, `production`, `production:`, `production:shop`, `production/shop`, and the cluster with -n. */
@@ -55,14 +55,14 @@ function parseScope(clusters: Clusters, query: TargetQuery, text: string): Typed
   if (kind !== null)
     return meansNamespace(kind) && read.namespace === null
       ? { cluster, namespace: name }
-      : noPlace(query, read.namespace);
+      : refuseObject(query, read.namespace);
   if (name === null) return { cluster, namespace: read.namespace ?? query.namespace };
   if (isCluster(read.namespace)) return { cluster: read.namespace, namespace: name };
-  if (read.namespace !== null) return noPlace(query, read.namespace);
+  if (read.namespace !== null) return refuseObject(query, read.namespace);
   return isCluster(name) ? { cluster: name, namespace: query.namespace } : { cluster, namespace: name };
 }
 
-function noPlace(query: TargetQuery, namespace: string | null): Refusal {
+function refuseObject(query: TargetQuery, namespace: string | null): Refusal {
   return refuse(
     "wrong-kind",
     `“${query.text}” is one object, and ${query.verb} works on a whole namespace or cluster.`,

@@ -45,8 +45,8 @@ function unformatted(piece: string, { key = "", quote, code, mark = "" }: Groups
   const trimmed = code.trim();
   if (role === "words" && key === "") return `${trimmed}${mark}`;
   if (!/ |^["']/.test(trimmed)) return `${key}${trimmed}`;
-  const free = ['"', "'"].find((char) => !trimmed.includes(char));
-  return free === undefined ? piece : `${key}${free}${trimmed}${free}`;
+  const unused = ['"', "'"].find((char) => !trimmed.includes(char));
+  return unused === undefined ? piece : `${key}${unused}${trimmed}${unused}`;
 }
 
 function pieceRole(piece: string, before: readonly string[], verb: FoundVerb | null): Role {

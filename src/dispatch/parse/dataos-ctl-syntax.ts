@@ -21,7 +21,7 @@ const verbs: readonly string[] = [
   "scaling",
 ];
 
-const sameAs: ReadonlyMap<string, string> = new Map([
+const verbAliases: ReadonlyMap<string, string> = new Map([
   ["get runtime", "runtime"],
   ["runtime get", "runtime"],
   ...["run", "pause", "resume", "stop"].map((verb) => [`runtime ${verb}`, verb] as const),
@@ -36,7 +36,7 @@ export function splitVerb(
   const words = ["resource", "rs"].includes(typed[0]?.toLowerCase() ?? "") ? typed.slice(1) : typed;
   for (const length of [2, 1]) {
     const text = words.slice(0, length).join(" ").toLowerCase();
-    const verb = sameAs.get(text) ?? verbs.find((name) => name === text);
+    const verb = verbAliases.get(text) ?? verbs.find((name) => name === text);
     if (verb !== undefined) return { verb, rest: words.slice(length) };
   }
   const [first = ""] = words;
@@ -50,7 +50,7 @@ export function splitVerb(
   );
 }
 
-const letters: Readonly<Record<string, string>> = {
+const shortFlags: Readonly<Record<string, string>> = {
   t: "type",
   w: "workspace",
   n: "name",
@@ -67,12 +67,12 @@ const letters: Readonly<Record<string, string>> = {
   h: "help",
 };
 
-const verbLetters: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const verbShortFlags: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   log: { f: "follow", l: "tail-lines", r: "includerunnable" },
   apply: { d: "de-ref", l: "dry-run", r: "re-run" },
 };
 
-const otherNames: ReadonlyMap<string, string> = new Map([
+const flagAliases: ReadonlyMap<string, string> = new Map([
   ["taillines", "tail-lines"],
   ["lint", "dry-run"],
 ]);
@@ -80,11 +80,11 @@ const otherNames: ReadonlyMap<string, string> = new Map([
 /** Returns the bot's name for a flag, in lower case. */
 export function translateFlag(flag: string, verb: string): string {
   const name = flag.replace(/^--?/, "");
-  if (!flag.startsWith("--")) return verbLetters[verb]?.[name] ?? letters[name] ?? name;
-  return otherNames.get(name.toLowerCase()) ?? name.toLowerCase();
+  if (!flag.startsWith("--")) return verbShortFlags[verb]?.[name] ?? shortFlags[name] ?? name;
+  return flagAliases.get(name.toLowerCase()) ?? name.toLowerCase();
 }
 
-const repeat = "Repeat the command to see what is new.";
+const repeatHint = "Repeat the command to see what is new.";
 
 /** Flags that no verb here has, and why. */
 export const unsupportedFlags: ReadonlyMap<string, string> = new Map([
@@ -99,7 +99,7 @@ export const unsupportedFlags: ReadonlyMap<string, string> = new Map([
   ["namespace", "DataOS has workspaces: use -w."],
   ["disable-resolve-stack", "The bot leaves stacks to DataOS."],
   ["stream-logs", "Read the log with dataos log."],
-  ...["follow", "refresh", "refreshrate"].map((name) => [name, repeat] as const),
+  ...["follow", "refresh", "refreshrate"].map((name) => [name, repeatHint] as const),
 ]);
 
 /** Flags without a value. */

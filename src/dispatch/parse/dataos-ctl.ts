@@ -15,32 +15,32 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   const because = all.findIndex((word) => word.toLowerCase() === "because");
   const [args, reason] = because === -1 ? [all.slice(1), []] : [all.slice(1, because), all.slice(because)];
   // These verbs give some short flags another meaning, which changes how the line is split.
-  const own = args.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
-  const parsed = splitVerb(split(args, own.replace("logs", "log")).words);
+  const rawVerb = args.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
+  const parsed = splitVerb(split(args, rawVerb.replace("logs", "log")).words);
   if (isRefusal(parsed)) return parsed;
   const { flags } = split(args, parsed.verb);
   const isDetailed = parsed.verb === "get" && flags.some(([flag]) => translateFlag(flag, "get") === "details");
   const verb = isDetailed ? "details" : parsed.verb;
-  const named = new Map<string, string | null>();
+  const options = new Map<string, string | null>();
   for (const [flag, value] of flags) {
     const name = translateFlag(flag, parsed.verb);
     if (name === "help") return ["help", "dataos", verb];
-    if (named.has(name)) return refuseRepeatedFlag(name, verb);
-    named.set(name, value);
+    if (options.has(name)) return refuseRepeatedFlag(name, verb);
+    options.set(name, value);
   }
-  if (isDetailed) for (const listFlag of ["details", "all"]) named.delete(listFlag);
-  const rest = assignWords(parsed.rest, verb, named);
-  const words = [...named].flatMap(([name, value]) => (unsupportedFlags.has(name) ? [] : [flagText(name, value)]));
-  const lacking = [...named.keys()].find((name) => unsupportedFlags.has(name));
+  if (isDetailed) for (const listFlag of ["details", "all"]) options.delete(listFlag);
+  const rest = assignWords(parsed.rest, verb, options);
+  const words = [...options].flatMap(([name, value]) => (unsupportedFlags.has(name) ? [] : [flagText(name, value)]));
+  const lacking = [...options.keys()].find((name) => unsupportedFlags.has(name));
   if (lacking === undefined) return ["dataos", verb, ...rest, ...words, ...reason];
   const isRunOfFile = lacking === "manifestfile" && verb === "run";
   const command = ["dataos", isRunOfFile ? "apply" : verb, ...rest, ...words.map(quoted)].join(" ");
-  const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? byForm : unsupportedFlags.get(lacking);
+  const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? useForm : unsupportedFlags.get(lacking);
   const typed = flags.find(([flag]) => translateFlag(flag, parsed.verb) === lacking)?.[0];
   return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, `Type \`/ops ${command}\``);
 }
 
-const byForm = "A form opens for the manifest, or attach the file to your message.";
+const useForm = "A form opens for the manifest, or attach the file to your message.";
 
 const flagText = (name: string, value: string | null): string =>
   `${name.length === 1 ? "-" : "--"}${name}${value === null ? "" : `=${value}`}`;
@@ -66,16 +66,16 @@ function split(args: readonly string[], verb: string): Line {
 }
 
 /** On a phone, `dataos log workflow nightly` is quicker to type than flags. Returns the words that are left over. */
-function assignWords(rest: readonly string[], verb: string, named: Map<string, string | null>): readonly string[] {
+function assignWords(rest: readonly string[], verb: string, options: Map<string, string | null>): readonly string[] {
   const left = [...rest];
-  const order = inOrder.get(verb) ?? ["type", "name"];
+  const order = positionalOrder.get(verb) ?? ["type", "name"];
   // The name alone is enough where the verb knows the type.
   const open = left.length === 1 && verb !== "get" && order[0] === "type" ? ["name"] : order;
-  for (const name of open) if (!named.has(name) && left.length > 0) named.set(name, left.shift() ?? null);
+  for (const name of open) if (!options.has(name) && left.length > 0) options.set(name, left.shift() ?? null);
   return left;
 }
 
-const inOrder: ReadonlyMap<string, readonly string[]> = new Map([
+const positionalOrder: ReadonlyMap<string, readonly string[]> = new Map([
   ["scale", ["name", "replicas"]],
   ["scaling", ["name"]],
   ["schedule", ["name"]],

@@ -13,14 +13,14 @@ export const findException = (text: string): string | undefined =>
 /** The parser suggests a change's extra words as its reason. This removes the suggestion if they are not a reason. */
 export function withoutFalseReason(refusal: Refusal): Refusal {
   const [, words] = refusal.code === "too-many-words" ? (/“(.*)” there\.$/s.exec(refusal.message) ?? []) : [];
-  const why = words === undefined ? null : whyNoReason(words);
+  const why = words === undefined ? null : notReasonHint(words);
   return why === null
     ? refusal
     : { ...refusal, hint: refusal.hint.replace(/^If it is the reason: .*(?=Usage: )/s, why) };
 }
 
 /** The sentence for a hint, or null if the words may be offered as the reason. */
-function whyNoReason(words: string): string | null {
+function notReasonHint(words: string): string | null {
   const times = findTimes(words);
   if (times.some(({ kind, from }) => from === 0 || kind === "time" || kind === "condition"))
     return "A time or a condition is no reason, and the command would run at once. For a later time: `/ops help schedule`. ";

@@ -19,16 +19,16 @@ export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs:
   const { verb, typed, meant } = wrong;
   const words = withJoined(plainText(text).split(/ +/), typed);
   const at = words.lastIndexOf(typed);
-  const replacing = (count: number): readonly Parsed[] => {
+  const parseReplaced = (count: number): readonly Parsed[] => {
     const corrected = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");
     const parsed = at === -1 ? null : parse(escapedText(corrected), verbs);
     return parsed === null || isRefusal(parsed) ? [] : [parsed];
   };
-  if (meant !== null) return { fixed: replacing(1), lead: "Type", verb };
+  if (meant !== null) return { fixed: parseReplaced(1), lead: "Type", verb };
   // The next word may have been its value.
-  const without = [...replacing(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? replacing(2) : [])].slice(0, 1);
+  const removed = [...parseReplaced(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? parseReplaced(2) : [])].slice(0, 1);
   // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
-  const harmless = without
+  const harmless = removed
     .filter(({ action }) => action.kind !== "own")
     .map((fix) => ({ ...fix, dryRun: fix.action.kind === "change" }));
   return { fixed: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };

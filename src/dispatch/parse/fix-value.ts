@@ -12,13 +12,13 @@ export const isPlaceholder = (text: string): boolean => /\b[A-Z]{2,}\b|^N$/.test
 
 /** Replaces other values that would be refused next with placeholders. */
 export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
-  const named = Object.entries(parsed.typed).map(([key, text]) => {
+  const entries = Object.entries(parsed.typed).map(([key, text]) => {
     const param = parsed.action.params[key];
     const isWrong =
       param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
     return [key, isWrong ? formatPlaceholder(key, param) : text];
   });
-  return { ...parsed, typed: Object.fromEntries(named) };
+  return { ...parsed, typed: Object.fromEntries(entries) };
 }
 
 /** A null value removes a parameter. Returns an empty list if the verb has no such parameter, such as a schedule's. */

@@ -25,7 +25,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   for (const [key, param] of Object.entries(parsed.action.params)) {
     const isPlace = param.place === "flag" && param.isTypedOnly !== true && (key === "cluster" || key === "namespace");
     if (isPlace && typed[key] === undefined) {
-      const fromPlace = key === "cluster" ? clusterHere(clusters, context) : namespaceHere(typed, context);
+      const fromPlace = key === "cluster" ? defaultCluster(clusters, context) : defaultNamespace(typed, context);
       if (fromPlace !== null) typed[key] = fromPlace;
     }
     if (param.target === undefined) continue;
@@ -63,14 +63,14 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
 }
 
 /** Returns the channel's cluster, or else the only or default one. It is filled in early, so that the policy sees it. */
-function clusterHere(clusters: Clusters, context: DefaultScope): string | null {
+function defaultCluster(clusters: Clusters, context: DefaultScope): string | null {
   const all = clusters.all();
   const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
   return context.cluster ?? chosen?.name ?? null;
 }
 
 /** The channel's namespace applies only in the channel's cluster. */
-function namespaceHere(typed: Readonly<Record<string, string>>, context: DefaultScope): string | null {
+function defaultNamespace(typed: Readonly<Record<string, string>>, context: DefaultScope): string | null {
   const isHere = context.cluster === null || typed.cluster === context.cluster;
   return isHere && typed.allNamespaces === undefined ? context.namespace : null;
 }

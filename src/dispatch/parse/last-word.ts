@@ -12,8 +12,8 @@ import { nameAndTarget } from "./name-and-target.ts";
 /** Returns parameter → text. Quoted text is never a target. A last word keeps its backticks, because it may be text. */
 export function splitLastWord(action: AnyAction, key: string, message: string): Readonly<Record<string, string>> {
   const after = Object.entries(action.params).find(([, { target }]) => target?.afterName === key)?.[0];
-  const both = after === undefined ? null : nameAndTarget(message);
-  if (after !== undefined && both !== null) return { [key]: both.name, [after]: both.target };
+  const pair = after === undefined ? null : nameAndTarget(message);
+  if (after !== undefined && pair !== null) return { [key]: pair.name, [after]: pair.target };
   const end = trailingParam(action, key);
   const text = withoutQuotes(message);
   const last = end !== null && text === message ? (/(?:^| )([^ "'`]+|`[\w.:/-]+`)$/.exec(message)?.[1] ?? "") : "";

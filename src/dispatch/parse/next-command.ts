@@ -35,17 +35,17 @@ const syntaxCodes: ReadonlySet<RefusalCode> = new Set([
 
 export function withNextCommand(typed: TypedCommand, given: Refusal): Refusal {
   const refusal = withoutFalseReason(given);
-  const hint = sentences(refusal.hint, formatNextStep(typed, refusal));
+  const hint = joinSentences(refusal.hint, formatNextStep(typed, refusal));
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(typed.text)) : typed.parsed.dryRun;
-  const kept = (command: string): string => (isDry ? asDryRun(command, typed) : command);
-  const rewritten = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${kept(command)}\``);
-  const choices = refusal.choices?.map(({ label, command }) => ({ label, command: kept(command) }));
+  const keepDry = (command: string): string => (isDry ? asDryRun(command, typed) : command);
+  const rewritten = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${keepDry(command)}\``);
+  const choices = refusal.choices?.map(({ label, command }) => ({ label, command: keepDry(command) }));
   return rewritten === refusal.hint && !isDry
     ? refusal
     : { ...refusal, ...refuse(refusal.code, refusal.message, rewritten, choices) };
 }
 
-const sentences = (first: string, next: string): string =>
+const joinSentences = (first: string, next: string): string =>
   next === "" ? first : `${first}${/(^|[.?])$/.test(first) ? "" : "."} ${next}`.trim();
 
 function formatNextStep({ text, parsed, verbs }: TypedCommand, refusal: Refusal): string {

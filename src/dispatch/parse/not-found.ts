@@ -72,7 +72,7 @@ const formatKinds = ({ spec }: TargetQuery): string =>
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
 
 /** Refuses an object that has the right name, but a kind that the verb does not work on. */
-function notOfKind(query: TargetQuery, object: ObjectRef): Refusal {
+function refuseObjectKind(query: TargetQuery, object: ObjectRef): Refusal {
   return refuse(
     "wrong-kind",
     `${query.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
@@ -93,7 +93,7 @@ export async function notFound(
   if (namespace !== null) return namespace;
   const namesakes = (await listWorkloads(clusters, parts, candidates)).filter((object) => object.name === parts.name);
   const [other] = shownObjects(query, namesakes);
-  if (other !== undefined && parts.kind === null) return notOfKind(query, other);
+  if (other !== undefined && parts.kind === null) return refuseObjectKind(query, other);
   const known = query.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
   const prefixed = shownObjects(query, lists.near);
   const near = prefixed.length > 0 ? prefixed : await findSimilar(clusters, query, parts, candidates);
@@ -107,12 +107,12 @@ export async function notFound(
     message,
     names.length > 0
       ? `Did you mean ${orCommands(choices(query, names.slice(0, 2)).map(({ command }) => command))}?`
-      : whatToType(query, parts, kind),
+      : nextStepHint(query, parts, kind),
     choices(query, names),
   );
 }
 
-function whatToType({ spec, commandWith }: TargetQuery, { namespace, name }: TargetParts, kind?: string): string {
+function nextStepHint({ spec, commandWith }: TargetQuery, { namespace, name }: TargetParts, kind?: string): string {
   if (spec.mayBeGone === true && namespace === null && (kind === undefined ? isGenerated(name ?? "") : isPodKind(kind)))
     return `If the pod was deleted, add its namespace: \`/ops ${commandWith(`NAMESPACE/pod/${name}`)}\``;
   if (kind !== undefined) return `List them: \`/ops get ${kind}${namespace === null ? "" : ` -n ${namespace}`}\``;

@@ -56,9 +56,9 @@ function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
   const found = findVerb(withoutProgram(text.split(" ")), verbs);
   const prose = isRefusal(found) ? null : proseParam(found.action);
   if (!isRefusal(found) && prose !== null) {
-    const apart = splitFlagsFromProse(found.action, found.rest);
-    const read = parseArguments(found.action, apart.flags);
-    return isRefusal(read) || apart.text === "" ? read : { ...read, typed: { ...read.typed, [prose]: apart.text } };
+    const split = splitFlagsFromProse(found.action, found.rest);
+    const read = parseArguments(found.action, split.flags);
+    return isRefusal(read) || split.text === "" ? read : { ...read, typed: { ...read.typed, [prose]: split.text } };
   }
   const key = isRefusal(found) ? null : asTypedParam(found.action);
   if (isRefusal(found) || key === null) return null;
@@ -84,7 +84,7 @@ export function withoutProgram(words: readonly string[]): readonly string[] {
 function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; rest: readonly string[] } | Refusal {
   for (const length of [3, 2, 1]) {
     const text = words.slice(0, length).join(" ").toLowerCase();
-    const action = verbCalled(text, verbs);
+    const action = lookUpVerb(text, verbs);
     if (action === undefined || isFollowUpText(action, words.slice(length))) continue;
     const system = action.asks?.find((name) => text === `${name} ${action.name}`);
     return {
@@ -110,7 +110,7 @@ function isFollowUpText({ name }: AnyAction, rest: readonly string[]): boolean {
 }
 
 /** `SYSTEM VERB` also finds a system's verb that is registered without the system's name. */
-function verbCalled(text: string, verbs: Verbs): AnyAction | undefined {
+function lookUpVerb(text: string, verbs: Verbs): AnyAction | undefined {
   const space = text.indexOf(" ");
   const short = space === -1 ? undefined : verbs.get(text.slice(space + 1));
   const system = text.slice(0, space);

@@ -19,7 +19,7 @@ export function assignPositionalArgs(
   { words, place }: Positionals,
 ): Readonly<Record<string, string>> | Refusal {
   const typed: Record<string, string> = Object.assign(Object.create(null), flags);
-  const left = inOrder(action, takeKeywords(action, typed, words));
+  const left = targetFirst(action, takeKeywords(action, typed, words));
   const open = Object.entries(action.params).filter(
     ([key, { place }]) => (place === "word" || place === "target" || place === "rest") && !Object.hasOwn(typed, key),
   );
@@ -40,7 +40,7 @@ export function assignPositionalArgs(
     const word = param.place === "target" ? takeTarget(left, needed) : left.shift();
     if (word !== undefined) typed[key] = word;
   }
-  return left.length === 0 || addToList(action, typed, left) ? typed : tooMany(action, { typed, place }, left);
+  return left.length === 0 || addToList(action, typed, left) ? typed : refuseExtra(action, { typed, place }, left);
 }
 
 /** Returns whether the verb has a list that took the words. */
@@ -63,7 +63,7 @@ function quotedPair(word: string): string {
 }
 
 /** `scale 3 checkout` is `scale checkout 3`: only one of the two can be the number. */
-function inOrder({ params }: AnyAction, words: string[]): string[] {
+function targetFirst({ params }: AnyAction, words: string[]): string[] {
   const [target, number] = Object.values(params).filter(({ place }) => place === "word" || place === "target");
   const [first = "", ...others] = words;
   const last = others.at(-1) ?? "";
@@ -84,8 +84,8 @@ function takeKeywords(action: AnyAction, typed: Record<string, string>, words: r
     const rest = left.splice(at).slice(1);
     const word = param.place === "target" ? takeTarget(rest, 0) : rest.shift();
     // In `watch shop for problems`, the keyword is just an English word.
-    const isOfList = word !== undefined && param.place === "flag" && isRefusal(param.read(word));
-    if (word !== undefined && !(isOfList && addToList(action, typed, [word]))) typed[key] = word;
+    const isListItem = word !== undefined && param.place === "flag" && isRefusal(param.read(word));
+    if (word !== undefined && !(isListItem && addToList(action, typed, [word]))) typed[key] = word;
     left.push(...rest);
   }
   return left;
@@ -106,7 +106,7 @@ function takeTarget(left: string[], needed: number): string | undefined {
 }
 
 /** For a change, extra words are most often its reason. */
-function tooMany(
+function refuseExtra(
   action: AnyAction,
   { typed, place }: Pick<Positionals, "place"> & { readonly typed: Readonly<Record<string, string>> },
   left: readonly string[],

@@ -7,13 +7,13 @@ import type { Parsed } from "./parsed.ts";
 import type { DefaultScope } from "./target-query.ts";
 
 /** “to 100%” and “to the next step” are phrases about a Rollout. */
-const aboutRollout = /^(?:\d+%?|-.*|the|a|all|next|step|full|fully|stable|active|completion|everyone|everybody)$/i;
+const rolloutWords = /^(?:\d+%?|-.*|the|a|all|next|step|full|fully|stable|active|completion|everyone|everybody)$/i;
 
 /** `words` follow `promote`. */
 export function namesEnvironment(words: readonly string[]): boolean {
   const at = words.findIndex((word) => /^(?:to|because)$/i.test(word));
   const next = words[at + 1];
-  return words[at]?.toLowerCase() === "to" && next !== undefined && !aboutRollout.test(next);
+  return words[at]?.toLowerCase() === "to" && next !== undefined && !rolloutWords.test(next);
 }
 
 interface Search {

@@ -11,7 +11,7 @@ export function proseParam({ params }: AnyAction): string | null {
 }
 
 export function splitFlagsFromProse({ params }: AnyAction, typed: readonly string[]): FlagsAndText {
-  const own = new Map<string, string>(
+  const known = new Map<string, string>(
     Object.entries(params).flatMap(([key, { place }]) =>
       place === "rest" ? [] : [[`--${flagName(key)}`, place] as const],
     ),
@@ -21,7 +21,7 @@ export function splitFlagsFromProse({ params }: AnyAction, typed: readonly strin
   const words = typed.filter((word) => word !== "");
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const name = (word.split("=")[0] ?? "").toLowerCase();
-    const place = own.get(name);
+    const place = known.get(name);
     // A form's one field comes last, in quotes.
     if (place === "field" && text.length === 0)
       flags.push(
@@ -33,16 +33,16 @@ export function splitFlagsFromProse({ params }: AnyAction, typed: readonly strin
       );
     else if (place === "flag" && !word.includes("=")) flags.push(word, ...words.splice(0, 1));
     // A misspelt --private must be refused, and not become a word of a public title.
-    else if (place !== "field" && word.startsWith("-") && isLike(name, own)) flags.push(word.replace(/^-+/, "--"));
+    else if (place !== "field" && word.startsWith("-") && resembles(name, known)) flags.push(word.replace(/^-+/, "--"));
     else text.push(word);
   }
   return { flags, text: withoutQuotes(text.join(" ")) };
 }
 
-function isLike(name: string, own: ReadonlyMap<string, string>): boolean {
-  const long = [...own.keys()].filter((flag) => flag.length > 7).map((flag) => flag.slice(2));
+function resembles(name: string, known: ReadonlyMap<string, string>): boolean {
+  const long = [...known.keys()].filter((flag) => flag.length > 7).map((flag) => flag.slice(2));
   const bare = name.replace(/^-+/, "");
-  return own.has(name) || (bare.length > 3 && nearest(bare, long, 1).length > 0);
+  return known.has(name) || (bare.length > 3 && nearest(bare, long, 1).length > 0);
 }
 
 /** `incident resolve inc-12` is `incident resolve --incident=inc-12`. */

@@ -14,7 +14,7 @@ export const sinceWhen = /(?:^| )since ((?:\d+[smhd]){1,4})$/;
 export const aDay = /(?:^| )(?:since )?(?:today|yesterday|last night)$/;
 
 /** “who can delete pods in shop” is `who-can delete pods -n shop`. */
-const asksWho =
+const whoCanQuestion =
   /^who can (get|list|watch|create|update|patch|delete) ([a-z][a-z0-9./-]*)(?: (?:in|on) (?:namespace )?([a-z0-9-]+))?$/;
 
 export const fillers: ReadonlySet<string> = new Set(
@@ -41,11 +41,11 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
   const flags = flagAt === -1 ? [] : words.slice(flagAt);
   const positional = words.slice(0, flagAt === -1 ? undefined : flagAt);
   const text = positional.join(" ").toLowerCase().replace(marks, "");
-  const [match, action, kind, namespace] = asksWho.exec(text) ?? [];
+  const [match, action, kind, namespace] = whoCanQuestion.exec(text) ?? [];
   if (match !== undefined && action !== undefined && kind !== undefined)
     return ["who-can", action, kind, ...(namespace === undefined ? [] : ["-n", namespace]), ...flags];
-  const isState = states.has(text.split(" ").at(-1) ?? "") ? /^(?:is|are) /.exec(text)?.[0] : undefined;
-  const ask = isState ?? asks.map((item) => item.exec(`${text}`)?.[0]).find((item) => item !== undefined);
+  const stateStart = states.has(text.split(" ").at(-1) ?? "") ? /^(?:is|are) /.exec(text)?.[0] : undefined;
+  const ask = stateStart ?? asks.map((item) => item.exec(`${text}`)?.[0]).find((item) => item !== undefined);
   if (ask !== undefined)
     return ["diagnose", ...findTargetWords(text.slice(ask.length).split(" "), positional), ...flags];
   const changed = asksForChanges.exec(text)?.[0];

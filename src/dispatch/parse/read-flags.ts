@@ -19,7 +19,7 @@ export interface Flags {
 const noFlags: Flags = { typed: {}, words: [], common: new Map(), repeated: [] };
 
 /** kubectl's letters and other names, and what they are called here. */
-const otherNames: ReadonlyMap<string, string> = new Map([
+const aliases: ReadonlyMap<string, string> = new Map([
   ["n", "namespace"],
   ["c", "container"],
   ["p", "previous"],
@@ -68,7 +68,7 @@ export function readFlags(
       at += 1;
       value = all[at];
     }
-    const wrong = wrongValue(action, spec, value);
+    const wrong = checkValue(action, spec, value);
     if (wrong !== null)
       return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: correctSpelling(action, spec, value) } };
     const before = spec.key === null ? common.get(spec.name) : typed[spec.key];
@@ -88,11 +88,11 @@ function mergedValue(
 ): string | null {
   if (before === undefined || before === value) return value;
   if (key === null) return name === "reason" ? `${before}; ${value}` : null;
-  return params[key]?.isList === true && !isOpen(before) ? `${before.replace(/(?<!\\),$/, "")},${value}` : null;
+  return params[key]?.isList === true && !isUnclosed(before) ? `${before.replace(/(?<!\\),$/, "")},${value}` : null;
 }
 
 /** After a backslash or inside `{…}`, a comma would make the next value part of this one. */
-const isOpen = (value: string): boolean => /\\$|=\{[^}]*$/.test(value.replaceAll(/\\./gs, "_"));
+const isUnclosed = (value: string): boolean => /\\$|=\{[^}]*$/.test(value.replaceAll(/\\./gs, "_"));
 
 const flagPattern = /^(?:--([^=]+)|-([A-Za-z]))(?:=(.*))?$/s;
 
@@ -105,7 +105,7 @@ function splitFlags(action: AnyAction, word: string): readonly string[] {
   return spec.takesValue ? [`-${letter}=${rest}`] : [`-${letter}`, `-${rest}`];
 }
 
-function wrongValue(action: AnyAction, spec: Spec, value: string | undefined): Refusal | null {
+function checkValue(action: AnyAction, spec: Spec, value: string | undefined): Refusal | null {
   if (spec.takesValue && value === undefined) {
     const usage = (spec.key === null ? undefined : action.params[spec.key]?.usage) ?? spec.name.toUpperCase();
     return refuse("missing-argument", `--${spec.name} needs a value.`, `Write it as --${spec.name} ${usage}.`);
@@ -136,7 +136,7 @@ function correctSpelling(
 function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   const typed = match[1]?.toLowerCase() ?? match[2] ?? "";
   // As in dataos-ctl, where a verb has workspaces.
-  const name = typed === "w" && "workspace" in action.params ? "workspace" : (otherNames.get(typed) ?? typed);
+  const name = typed === "w" && "workspace" in action.params ? "workspace" : (aliases.get(typed) ?? typed);
   for (const [key, param] of Object.entries(action.params)) {
     if (flagName(key) !== name) continue;
     if (param.place === "flag" || param.place === "word" || param.place === "field")
@@ -151,7 +151,7 @@ function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
 function unknownFlag(action: AnyAction, word: string): Refusal {
   const typed = /^--?([A-Za-z-]+)/.exec(word)?.[1] ?? "";
   const takesManifest = Object.values(action.params).some((param) => param.place === "document");
-  const name = typed === "f" ? (takesManifest ? "filename" : "follow") : (otherNames.get(typed) ?? typed.toLowerCase());
+  const name = typed === "f" ? (takesManifest ? "filename" : "follow") : (aliases.get(typed) ?? typed.toLowerCase());
   const habit = flagHabits.get(name);
   const own = Object.entries(action.params)
     .filter(([, param]) => param.place === "flag" || param.place === "switch")

@@ -1,4 +1,4 @@
-// Tells a reason that says when from one that says why.
+// Distinguishes a reason that gives a time from one that gives a cause.
 
 import { findTimes, maxLength, type Timed, withoutTimes } from "./times.ts";
 

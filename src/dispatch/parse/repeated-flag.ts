@@ -11,7 +11,7 @@ import { readTarget } from "./target.ts";
 
 /** `first` has the first value of each flag. */
 export function checkRepeatedFlags(first: Parsed, repeated: Flags["repeated"]): Refusal | null {
-  if (repeated.length === 0) return checkTwoPlaces(first);
+  if (repeated.length === 0) return checkScopeConflict(first);
   const last = repeated.reduce(withValue, first);
   const commands = [first, last]
     .filter(({ action, typed }) => hasValidArgs(action, typed))
@@ -32,21 +32,21 @@ function withValue(parsed: Parsed, { key, name, value }: Flags["repeated"][numbe
 }
 
 /** A target's own cluster and namespace would win over `--cluster` and `-n`. */
-function checkTwoPlaces(parsed: Parsed): Refusal | null {
+function checkScopeConflict(parsed: Parsed): Refusal | null {
   const { action, typed } = parsed;
   const text = action.params.target?.place === "target" ? (typed.target ?? "") : "";
   const parts = text === "" || (parsed.cluster ?? parsed.namespace) === null ? null : readTarget(text, isBuiltInKind);
   if (parts === null || isRefusal(parts)) return null;
   // With -n, the first of two parts is a kind.
-  const own = { cluster: parts.cluster, namespace: parts.kind === null ? null : parts.namespace };
+  const inTarget = { cluster: parts.cluster, namespace: parts.kind === null ? null : parts.namespace };
   const flag = (["cluster", "namespace"] as const).find(
-    (name) => own[name] !== null && parsed[name] !== null && own[name] !== parsed[name],
+    (name) => inTarget[name] !== null && parsed[name] !== null && inTarget[name] !== parsed[name],
   );
   if (flag === undefined) return null;
   const place = { cluster: parsed.cluster, namespace: parsed.namespace, [flag]: null };
   return refuse(
     "bad-argument",
-    `The target names the ${flag} ${own[flag]}, and --${flag} names ${parsed[flag]}.`,
-    `For ${own[flag]}, type \`/ops ${commandText(action, typed, { ...parsed, place })}\``,
+    `The target names the ${flag} ${inTarget[flag]}, and --${flag} names ${parsed[flag]}.`,
+    `For ${inTarget[flag]}, type \`/ops ${commandText(action, typed, { ...parsed, place })}\``,
   );
 }

@@ -15,7 +15,7 @@ export function checkReportCommand(command: string, verbs: Verbs): string | null
   if (action.kind !== "read") return `“${action.name}” does more than read. Reports can only read.`;
   if (Object.values(action.params).some(({ place }) => place === "document"))
     return `“${action.name}” needs a form, and nobody is there to fill it in.`;
-  return hasValidArgs(action, typed) ? null : wrongWord(command, action);
+  return hasValidArgs(action, typed) ? null : formatBadArgs(command, action);
 }
 
 /** The same for an item of a checklist, which may leave out its target. */
@@ -25,8 +25,8 @@ export function checkChecklistCommand(command: string, verbs: Verbs): string | n
   const { action, typed } = parsed;
   if (action.kind !== "read") return `“${action.name}” does more than read. Items can only read.`;
   const params = Object.entries(action.params).filter(([key, { place }]) => place !== "target" || key in typed);
-  return hasValidArgs({ ...action, params: Object.fromEntries(params) }, typed) ? null : wrongWord(command, action);
+  return hasValidArgs({ ...action, params: Object.fromEntries(params) }, typed) ? null : formatBadArgs(command, action);
 }
 
-const wrongWord = (command: string, { examples }: AnyAction): string =>
+const formatBadArgs = (command: string, { examples }: AnyAction): string =>
   `A word of “${command}” is missing or wrong. Example: ${examples[0]}`;

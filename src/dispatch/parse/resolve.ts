@@ -20,7 +20,7 @@ import type { TargetQuery } from "./target-query.ts";
 
 export async function resolveTarget(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
   if (query.text === undefined && query.spec.scope !== "object" && query.namespace !== null)
-    return namespaceAlone(clusters, query);
+    return resolveNamespace(clusters, query);
   if (query.text === undefined)
     return query.spec.isTypedOnly === true
       ? { kind: "everything" }
@@ -34,7 +34,7 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
   // With -n given, the first of two parts can only be a kind.
   const isKind = query.namespace !== null && read.kind === null && read.name !== null;
   const parts = isKind && read.namespace !== null ? { ...read, namespace: null, kind: read.namespace } : read;
-  const candidates = clustersFor(clusters, parts.cluster ?? query.cluster, query.context.cluster);
+  const candidates = candidateClusters(clusters, parts.cluster ?? query.cluster, query.context.cluster);
   if (isRefusal(candidates)) return candidates;
   if (parts.name === null || query.spec.scope === "object-or-scope") {
     const scope = await findScope(clusters, query, parts, candidates);
@@ -46,9 +46,9 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
 }
 
 /** `-n shop` and no target: the namespace, of the cluster that is named, or the channel's, or the default or only one. */
-async function namespaceAlone(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
+async function resolveNamespace(clusters: Clusters, query: TargetQuery): Promise<Target | Refusal> {
   const byDefault = clusters.all().find((info) => info.isDefault)?.name ?? null;
-  const candidates = clustersFor(clusters, query.cluster ?? query.context.cluster, byDefault);
+  const candidates = candidateClusters(clusters, query.cluster ?? query.context.cluster, byDefault);
   if (isRefusal(candidates)) return candidates;
   const none: TargetParts = { cluster: null, namespace: null, kind: null, name: null };
   return (await findScope(clusters, query, none, candidates)) ?? { kind: "everything" };
@@ -64,7 +64,7 @@ async function incidentTarget(clusters: Clusters, query: TargetQuery): Promise<T
 
 function fromContext(clusters: Clusters, query: TargetQuery): Target | Refusal {
   const { context, spec } = query;
-  const matches = context.objects.filter((object) => fits(object, spec) && isInScope(object, query));
+  const matches = context.objects.filter((object) => matchesKind(object, spec) && isInScope(object, query));
   const [first] = matches;
   if (matches.length === 1 && first !== undefined) return { kind: "object", object: first };
   if (spec.scope === "object-or-scope") {
@@ -84,13 +84,13 @@ function isInScope(object: ObjectRef, { cluster, namespace }: TargetQuery): bool
   return (cluster === null || object.cluster === cluster) && (namespace === null || object.namespace === namespace);
 }
 
-function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
+function matchesKind(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
   return spec.kinds.length === 0 || [...spec.kinds, ...otherKinds(spec)].includes(resourceName(object));
 }
 
 /** Whether the verb takes the object if its kind is typed. */
 export const fitsWithKind = (object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean =>
-  fits(object, spec) || spec.withKind?.includes(resourceName(object)) === true;
+  matchesKind(object, spec) || spec.withKind?.includes(resourceName(object)) === true;
 
 function otherKinds(spec: TargetSpec): readonly string[] {
   const all = new Set([...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])]);
@@ -116,7 +116,7 @@ async function readKindNames(clusters: Clusters, text: string): Promise<Readonly
   return words;
 }
 
-function clustersFor(
+function candidateClusters(
   clusters: Clusters,
   named: string | null,
   fromPlace: string | null,
@@ -134,8 +134,8 @@ async function findObject(
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
-  const either = await inClusterOrNamespace(clusters, query, parts, candidates);
-  if (either !== null) return either;
+  const match = await inClusterOrNamespace(clusters, query, parts, candidates);
+  if (match !== null) return match;
   const given = parts.namespace ?? query.namespace;
   const fromPlace = given === null && parts.cluster === null ? query.context.namespace : null;
   if (fromPlace !== null) {
@@ -190,7 +190,7 @@ async function search(
   for (const info of candidates) {
     const cluster = clusters.get(info.name);
     if (cluster === null) continue;
-    const hits = await findIn(cluster, query, parts);
+    const hits = await findInCluster(cluster, query, parts);
     // Where a cluster does not answer, "the only match" may be wrong.
     if (isRefusal(hits)) {
       if (hits.code === "no-such-kind" && candidates.length > 1) continue;
@@ -204,7 +204,7 @@ async function search(
   };
 }
 
-async function findIn(
+async function findInCluster(
   cluster: Cluster,
   query: TargetQuery,
   parts: TargetParts,
@@ -212,7 +212,7 @@ async function findIn(
   let kinds = query.spec.kinds;
   if (parts.kind !== null) {
     const kind = await cluster.kindOf(parts.kind);
-    if (isRefusal(kind)) return withKindChoices(kind, (word) => query.commandWith(inFull(cluster, parts, word)));
+    if (isRefusal(kind)) return withKindChoices(kind, (word) => query.commandWith(fullTarget(cluster, parts, word)));
     const resource = resourceName({ kind });
     if (!fitsWithKind({ kind }, query.spec)) return wrongKind(query, resource);
     const isPlain = !parts.kind.includes(".") && kinds.length === 0;
@@ -240,7 +240,7 @@ async function rolloutsElsewhere(cluster: Cluster, exact: readonly ObjectRef[]):
   );
 }
 
-function inFull(cluster: Cluster, { namespace, name }: TargetParts, kind: string): string {
+function fullTarget(cluster: Cluster, { namespace, name }: TargetParts, kind: string): string {
   return `${cluster.info.name}:${namespace === null ? "" : `${namespace}/`}${kind}/${name ?? ""}`;
 }
 

@@ -23,7 +23,7 @@ export async function respell(
 
 /** The same for a command that comes without a manifest; null where it has no other spelling. */
 export function spelledOut({ verbs, systems }: Omit<RespellDeps, "manifests">, text: string): string | null {
-  return byWords(
+  return respellByWords(
     offeredVerbs(verbs, (system) => systems.instances(system).length > 0),
     text,
   );
@@ -35,10 +35,10 @@ export function checkUnambiguous(
   verbs: Verbs,
   isConfigured: (system: string) => boolean,
 ): Refusal | null {
-  const own = byWords(offeredVerbs(verbs, isConfigured), text)?.trim();
-  if (own === undefined) return null;
+  const spelling = respellByWords(offeredVerbs(verbs, isConfigured), text)?.trim();
+  if (spelling === undefined) return null;
   const kubectlHint = isRefusal(parse(text, verbs)) ? "" : ` For a kind in Kubernetes, write “kubectl ${bare(text)}”.`;
-  return refuse("bad-argument", `“${text}” works only when a person types it.`, `Write “${own}”.${kubectlHint}`);
+  return refuse("bad-argument", `“${text}” works only when a person types it.`, `Write “${spelling}”.${kubectlHint}`);
 }
 
 const offeredVerbs = (verbs: Verbs, isConfigured: (system: string) => boolean): readonly AnyAction[] =>
@@ -54,7 +54,7 @@ const bare = (text: string): string =>
 const withVerb = (verb: AnyAction | undefined, after: string): string | null =>
   verb === undefined ? null : `${verb.name} ${after.trim()}`;
 
-function byWords(offered: readonly AnyAction[], text: string): string | null {
+function respellByWords(offered: readonly AnyAction[], text: string): string | null {
   const words = bare(text);
   const [, first = "", second = "", rest = ""] = /^(\S+)\s*([^\s/]*)\/?(.*)$/s.exec(words) ?? [];
   if (first.toLowerCase() !== "apply")
@@ -77,7 +77,7 @@ async function findMeantVerb(
 ): Promise<string | null> {
   const offered = offeredVerbs(verbs, (system) => systems.instances(system).length > 0);
   if (offered.length === 0) return null;
-  const matched = byWords(offered, text);
+  const matched = respellByWords(offered, text);
   const [, after] = /^apply(\s.*|)$/is.exec(bare(text)) ?? [];
   if (matched !== null || after === undefined) return matched;
   // This avoids parsing Kubernetes manifests twice.

@@ -16,19 +16,19 @@ export async function findScope(
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal | null> {
   if (parts.name === null) {
-    if (query.spec.scope === "object") return noObject(query);
+    if (query.spec.scope === "object") return refuseScope(query);
     const namespace = parts.namespace ?? query.namespace;
-    if (namespace !== null) return inClusters(clusters, query, namespace, candidates);
+    if (namespace !== null) return findNamespace(clusters, query, namespace, candidates);
     const [only] = candidates;
-    return candidates.length === 1 && only !== undefined ? { kind: "cluster", cluster: only.name } : noObject(query);
+    return candidates.length === 1 && only !== undefined ? { kind: "cluster", cluster: only.name } : refuseScope(query);
   }
   if (parts.kind !== null) {
     const isNamespace = parts.namespace === null && meansNamespace(parts.kind);
-    return isNamespace ? inClusters(clusters, query, parts.name, candidates) : null;
+    return isNamespace ? findNamespace(clusters, query, parts.name, candidates) : null;
   }
   const named = parts.cluster === null ? candidates.filter(({ name }) => name === parts.name) : [];
   if (parts.namespace === null && query.namespace !== null && named.length > 0)
-    return inClusters(clusters, query, query.namespace, named);
+    return findNamespace(clusters, query, query.namespace, named);
   if (parts.namespace !== null || query.namespace !== null) return null;
   if (parts.cluster === null && clusters.get(parts.name) !== null) return { kind: "cluster", cluster: parts.name };
   const matches = await clustersWith(clusters, parts.name, candidates);
@@ -50,7 +50,7 @@ export function theCluster({ commandWith }: TargetQuery, candidates: readonly Cl
   return refuse("ambiguous-target", `Which cluster? There are ${candidates.length}.`, "Choose one.", choices);
 }
 
-async function inClusters(
+async function findNamespace(
   clusters: Clusters,
   query: TargetQuery,
   namespace: string,
@@ -100,7 +100,7 @@ function chooseOne(query: TargetQuery, namespace: string, matches: readonly stri
   );
 }
 
-function noObject(query: TargetQuery): Refusal {
+function refuseScope(query: TargetQuery): Refusal {
   return refuse(
     "missing-argument",
     `${query.verb} needs one object, not “${query.text}”.`,

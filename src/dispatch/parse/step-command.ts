@@ -24,11 +24,11 @@ export function stepCommand(text: string, verbs: Verbs, by: Automation = "runboo
       "A step can't have --undo-if-worse: only its run undoes it.",
       `Leave it out. ${usage}`,
     );
-  const wrong = wrongWord(parsed);
+  const wrong = checkArgs(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
 }
 
-function wrongWord({ action, typed }: Parsed): Pick<Refusal, "code" | "message"> | null {
+function checkArgs({ action, typed }: Parsed): Pick<Refusal, "code" | "message"> | null {
   for (const [key, { place, optional, read }] of Object.entries(action.params)) {
     const word = typed[key];
     if (place === "document" || place === "field" || word?.includes("{{") === true) continue;

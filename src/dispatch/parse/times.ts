@@ -73,12 +73,12 @@ export const maxLength = 400;
 /** Returns the times in order. Quoted text and flag values are skipped. */
 export function findTimes(line: string): readonly Timed[] {
   const text = line.slice(0, maxLength);
-  const open = text
+  const masked = text
     .replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
     .replaceAll(/"[^"]*"|(?<!\S)--(?:since|until|from|for|every|ends|due) \S+/g, (kept) => "_".repeat(kept.length));
   const found: Timed[] = [];
   let isAfterMoment = false;
-  for (const { 0: match, index: from, groups = {} } of open.matchAll(pattern)) {
+  for (const { 0: match, index: from, groups = {} } of masked.matchAll(pattern)) {
     const to = from + match.replace(/[\s.!?]+$/, "").length;
     const last = isAfterMoment && text.slice(found.at(-1)?.to, from).trim() === "" ? found.at(-1) : undefined;
     isAfterMoment = groups.moment !== undefined;

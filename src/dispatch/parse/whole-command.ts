@@ -70,12 +70,12 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
   return refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim());
 }
 
-function wholeCommand(incomplete: Incomplete, instead: Readonly<Record<string, string>> = {}): string {
+function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {
   const { action, typed, cluster, namespace } = incomplete;
   const missing = Object.entries(action.params).flatMap(([key, param]) =>
     isNeeded(param) && (typed[key] ?? "") === "" ? [[key, sampleCommand(action, key) ?? param.usage] as const] : [],
   );
-  const whole = { ...typed, ...Object.fromEntries(missing), ...instead };
+  const whole = { ...typed, ...Object.fromEntries(missing), ...overrides };
   return `\`/ops ${commandText(action, whole, { ...incomplete, place: { cluster, namespace } })}\``;
 }
 

@@ -18,7 +18,7 @@ export function checkVia(
   if (via === undefined || isRefusal(routed) || commandContext.owner === "cluster") return routed;
   const hint = "Type it without --via.";
   const commit = findCommit(routed.changes);
-  if (commit !== undefined) return takenFromGit(commit, via);
+  if (commit !== undefined) return refuseViaForGit(commit, via);
   if (via === "cluster" || releaseIn(routed.changes) !== undefined) return routed;
   if (helmOwner === undefined)
     return refuse(
@@ -32,7 +32,7 @@ export function checkVia(
   return refuse("unsupported-strategy", `This can't go through Helm. ${why}`, hint);
 }
 
-function takenFromGit({ apps }: CommitChange, via: Via): Refusal {
+function refuseViaForGit({ apps }: CommitChange, via: Via): Refusal {
   const names = apps.map(({ app }) => app.name).join(", ");
   const who = apps.length === 1 ? `The app ${names} takes` : `The apps ${names} take`;
   const message = `${who} this from Git, so --via can't choose another way.`;

@@ -39,12 +39,12 @@ function changeDifferences(before: PlannedChange, after: PlannedChange): readonl
   const kept = then
     .filter((line) => !fields.has(changedField(line)))
     .map((line) => `would keep ${changedField(line)} as it is`);
-  const bound = before.kind === "object" && after.kind === "object" ? boundDifferences(before, after) : [];
-  const different = [...bound, ...now.filter((line) => !then.includes(line)), ...kept];
-  const [call, again] = [was.call(), is.call()];
-  if (different.length > 0 || call === null || again === null) return different;
-  const isSame = digestOf(call.content) === digestOf(again.content);
-  return isSame ? [] : [`would be written by another call: ${again.summary}`];
+  const boundLines = before.kind === "object" && after.kind === "object" ? boundDifferences(before, after) : [];
+  const different = [...boundLines, ...now.filter((line) => !then.includes(line)), ...kept];
+  const [call, newer] = [was.call(), is.call()];
+  if (different.length > 0 || call === null || newer === null) return different;
+  const isSame = digestOf(call.content) === digestOf(newer.content);
+  return isSame ? [] : [`would be written by another call: ${newer.summary}`];
 }
 
 const changedField = (line: string): string => line.split(": ")[0] ?? line;
@@ -79,11 +79,11 @@ function otherLines(before: Plan, after: Plan): readonly string[] {
 export function planDrift(before: Plan, after: Plan): readonly string[] {
   const now = new Map(objectChanges(after.changes).map((change) => [changeName(change), change]));
   return objectChanges(before.changes).flatMap((change) => {
-    const again = now.get(changeName(change));
-    if (again === undefined) return [];
+    const newer = now.get(changeName(change));
+    if (newer === undefined) return [];
     // If a plan was made before its objects were redacted, its values are not known to be harmless.
-    const hides = change.shown !== undefined || again.shown !== undefined;
-    const then = changeSides({ ...change, shown: { before: change.before, after: again.before } });
+    const hides = change.shown !== undefined || newer.shown !== undefined;
+    const then = changeSides({ ...change, shown: { before: change.before, after: newer.before } });
     return fieldDifferences(then.before, then.after).map((field) =>
       hides
         ? `${changeName(change)} ${field.path} changed`

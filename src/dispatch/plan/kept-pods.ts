@@ -12,7 +12,7 @@ import { withoutHash } from "../../kubernetes/history.ts";
 import { listRevisions } from "../../kubernetes/live/revisions.ts";
 import { isSameNormalized } from "../../kubernetes/normalise.ts";
 
-const rolled: ReadonlySet<string> = new Set(["Deployment", "StatefulSet"]);
+const rollingKinds: ReadonlySet<string> = new Set(["Deployment", "StatefulSet"]);
 
 /** `after` is the dry run's result, with its status. If the counts are unknown, none are returned and all pods count as replaced. */
 export async function countKeptPods(
@@ -20,7 +20,7 @@ export async function countKeptPods(
   { object, operation, before }: ObjectChange,
   after: KubeObject,
 ): Promise<Pick<PreviewedChange, "pods">> {
-  if (operation !== "update" || object.kind.group !== "apps" || !rolled.has(object.kind.kind)) return {};
+  if (operation !== "update" || object.kind.group !== "apps" || !rollingKinds.has(object.kind.kind)) return {};
   const template = withoutHash(mapAt(after, "spec", "template"));
   if (Object.keys(template).length === 0 || isSameNormalized(mapAt(before ?? {}, "spec", "template"), template))
     return {};

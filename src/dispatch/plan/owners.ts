@@ -23,7 +23,7 @@ import { normalizeObject } from "../../kubernetes/normalise.ts";
 
 /** A change that lasts longer can still help, so it only gets a note. */
 const refusedWithinMs = 60_000;
-const atOnce = 8;
+const concurrency = 8;
 
 /** Notes for the card, or the refusal of a change that would provably not last. */
 export async function askOwners(
@@ -43,11 +43,11 @@ export async function askOwners(
         risks.some((risk) => risk.kind === "gitops-owns" && risk.object === fullName(object))),
   );
   // An app may have taken over a release. Only the live objects show that.
-  const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
+  const helmObjects = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
   const offersCommit = offer?.reminder !== undefined;
   const answers = (
-    await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
-      findOwners(clusters, { ...change, isManifest: ofHelm.includes(change), offersCommit }, commandContext),
+    await mapConcurrently([...claimed, ...helmObjects], concurrency, (change) =>
+      findOwners(clusters, { ...change, isManifest: helmObjects.includes(change), offersCommit }, commandContext),
     )
   ).flat();
   return (
@@ -71,7 +71,7 @@ async function findOwners(
     after,
     isManifest,
     offersCommit,
-  }: PreviewedChange & Pick<Owned, "offersCommit"> & { readonly isManifest: boolean },
+  }: PreviewedChange & Pick<OwnedEdit, "offersCommit"> & { readonly isManifest: boolean },
   { requestedAt: now, person }: CommandContext,
 ): Promise<readonly (string | Refusal)[]> {
   const cluster = clusters.get(ref.cluster);
@@ -89,7 +89,7 @@ async function findOwners(
     if (app === null || isRefusal(app)) return [];
     // An app that deploys itself reverts nothing once it is suspended.
     if (app.ref.uid === ref.uid && whole !== null && !syncsByItself(whole)) return [];
-    return formatOwners({
+    return checkOwner({
       cluster,
       app,
       edit,
@@ -101,7 +101,7 @@ async function findOwners(
   return (await Promise.all(answers)).flat();
 }
 
-interface Owned {
+interface OwnedEdit {
   readonly cluster: Cluster;
   readonly app: Live;
   readonly edit: Edit;
@@ -112,7 +112,7 @@ interface Owned {
   readonly first: () => Promise<Live>;
 }
 
-async function formatOwners(owned: Owned): Promise<readonly (string | Refusal)[]> {
+async function checkOwner(owned: OwnedEdit): Promise<readonly (string | Refusal)[]> {
   const { cluster, app, edit, now } = owned;
   const [path] = contestedFields(app.object, edit);
   if (path === undefined) return [];
@@ -125,11 +125,11 @@ async function formatOwners(owned: Owned): Promise<readonly (string | Refusal)[]
     return [`${title} may revert this ${when ?? "at its next sync"}.${howToKeep}`];
   const first = await owned.first();
   const [name, command] = [fullName(edit.ref), suspendCommand(first, hourMs)];
-  const above = first === app ? "" : ` ${appTitle(first.object)} must be suspended before the app can be.`;
+  const ownerNote = first === app ? "" : ` ${appTitle(first.object)} must be suspended before the app can be.`;
   return [
     refuse(
       "owner-reverts",
-      `${title} would ${path === "" ? `create ${name} again` : `revert ${path} of ${name}`} ${when ?? "within seconds"}.${above}`,
+      `${title} would ${path === "" ? `create ${name} again` : `revert ${path} of ${name}`} ${when ?? "within seconds"}.${ownerNote}`,
       `Change it in ${source}. Or type \`/ops ${command}\` and then repeat your command.`,
       [
         { label: `Suspend ${first === app ? "the app" : "its owner"} for 1h`, command },
@@ -139,7 +139,7 @@ async function formatOwners(owned: Owned): Promise<readonly (string | Refusal)[]
   ];
 }
 
-async function mayHoldBack({ cluster, app: { object, ref }, edit }: Owned): Promise<boolean> {
+async function mayHoldBack({ cluster, app: { object, ref }, edit }: OwnedEdit): Promise<boolean> {
   if (!isArgo(object)) return false;
   const namespace = textAt(object, "status", "controllerNamespace") || ref.namespace;
   const [project, settings] = await Promise.all([

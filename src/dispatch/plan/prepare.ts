@@ -50,7 +50,7 @@ export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): 
       return withoutEdits(plan);
     const { config, effects } = deps;
     return withoutEdits(
-      await withUndo({ config, effects, ports, plan: (seen, undo) => buildPlan(deps, seen, undo) }, input, plan),
+      await withUndo({ config, effects, ports, plan: (scoped, undo) => buildPlan(deps, scoped, undo) }, input, plan),
     );
   });
 }
@@ -93,9 +93,9 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   if (noToken !== null) return noToken;
   const identities = await readIdentities(deps, ports, draft);
   if (isRefusal(identities)) return identities;
-  const bound = changes.map((change) => withIdentity(change, identities));
+  const identified = changes.map((change) => withIdentity(change, identities));
   const { restores = commandContext.restores, ...kept } = draft;
-  const whole = complete({ action, draft: kept, changes: bound, key: input.digestKey, identities });
+  const whole = assemblePlan({ action, draft: kept, changes: identified, key: input.digestKey, identities });
   const plan = await withRestoration(ports.clusters, whole, restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
   return withoutSecrets({ ...plan, ...typed, notes: [...plan.notes, ...ownerNotes] }, ports.clusters);
@@ -109,7 +109,7 @@ interface Parts {
   readonly identities: Identities;
 }
 
-function complete({ action, draft, changes, key, identities }: Parts): Plan {
+function assemblePlan({ action, draft, changes, key, identities }: Parts): Plan {
   const risks = sortRisks([...riskFactsOf(changes, draft.access), ...withoutSparedBudgets(draft.risks, changes)]);
   const meaning = {
     verb: action.name,
@@ -137,8 +137,8 @@ function takesDocument(action: AnyAction): boolean {
 const levels = { high: 0, medium: 1, low: 2 } as const;
 
 function sortRisks(risks: readonly RiskFact[]): readonly RiskFact[] {
-  const seen = new Map(risks.map((risk) => [`${risk.kind} ${risk.object} ${risk.says} ${risk.isKnown}`, risk]));
-  return [...seen.values()].sort((a, b) => levels[a.level] - levels[b.level]);
+  const scoped = new Map(risks.map((risk) => [`${risk.kind} ${risk.object} ${risk.says} ${risk.isKnown}`, risk]));
+  return [...scoped.values()].sort((a, b) => levels[a.level] - levels[b.level]);
 }
 
 /** Returns only the ports that the verb declares, so it can reach nothing else. */

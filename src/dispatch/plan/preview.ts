@@ -20,13 +20,13 @@ interface PreviewContext extends Pick<Deps, "config"> {
 }
 
 /** Objects whose dry runs are made together. */
-const atOnce = 8;
+const concurrency = 8;
 
 export async function previewAll(
   context: PreviewContext,
   changes: readonly Change[],
 ): Promise<readonly PlannedChange[] | Refusal> {
-  const planned = await mapConcurrently(changes, atOnce, async (change) =>
+  const planned = await mapConcurrently(changes, concurrency, async (change) =>
     change.kind === "object" ? preview(context, change) : change,
   );
   const refusal = planned.find(isRefusal);
@@ -52,11 +52,11 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   const second = concurrent === undefined && hasServerValues(change, after) ? await dryRun() : concurrent;
   if (isRefusal(second)) return second;
   if (second === null) return { ...change, after: null };
-  const again = second === undefined ? after : normalizeForChange(change, second);
-  const unstable = again === after ? [] : fieldDifferences(after, again).map((field) => field.path);
+  const secondAfter = second === undefined ? after : normalizeForChange(change, second);
+  const unstable = secondAfter === after ? [] : fieldDifferences(after, secondAfter).map((field) => field.path);
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
-  const steady = unstable.length === 0 ? after : withoutPaths(after, again, change.before);
+  const steady = unstable.length === 0 ? after : withoutPaths(after, secondAfter, change.before);
   return { ...change, after: steady, ...(await countKeptPods(clusters, change, first)) };
 }
 

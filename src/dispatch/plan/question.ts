@@ -57,34 +57,34 @@ export async function buildQuestion(
   const procedure = findRunbookChange(plan);
   const where = placeContext({ clusters, effects });
   const scope = aboutPlan(plan, where);
-  const named = context.runbook === undefined ? {} : { runbook: context.runbook };
+  const runbookArg = context.runbook === undefined ? {} : { runbook: context.runbook };
   const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
   const command = { verb: decided.invocation.verb, args: base(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
-  const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...named } });
-  const ofOthers = alsoAsked(invoked, plan, scope);
-  const marked = ofOthers.filter(({ sideEffect }) => sideEffect !== undefined);
+  const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...runbookArg } });
+  const otherSteps = alsoAsked(invoked, plan, scope);
+  const marked = otherSteps.filter(({ sideEffect }) => sideEffect !== undefined);
   const sideEffects = [...sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf }), ...marked];
-  const also = [
-    ...ofOthers.filter((step) => !marked.includes(step)).map((step) => withName({ ...step, typed })),
+  const extraSteps = [
+    ...otherSteps.filter((step) => !marked.includes(step)).map((step) => withName({ ...step, typed })),
     // A runbook's rules restrict its side effects, and relax none.
     ...sideEffects,
     ...(context.runbook === undefined ? [] : sideEffects.map(withName)),
   ];
-  const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
-  const ofUndo = plan.undoIfWorse?.questions ?? [];
+  const runbookSteps = procedure === undefined ? [] : stepQuestions(procedure);
+  const undoSteps = plan.undoIfWorse?.questions ?? [];
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
-  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((step) => ({
+  const planImplied = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((step) => ({
     ...step,
-    args: { ...step.args, ...named },
+    args: { ...step.args, ...runbookArg },
   }));
-  const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: ofPlan } as const;
-  const ofTyped = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...ofOthers])].flat().map(withName);
-  const steps = [...also, ...ofTyped, ...ofRunbook, ...ofUndo];
+  const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: planImplied } as const;
+  const typedSteps = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...otherSteps])].flat().map(withName);
+  const steps = [...extraSteps, ...typedSteps, ...runbookSteps, ...undoSteps];
   // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
-    ...ofPlan,
+    ...planImplied,
     ...withTypedPlaces([], command, typedPlaces(procedure?.steps ?? [])),
     ...typedWordQuestions(words, { ...command, ...scope }, base(invoked, context).args),
   ];

@@ -18,13 +18,13 @@ export function questionOfRead(
   declared: readonly (Target | SystemPlace)[] | null = null,
 ): Question {
   const targets = declared ?? Object.values(invoked.targets);
-  const named = targets.flatMap((target) =>
+  const targetPlaces = targets.flatMap((target) =>
     target.kind === "system" ? systemPlaces(clusters, target) : resolvePlaces(clusters, target),
   );
   const { cluster, namespace } = invoked.invocation.args;
   const places =
-    named.length > 0 || cluster === undefined
-      ? named
+    targetPlaces.length > 0 || cluster === undefined
+      ? targetPlaces
       : resolvePlaces(
           clusters,
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },

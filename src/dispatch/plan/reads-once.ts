@@ -15,7 +15,7 @@ export class ReadsOnce {
     const { clusters } = ports;
     const get = (name: string): Cluster | null => {
       const cluster = clusters.get(name);
-      return cluster && this.#remembering(name, cluster);
+      return cluster && this.#withCache(name, cluster);
     };
     return { ...ports, clusters: { ...clusters, get } };
   }
@@ -31,7 +31,7 @@ export class ReadsOnce {
     return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
   }
 
-  #remembering(name: string, cluster: Cluster): Cluster {
+  #withCache(name: string, cluster: Cluster): Cluster {
     return {
       ...cluster,
       read: (object) => this.read(cluster, object, name),

@@ -58,12 +58,12 @@ const storedRestoration = (restores: Restores | undefined): Pick<Plan, "restored
 function resultingTemplate({ changes }: Plan, restores: Restores): JsonObject | null {
   const isWorkload = ({ object }: PreviewedChange): boolean => fullName(object) === fullName(restores.object);
   const commit = findCommit(changes);
-  const own = commit?.objects.find(isWorkload) ?? objectChanges(changes).find(isWorkload);
-  if (own === undefined) return null;
+  const change = commit?.objects.find(isWorkload) ?? objectChanges(changes).find(isWorkload);
+  if (change === undefined) return null;
   const waiting = commit?.waiting.objects.find(isWorkload);
-  if (waiting === undefined) return podTemplate(own.after);
+  if (waiting === undefined) return podTemplate(change.after);
   // The commit is made on top of those that wait.
-  return podTemplate(mergeValue(waiting.after, own.before, own.after));
+  return podTemplate(mergeValue(waiting.after, change.before, change.after));
 }
 
 /** Argo CD leaves the fields that only others have written. */

@@ -9,12 +9,12 @@ export function risksAsked(risks: readonly RiskFact[]): RisksAsked {
   const known = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
   const all = [...new Set(risks.map((risk) => risk.kind))];
   const catalogued = all.filter((kind) => !known.has(kind));
-  const brought = all.filter((kind) =>
+  const newKinds = all.filter((kind) =>
     risks.some((risk) => risk.kind === kind && (risk.isKnown !== true || risk.countsAsNew)),
   );
   return {
     risks: all,
-    ...(brought.length === all.length ? {} : { newRisks: brought }),
+    ...(newKinds.length === all.length ? {} : { newRisks: newKinds }),
     ...(catalogued.length === 0 ? {} : { cataloguedRisks: catalogued }),
   };
 }

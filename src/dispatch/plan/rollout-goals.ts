@@ -44,12 +44,12 @@ export async function withChangedRollouts(
   return result;
 }
 
-const changes = ({ before, after }: PreviewedChange, field: string): boolean =>
+const changesField = ({ before, after }: PreviewedChange, field: string): boolean =>
   fieldDifferences(before ?? {}, after).some(({ path }) => path.startsWith(`spec.${field}`));
 
 const isRelease = (change: PreviewedChange): boolean =>
   change.before === null ||
-  ["template", "workloadRef.name", "workloadRef.kind"].some((field) => changes(change, field));
+  ["template", "workloadRef.name", "workloadRef.kind"].some((field) => changesField(change, field));
 
 async function rolloutGoals(
   clusters: Clusters,
@@ -59,7 +59,7 @@ async function rolloutGoals(
   if (!isRelease(change)) {
     // A manifest without replicas leaves them to an autoscaler.
     const replicas = at(planned.object, "spec", "replicas");
-    return typeof replicas === "number" && changes(change, "replicas")
+    return typeof replicas === "number" && changesField(change, "replicas")
       ? [rolloutGoal(planned, { after: "scale", hash: "", replicas })]
       : [];
   }
@@ -92,7 +92,7 @@ async function risksOfRestart(
   change: PreviewedChange,
   planned: Live,
 ): Promise<readonly RiskFact[]> {
-  if (change.before === null || !changes(change, "restartAt")) return [];
+  if (change.before === null || !changesField(change, "restartAt")) return [];
   const workload = await readReferred(clusters, planned);
   const template = podTemplateOf({ ...planned, workload: isRefusal(workload) ? null : workload });
   const metadata = { ...mapAt(template, "metadata"), name: textAt(planned.object, "spec", "restartAt") };

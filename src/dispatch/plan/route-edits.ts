@@ -29,7 +29,7 @@ export async function routeEdits(
     invocation,
     edits,
     direct,
-    decideFrom: async (declared) => fromOwner(clusters, await decide({ ...commandContext, declared })),
+    decideFrom: async (declared) => draftForOwner(clusters, await decide({ ...commandContext, declared })),
     clusters,
     commandContext,
     digestKey,
@@ -46,7 +46,7 @@ export async function routeEdits(
 }
 
 /** The cluster can't dry-run from values that it does not have, so this asks only for the right to make the call. */
-async function fromOwner(clusters: Clusters, decided: Draft | Refusal): Promise<DryRunDraft | Refusal> {
+async function draftForOwner(clusters: Clusters, decided: Draft | Refusal): Promise<DryRunDraft | Refusal> {
   if (isRefusal(decided)) return decided;
   const [{ edits }, [change]] = [decided, objectChanges(decided.changes)];
   if (edits === undefined || change === undefined) throw new Error("a verb returned no edits for its owner's values");

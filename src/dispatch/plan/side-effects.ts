@@ -47,17 +47,17 @@ function committedObjectQuestions(context: Context, change: PreviewedChange): re
   const changesPods = fieldDifferences(change.before, change.after).some(({ path }) => /\btemplate\./.test(path));
   // The revision is the typed workload's, so the other one may get an image that it never ran.
   if (asked.verb === "rollback")
-    return isOther && (changesPods || direct.length > 0) ? [asTarget(context, change, typed)] : [];
+    return isOther && (changesPods || direct.length > 0) ? [targetStep(context, change, typed)] : [];
   // A promotion names no images: all that the typed workload gets are the promoted ones.
   if (asked.verb === promotionVerb && !isOther) return [];
-  const promoted = asked.verb === promotionVerb && direct.length > 0 ? [asTarget(context, change, typed)] : [];
+  const promoted = asked.verb === promotionVerb && direct.length > 0 ? [targetStep(context, change, typed)] : [];
   const others = direct.filter((call) => !isAskedFor(call, asked));
-  return [...promoted, ...others.map((call) => asTyped(context, change, { ...typed, ...call }))];
+  return [...promoted, ...others.map((call) => typedStep(context, change, { ...typed, ...call }))];
 }
 
 /** Asks about the typed command with another object as its target. The implied commands add the health of its images. */
-function asTarget(context: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
-  const step = asTyped(context, change, { ...typed, args: { ...typed.args, target: exactName(change.object) } });
+function targetStep(context: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
+  const step = typedStep(context, change, { ...typed, args: { ...typed.args, target: exactName(change.object) } });
   return { ...step, implied: releaseCommands(change).map((call) => ({ ...call, places: step.places })) };
 }
 
@@ -77,7 +77,7 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
     const images = args.images?.split(" ").filter((pair) => !containers.has(pair.split("=")[0] ?? ""));
     if (images?.length === 0 || (verb === "scale" && overwritten.includes("spec.replicas"))) return [];
     const left = images === undefined ? args : { ...args, images: images.join(" ") };
-    const step = asTyped(context, change, { verb, args: left, cause: waitingCause });
+    const step = typedStep(context, change, { verb, args: left, cause: waitingCause });
     const isBySync = verb === "apply" && fields.length > 0 && fields.every(isReleaseField);
     return [isBySync ? { ...step, typed: "sync" } : step];
   });
@@ -108,8 +108,8 @@ function upgradeQuestions(context: Context): readonly StepQuestion[] {
     const cause = `The upgrade also changes ${change.object.name}`;
     const others = commandsFor(change, "scale", []).filter((call) => call.verb !== "apply" && !isAskedFor(call, asked));
     const isPromoted = typedAs.verb === promotionVerb && others.some(({ verb }) => verb === "set image");
-    const steps = others.map((call) => asTyped(context, change, { ...call, cause }));
-    return isPromoted ? [asTarget(context, change, { ...typedAs, cause }), ...steps] : steps;
+    const steps = others.map((call) => typedStep(context, change, { ...call, cause }));
+    return isPromoted ? [targetStep(context, change, { ...typedAs, cause }), ...steps] : steps;
   });
 }
 
@@ -121,9 +121,9 @@ export function asTypedUpgrade(plan: Pick<Plan, "typedAs">, asked: readonly Step
 const scalingRisks: readonly RiskKind[] = ["scale-to-zero", "scale-down", "data-loss"];
 
 /** Builds a step with its own places and risks, so that nothing else in the plan can relax it. */
-function asTyped({ plan, environmentOf }: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
+function typedStep({ plan, environmentOf }: Context, change: PreviewedChange, typed: CausedCommand): StepQuestion {
   const { verb, args, cause } = typed;
-  const isOfVerb = ({ kind }: RiskFact): boolean =>
+  const concernsVerb = ({ kind }: RiskFact): boolean =>
     verb === "scale" ? scalingRisks.includes(kind) : verb !== "set image" || !scalingRisks.includes(kind);
   return {
     step: verb,
@@ -132,7 +132,7 @@ function asTyped({ plan, environmentOf }: Context, change: PreviewedChange, type
     verbKind: "change",
     args,
     places: placesOfChange(change, environmentOf(change.object.cluster)),
-    ...risksAsked(plan.risks.filter((risk) => risk.object === fullName(change.object) && isOfVerb(risk))),
+    ...risksAsked(plan.risks.filter((risk) => risk.object === fullName(change.object) && concernsVerb(risk))),
     sideEffect: cause,
   };
 }

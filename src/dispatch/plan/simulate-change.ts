@@ -12,19 +12,19 @@ export function simulateChange(
 ): Pick<Question, "places" | "implied"> {
   const operation = action.intent === "delete" ? "delete" : "update";
   const places = given.map(
-    (place): Place => madeFrom(action, place) ?? (place.name === "" ? place : { operation, ...place }),
+    (place): Place => createdPlace(action, place) ?? (place.name === "" ? place : { operation, ...place }),
   );
   const typedPlaces = given
-    .filter((place) => madeFrom(action, place) !== null)
+    .filter((place) => createdPlace(action, place) !== null)
     .map(({ operation: _, replicas: __, ...place }) => place);
-  const all = [...places, ...evictedFrom(action, places)].flatMap((place) => impliedAt(action, place, args));
+  const all = [...places, ...evictedPlaces(action, places)].flatMap((place) => impliedAt(action, place, args));
   const others = all.filter(({ verb }) => verb !== action.name);
   const implied = withTypedPlaces(others, { verb: action.name, args }, typedPlaces);
   return { places, ...(implied.length === 0 ? {} : { implied }) };
 }
 
 /** If a verb creates another kind in its target's API group, it creates it from the target, like a Job from a CronJob. */
-function madeFrom({ access = [] }: Definition, place: Place): Place | null {
+function createdPlace({ access = [] }: Definition, place: Place): Place | null {
   const kinds = access.flatMap((rule) =>
     "resource" in rule && rule.subresource === undefined && rule.group !== "" && rule.verbs.includes("create")
       ? [singularOf(`${rule.resource}.${rule.group}`)]
@@ -38,7 +38,7 @@ function madeFrom({ access = [] }: Definition, place: Place): Place | null {
 const kindGroup = (kind: string): string => kind.split(".").slice(1).join(".");
 
 /** Unless the question names the pods, any pod of the cluster may be evicted. */
-function evictedFrom({ access = [] }: Definition, places: readonly Place[]): readonly Place[] {
+function evictedPlaces({ access = [] }: Definition, places: readonly Place[]): readonly Place[] {
   const evicts = access.some((rule) => "resource" in rule && rule.subresource === "eviction");
   if (!evicts || places.some(({ kind }) => kind === "pod")) return [];
   return places.map(({ cluster, environment }) => ({

@@ -18,12 +18,12 @@ export function simulateGrant(
   { verb, args, places }: Pick<QuestionInput, "verb" | "args" | "places">,
 ): Pick<Plan, "changes" | "access" | "risks"> {
   const role = roles.find(({ name }) => name === args.role) ?? anyRole;
-  const asked = credentialFor(role, args.as?.toLowerCase());
-  const credential = isRefusal(asked) ? "binding" : asked;
-  const isLonger = verb === "extend";
+  const requested = credentialFor(role, args.as?.toLowerCase());
+  const credential = isRefusal(requested) ? "binding" : requested;
+  const isExtension = verb === "extend";
   const access: PlannedAccess = {
-    kind: isLonger ? "extension" : "grant",
-    grant: unnamed,
+    kind: isExtension ? "extension" : "grant",
+    grant: placeholderId,
     role: role.name,
     beneficiary: somebody,
     credential,
@@ -38,12 +38,12 @@ export function simulateGrant(
       ? [
           membershipChange(
             { target: role.bound.target, role: role.bound.name, member },
-            { before: isLonger, after: true },
+            { before: isExtension, after: true },
           ),
         ]
       : places.flatMap((scope) =>
           grantChanges({
-            id: unnamed,
+            id: placeholderId,
             cluster: asClusterName(scope.cluster),
             kinds,
             role,
@@ -56,14 +56,14 @@ export function simulateGrant(
             reason: null,
           }).map((change): PreviewedChange => {
             const after = isJsonObject(change.call.body) ? change.call.body : {};
-            return isLonger ? { ...change, operation: "update", before: after, after } : { ...change, after };
+            return isExtension ? { ...change, operation: "update", before: after, after } : { ...change, after };
           }),
         );
   return { changes, access, risks: riskFactsOf(changes, access) };
 }
 
 /** A grant gets its id only when it is requested. */
-const unnamed = "r-…" as RequestId;
+const placeholderId = "r-…" as RequestId;
 const somebody = { human: asHumanId(""), userId: "", name: "somebody" };
 const member = { id: "", name: "somebody" };
 

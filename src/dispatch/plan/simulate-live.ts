@@ -40,7 +40,7 @@ async function placesOfKind(
   clusters: Clusters,
   action: AnyAction | undefined,
   { target, kind: word }: { readonly target: Target; readonly kind: string },
-): Promise<PlacesFor | Refusal> {
+): Promise<PlaceLookup | Refusal> {
   if (target.kind === "object")
     return withFixes(
       [{ kind: null }],
@@ -75,7 +75,7 @@ async function placesOfKind(
 export interface SimulationTarget {
   readonly person: Person;
   /** The places that a verb would change or read. */
-  readonly places: PlacesFor;
+  readonly places: PlaceLookup;
 }
 
 export async function simulateAtPlaces(
@@ -113,10 +113,10 @@ async function findBeneficiary(
   return isRefusal(person) ? person : toPolicyRequester(person);
 }
 
-type PlacesFor = (operation: "update" | "delete") => readonly Place[];
+type PlaceLookup = (operation: "update" | "delete") => readonly Place[];
 
 /** Reads the object once, with the requester's own rights. Anything that they may not see counts as unknown. */
-export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
+export async function placesSeen(clusters: Clusters, target: Target): Promise<PlaceLookup> {
   const places = resolvePlaces(clusters, target);
   const live = target.kind === "object" ? await readLive(clusters, target.object) : null;
   if (live === null || isRefusal(live)) return () => places;

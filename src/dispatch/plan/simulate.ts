@@ -50,24 +50,24 @@ function simulateVerb(
   const { verb, places } = input;
   if (verb === "grant" || verb === "extend") {
     const plan = simulateGrant(access, input);
-    const about = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
+    const scope = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
     const args = { ...scopeArg(places), ...input.args };
     return toQuestion({
       ...input,
       verb: "grant",
       typed: "grant",
       args,
-      places: about.places,
-      risks: [...input.risks, ...about.risks],
+      places: scope.places,
+      risks: [...input.risks, ...scope.risks],
     });
   }
   if (verb === "reschedule")
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
-  const about = { ...placesFor(action, input), risks: input.risks };
-  const { implied: _, ...shared } = about;
-  const also = alsoAsked({ action, invocation: input }, { changes: [] }, shared);
-  const steps = also.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
-  return toQuestion({ ...input, ...about, ...(steps.length === 0 ? {} : { steps }) });
+  const scope = { ...placesFor(action, input), risks: input.risks };
+  const { implied: _, ...shared } = scope;
+  const others = alsoAsked({ action, invocation: input }, { changes: [] }, shared);
+  const steps = others.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
+  return toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) });
 }
 
 /** A window is a freeze of everything else. */
@@ -79,8 +79,8 @@ function placesFor(action: SimulatedVerb, input: QuestionInput): Pick<Question, 
   const { places } = input;
   const system = action.system ?? systemNamed(action, input);
   if (system !== undefined) {
-    const about = places.length === 0 ? [{ cluster: "", environment: "" }] : places;
-    return { places: about.map((place) => inSystem(system, place)) };
+    const scope = places.length === 0 ? [{ cluster: "", environment: "" }] : places;
+    return { places: scope.map((place) => inSystem(system, place)) };
   }
   // An access review reads a cluster, but its start changes only the bot.
   if (!hasPlace(action) || action.name === "access review start") return { places: [] };

@@ -9,39 +9,39 @@ import type { ApprovedStep, RunbookChange } from "../../core/records/planned-run
 
 export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[] {
   const { runbook, repeat, steps } = procedure;
-  const named = runbook === null ? {} : { runbook: runbook.name };
+  const runbookArg = runbook === null ? {} : { runbook: runbook.name };
   const first = repeat?.times[0];
-  const back = repeat === null || first === undefined ? null : undoTime(repeat.timing, first);
-  const temporary = (at: number | undefined) => (at === undefined ? {} : { at });
+  const undoAt = repeat === null || first === undefined ? null : undoTime(repeat.timing, first);
+  const atField = (at: number | undefined) => (at === undefined ? {} : { at });
   const all = steps.flatMap(({ asks, alsoAsks = [], role }): readonly StepQuestion[] => {
     if (asks === null) return [];
     return [asks, ...alsoAsks].map((question) => ({
       ...question,
-      args: question.verbKind === "change" ? { ...question.args, ...named } : question.args,
+      args: question.verbKind === "change" ? { ...question.args, ...runbookArg } : question.args,
       ...(question.implied && {
-        implied: question.implied.map((part) => ({ ...part, args: { ...part.args, ...named } })),
+        implied: question.implied.map((part) => ({ ...part, args: { ...part.args, ...runbookArg } })),
       }),
-      ...temporary(role === "finally" ? (back ?? first) : first),
+      ...atField(role === "finally" ? (undoAt ?? first) : first),
     }));
   });
   // Rules about starting a runbook also apply to a schedule that starts it.
   if (runbook !== null) {
     const risks = [...new Set(all.flatMap((question) => question.risks))];
     const newRisks = [...new Set(all.flatMap((question) => question.newRisks ?? question.risks))];
-    const about = { args: named, places: placesOfSteps(steps), risks, newRisks };
-    const start = { verb: "run runbook", args: named };
+    const scope = { args: runbookArg, places: placesOfSteps(steps), risks, newRisks };
+    const start = { verb: "run runbook", args: runbookArg };
     const isShorthand = repeat !== null && !/\brun\s+runbook\s/i.test(repeat.command);
     const implied = [
       ...withTypedPlaces([], start, typedPlaces(steps)),
-      ...typedWordQuestions(isShorthand ? ["run"] : [], { ...start, places: about.places }),
+      ...typedWordQuestions(isShorthand ? ["run"] : [], { ...start, places: scope.places }),
     ];
     all.push({
       step: "start",
       verb: start.verb,
       verbKind: "change",
-      ...about,
+      ...scope,
       ...(implied.length === 0 ? {} : { implied }),
-      ...temporary(first),
+      ...atField(first),
     });
   }
   return [...new Map(all.map((question) => [JSON.stringify({ ...question, step: "" }), question])).values()];

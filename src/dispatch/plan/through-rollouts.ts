@@ -50,7 +50,7 @@ async function throughNamespace(
   if (isRefusal(cluster)) return cluster;
   const live = await listReferringRollouts(cluster, first.object.namespace);
   if (!isRefusal(live)) {
-    const rollouts = afterPlan(live, all);
+    const rollouts = rolloutsAfterPlan(live, all);
     return deployments.reduce((result, change) => withRollouts(result, change, rollouts), draft);
   }
   if (live.code !== "cluster-forbids") return live;
@@ -64,7 +64,7 @@ async function throughNamespace(
 }
 
 /** The same plan may create, change or delete a Rollout. */
-function afterPlan(live: readonly Live[], all: readonly PreviewedChange[]): readonly Live[] {
+function rolloutsAfterPlan(live: readonly Live[], all: readonly PreviewedChange[]): readonly Live[] {
   const planned = all.filter(({ object }) => isRollout(object));
   return [
     ...live.filter(({ ref }) => !planned.some(({ object }) => fullName(object) === fullName(ref))),
@@ -76,13 +76,13 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
   const { object: ref, before, after } = change;
   const rollouts = candidates.filter((candidate) => refersTo(candidate, ref));
   if (rollouts.length === 0) return draft;
-  const named = rollouts.map((rollout) => `Rollout ${rollout.ref.name}`).join(" and ");
-  const runBy = `The pods of Deployment ${ref.name} are run by ${named} (workloadRef).`;
+  const names = rollouts.map((rollout) => `Rollout ${rollout.ref.name}`).join(" and ");
+  const runBy = `The pods of Deployment ${ref.name} are run by ${names} (workloadRef).`;
   if (after === null) return withHighlights(draft, [`${runBy} Without the Deployment, it has no pod template.`]);
-  const own = hasOwnPods(after) ? " The Deployment's own replicas run beside them." : "";
+  const extra = hasOwnPods(after) ? " The Deployment's own replicas run beside them." : "";
   const isRelease =
     before === null || fieldDifferences(before, after).some(({ path }) => path.startsWith("spec.template"));
-  if (!isRelease) return withHighlights(draft, [`${runBy} This change does not reach them.${own}`]);
+  if (!isRelease) return withHighlights(draft, [`${runBy} This change does not reach them.${extra}`]);
   // `undo` follows its Rollout itself.
   const unfollowed = rollouts.filter(
     (rollout) => !draft.goals.some((goal) => goal.kind === "status" && isAbout(goal, rollout.ref)),
@@ -92,7 +92,7 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
   );
   const ordinary = rolloutGoalsAndNotes(after, ref);
   return {
-    ...withHighlights(draft, [`${runBy} The change goes through its steps, and is done when fully promoted.${own}`]),
+    ...withHighlights(draft, [`${runBy} The change goes through its steps, and is done when fully promoted.${extra}`]),
     goals: [
       ...draft.goals.filter((goal) => !isAbout(goal, ref)),
       ...(hasOwnPods(after) ? ordinary.goals : []),

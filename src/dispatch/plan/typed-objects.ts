@@ -33,12 +33,12 @@ export async function readTypedObjects(
     .filter((object) => !changed.includes(fullName(object)));
   const typed = new Map(unchanged.map((object) => [fullName(object), object]));
   const found = await Promise.all([...typed.values()].map((object) => read(clusters, object)));
-  const typedObjects = [...found, ...(await deploymentsBehind(clusters, changes, changed))];
+  const typedObjects = [...found, ...(await referredDeployments(clusters, changes, changed))];
   return typedObjects.length === 0 ? {} : { typedObjects };
 }
 
 /** A rule about a Deployment's name or labels also applies to the Rollout that has taken over its pods. */
-async function deploymentsBehind(
+async function referredDeployments(
   clusters: Clusters,
   changes: Plan["changes"],
   changed: readonly string[],

@@ -28,7 +28,7 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
   const { config, effects, ports } = planning;
   const { enabled, windowMs } = config.afterChange;
   if (!enabled) return noExactUndo("The check after a change is switched off (afterChange.enabled).");
-  const change = editedIn(plan);
+  const change = findEditedChange(plan);
   const obstacle = findObstacle(plan);
   if (obstacle !== null || change === undefined || plan.undo.kind === "none") return noExactUndo(obstacle ?? "");
   const unfit = await checkRestorable(ports, change.object, goalsFor(plan));
@@ -66,14 +66,14 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
 }
 
 /** The change of the object that the verb edits. An owner may change others with it. */
-function editedIn({ changes, edits }: Plan): PreviewedChange | undefined {
+function findEditedChange({ changes, edits }: Plan): PreviewedChange | undefined {
   const all = allObjectChanges(changes);
   return objectChanges(changes)[0] ?? all.find(({ object }) => edits && fullName(object) === fullName(edits.object));
 }
 
 /** Returns the edited object's goals, without the owner's own goals and those for its other objects. */
 function goalsFor(plan: Plan): readonly Goal[] {
-  const change = editedIn(plan);
+  const change = findEditedChange(plan);
   if (change === undefined || plan.changes[0] === change) return plan.goals;
   return plan.goals
     .flatMap((goal) => ("afterwards" in goal ? goal.afterwards : [goal]))
@@ -95,7 +95,7 @@ function findObstacle(plan: Plan): string | null {
 }
 
 function asDirectUndo(change: PreviewedChange, plan: Plan): (Pick<PlannedUndo, "byOwner"> & { plan: Plan }) | Refusal {
-  const [back] = objectChanges(plan.changes);
-  const isInverse = back?.object.uid === change.object.uid && onlyReverts(back, change) && onlyReverts(change, back);
+  const [undo] = objectChanges(plan.changes);
+  const isInverse = undo?.object.uid === change.object.uid && onlyReverts(undo, change) && onlyReverts(change, undo);
   return isInverse ? { plan } : noExactUndo("The undo would not restore the same fields.");
 }

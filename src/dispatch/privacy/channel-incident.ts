@@ -53,8 +53,8 @@ export async function fallbackIncidents(
 export async function hasFallbackIncident(deps: Pick<Deps, "store" | "clock">, channelId: string): Promise<boolean> {
   const controller = new AbortController();
   try {
-    const late = deps.clock.wait(timeoutMs, controller.signal).then(() => []);
-    return (await Promise.race([fallbackIncidents(deps, channelId), late])).length > 0;
+    const timeout = deps.clock.wait(timeoutMs, controller.signal).then(() => []);
+    return (await Promise.race([fallbackIncidents(deps, channelId), timeout])).length > 0;
   } catch (error) {
     if (error instanceof StoreUnavailable) return false;
     throw error;

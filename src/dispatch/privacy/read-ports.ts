@@ -31,10 +31,10 @@ export function readPorts(
     if (isNamed) for (const [id, incident] of hidden) left.add(`${id} (${incident})`);
     return all.filter((item) => !hidden.has(idOf(item)));
   };
-  const one = async <T>(found: T | null, idOf: (one: T) => string): Promise<T | null> =>
+  const filterOne = async <T>(found: T | null, idOf: (item: T) => string): Promise<T | null> =>
     found === null ? null : ((await filterHidden([found], idOf))[0] ?? null);
   const wrap = <K extends keyof Ports>({ privatePorts }: Feature, name: K) =>
-    privatePorts?.[name]?.(ports[name], { one, some: filterHidden });
+    privatePorts?.[name]?.(ports[name], { one: filterOne, some: filterHidden });
   const featurePorts = features.flatMap((feature) =>
     (Object.keys(feature.privatePorts ?? {}) as (keyof Ports)[]).map((name) => [name, wrap(feature, name)]),
   );
@@ -43,8 +43,8 @@ export function readPorts(
     ...Object.fromEntries(featurePorts),
     requests: {
       ...requests,
-      get: async (id) => one(await requests.get(id), ownId),
-      pruned: async (id) => one(await requests.pruned(id), ownId),
+      get: async (id) => filterOne(await requests.get(id), ownId),
+      pruned: async (id) => filterOne(await requests.pruned(id), ownId),
       async list(filter) {
         const all = await requests.list(filter);
         if (all.every(({ incident }) => incident === undefined)) return all;

@@ -26,7 +26,7 @@ export class Visibility {
   async hidden(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const hidden = new Map<string, string>();
     for (const [id, incident] of await this.#deps.store.incidents.privateIncidentsFor([...new Set(ids)]))
-      if (!(await this.#knows("get", incident)) && !(await this.#isConcerned(id))) hidden.set(id, incident);
+      if (!(await this.#mayKnow("get", incident)) && !(await this.#isConcerned(id))) hidden.set(id, incident);
     return hidden;
   }
 
@@ -35,19 +35,19 @@ export class Visibility {
     const hidden = await this.hidden(records.map(requestOf));
     const shown: AuditRecord[] = [];
     for (const record of records)
-      if (!hidden.has(requestOf(record)) && (record.request !== null || (await this.#showsPlain(record))))
+      if (!hidden.has(requestOf(record)) && (record.request !== null || (await this.#mayShowRecord(record))))
         shown.push(record);
     return shown;
   }
 
-  async #showsPlain({ details, channel }: AuditRecord): Promise<boolean> {
+  async #mayShowRecord({ details, channel }: AuditRecord): Promise<boolean> {
     const incident = textAt(details, "incident");
     // A refused `incident --private` has no members.
-    if (incident === "" ? details.isPrivate === true : !(await this.#knows("get", incident))) return false;
-    return channel === null || this.#knows("inChannel", channel);
+    if (incident === "" ? details.isPrivate === true : !(await this.#mayKnow("get", incident))) return false;
+    return channel === null || this.#mayKnow("inChannel", channel);
   }
 
-  #knows(lookup: "get" | "inChannel", key: string): Promise<boolean> {
+  #mayKnow(lookup: "get" | "inChannel", key: string): Promise<boolean> {
     const knows =
       this.#cache.get(key) ??
       this.#deps.store.incidents[lookup](key).then(async (found) =>

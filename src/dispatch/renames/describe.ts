@@ -23,12 +23,12 @@ export interface Description extends ClusterChangeText {
 
 /** Returns null if the change affects nothing beyond its diff. */
 export function describeChange(change: ClusterChange, affected: AffectedRecords): Description | null {
-  const held = affected.freezes.filter(({ scope }) => selects(scope, change.from));
-  const { opening, follows = [], losses } = describeParts(change, { ...affected, freezes: held });
+  const active = affected.freezes.filter(({ scope }) => selects(scope, change.from));
+  const { opening, follows = [], losses } = describeParts(change, { ...affected, freezes: active });
   const lost = losses.flat();
   if (lost.length === 0 && change.kind !== "renamed" && change.kind !== "removed") return null;
   const ending =
-    change.kind === "removed" ? held.filter(isLocal) : held.filter((freeze) => !keeps(change, freeze, change.to));
+    change.kind === "removed" ? active.filter(isLocal) : active.filter((freeze) => !covers(change, freeze, change.to));
   return {
     message: [opening, ...follows, ...lost].join(" "),
     freezes: ending.map(({ name }) => name),
@@ -46,46 +46,46 @@ function describeParts(change: ClusterChange, affected: AffectedRecords): Parts 
   const { name, environment } = change.from;
   const recordsWith = (outcome: ClusterRecord["onRename"]) =>
     affected.records.filter((record) => record.onRename === outcome).map(({ what }) => what);
-  const named = affected.freezes.filter(({ scope }) => scope.clusters.includes(name)).map(freezeText);
-  const following = [...named, ...recordsWith("clean-up"), ...recordsWith("follows")];
-  const askAgain = list("Approved for the old name, and so ending", recordsWith("ends"));
-  const byHand = list("The bot can't clean up there", recordsWith("clean-up"));
-  const lostAs = (to: KnownCluster, lead: string) => list(lead, endedFreezes(change, affected, to));
+  const namedFreezes = affected.freezes.filter(({ scope }) => scope.clusters.includes(name)).map(freezeText);
+  const following = [...namedFreezes, ...recordsWith("clean-up"), ...recordsWith("follows")];
+  const askAgain = formatList("Approved for the old name, and so ending", recordsWith("ends"));
+  const byHand = formatList("The bot can't clean up there", recordsWith("clean-up"));
+  const lostFreezes = (to: KnownCluster, lead: string) => formatList(lead, endedFreezes(change, affected, to));
   switch (change.kind) {
     case "renamed":
       return {
         opening: `Cluster ${name} is now called ${change.to.name}.`,
-        follows: list("It keeps", following),
-        losses: [lostAs(change.to, "No longer in force for it"), askAgain],
+        follows: formatList("It keeps", following),
+        losses: [lostFreezes(change.to, "No longer in force for it"), askAgain],
       };
     case "environment":
       return {
         opening: `Cluster ${name} moves from the environment ${environment} to ${change.to.environment}.`,
-        losses: [lostAs(change.to, "No longer in force for it")],
+        losses: [lostFreezes(change.to, "No longer in force for it")],
       };
     case "second-name":
       return {
         opening: `Cluster ${name} is also called ${change.to.name}.`,
-        losses: [lostAs(change.to, `Not in force for ${change.to.name}`)],
+        losses: [lostFreezes(change.to, `Not in force for ${change.to.name}`)],
       };
     case "replaced":
       return {
         opening: `The name ${name} leaves the cluster with the uid ${change.from.uid}.`,
-        losses: [byHand, list("Staying with the name", [...named, ...recordsWith("follows")]), askAgain],
+        losses: [byHand, formatList("Staying with the name", [...namedFreezes, ...recordsWith("follows")]), askAgain],
       };
     case "removed": {
       const { candidates } = change;
       const opening = `Cluster ${name} is no longer configured.`;
       const ending = [...affected.freezes.filter(isLocal).map(freezeText), ...recordsWith("follows")];
-      if (candidates.length === 0) return { opening, losses: [list("Ending for it", ending), byHand, askAgain] };
+      if (candidates.length === 0) return { opening, losses: [formatList("Ending for it", ending), byHand, askAgain] };
       const names = candidates.map((candidate) => candidate.name).join(" or ");
       const otherwise = `Otherwise they end${byHand.length === 0 ? "" : ", and the bot can't clean up there"}.`;
       return {
         opening,
-        follows: list(`If it answers as ${names}, it keeps`, following),
+        follows: formatList(`If it answers as ${names}, it keeps`, following),
         losses: [
           following.length === 0 ? [] : [otherwise],
-          ...candidates.map((to) => lostAs(to, `No longer in force for it as ${to.name}`)),
+          ...candidates.map((to) => lostFreezes(to, `No longer in force for it as ${to.name}`)),
           askAgain,
         ],
       };
@@ -99,7 +99,7 @@ const isLocal = ({ scope }: StoredFreeze): boolean => scope.clusters.length + sc
 const freezeText = ({ name, window }: StoredFreeze): string => `${window ? "upgrade window" : "freeze"} ${name}`;
 
 /** Whether the freeze still holds for the cluster once it is `to`. */
-function keeps({ kind, from }: ClusterChange, freeze: StoredFreeze, to: KnownCluster): boolean {
+function covers({ kind, from }: ClusterChange, freeze: StoredFreeze, to: KnownCluster): boolean {
   if (kind === "replaced") return !isLocal(freeze);
   const moves = kind !== "second-name" && freeze.scope.clusters.includes(from.name);
   return selects(freeze.scope, moves ? { ...to, name: from.name } : to);
@@ -116,7 +116,7 @@ function endedFreezes(
       .filter((entry) => selects(toSelector(entry), change.from) && !selects(toSelector(entry), to))
       .map((entry) => `${what} ${textAt(entry, "name")}`);
   return [
-    ...freezes.filter((freeze) => !keeps(change, freeze, to)).map(freezeText),
+    ...freezes.filter((freeze) => !covers(change, freeze, to)).map(freezeText),
     ...endedInPolicy("freezes", "the policy's freeze"),
     ...endedInPolicy("rules", "rule"),
   ];
@@ -130,7 +130,7 @@ function toSelector(entry: Json): ClusterSelector {
 /** Freezes come first in each list, and are always named. */
 const maxShown = 10;
 
-function list(lead: string, items: readonly string[]): readonly string[] {
+function formatList(lead: string, items: readonly string[]): readonly string[] {
   const count = Math.max(maxShown, items.findLastIndex((item) => /freeze |window /.test(item)) + 1);
   const more = items.length > count ? ` and ${items.length - count} more` : "";
   return items.length === 0 ? [] : [`${lead}: ${items.slice(0, count).join(", ")}${more}.`];

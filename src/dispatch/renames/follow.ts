@@ -39,7 +39,7 @@ export async function followRenames(deps: Deps): Promise<void> {
   const state = await readState(deps.store);
   const changes = compareClusters(state.before, state.accepted);
   const described = await describeAll(deps, changes, state);
-  const next = nextKnown(state, described, deps.clock.now());
+  const next = nextKnownClusters(state, described, deps.clock.now());
   if (state.accepted.length === 0 || canonicalJson(next) === canonicalJson(state.known)) return;
   const names = new Map(
     changes.flatMap((change) => (change.kind === "renamed" ? [[change.from.name, change.to.name]] : [])),
@@ -89,7 +89,7 @@ async function describeAll(
 }
 
 /** A removed cluster stays in the list until it answers under some name. */
-function nextKnown(
+function nextKnownClusters(
   { before, accepted }: State,
   described: readonly DescribedChange[],
   at: number,

@@ -67,7 +67,7 @@ export function alarmMessage(request: Request, review: Review, notNotified: read
   return message(`Break-glass by ${review.by.name}: ${request.plan.title}`, parts);
 }
 
-/** The admin has to fix the policy. Meanwhile a reader may know whom to notify. */
+/** Warns of recipients that were not found. The admin must fix the policy, and meanwhile a reader may notify them. */
 function notNotifiedParts(notNotified: readonly string[]): readonly Part[] {
   if (notNotified.length === 0) return [];
   return [{ kind: "text", icon: "warn", text: [formatNotNotified(notNotified)] }];

@@ -51,7 +51,7 @@ export function isWholeOnCard(plan: Plan): boolean {
     isSmallPlan(plan) &&
     objectChanges(plan.changes).every((change) => {
       const { before, after } = changeSides(change);
-      return !fieldDifferences(before, after).some(({ path }) => bookkeeping.test(path));
+      return !fieldDifferences(before, after).some(({ path }) => kubectlAnnotation.test(path));
     })
   );
 }
@@ -120,16 +120,16 @@ function listDifferences(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
   const { before, after } = changeSides(change);
   // Facts about the object come after what the change does.
-  const fields = fieldDifferences(before, after).filter(({ path }) => !bookkeeping.test(path));
+  const fields = fieldDifferences(before, after).filter(({ path }) => !kubectlAnnotation.test(path));
   return fields
-    .toSorted((a, b) => Number(isNote(a)) - Number(isNote(b)))
+    .toSorted((a, b) => Number(isMetadata(a)) - Number(isMetadata(b)))
     .map((field) => differenceLine(field, change.object.name));
 }
 
 /** These kubectl annotations are left out, because the title already says that it is a restart or a rollback. */
-const bookkeeping = /annotations\["(?:kubernetes\.io\/change-cause|kubectl\.kubernetes\.io\/restartedAt)"\]$/;
+const kubectlAnnotation = /annotations\["(?:kubernetes\.io\/change-cause|kubectl\.kubernetes\.io\/restartedAt)"\]$/;
 
-const isNote = ({ path }: FieldDifference): boolean => path.startsWith("metadata.");
+const isMetadata = ({ path }: FieldDifference): boolean => path.startsWith("metadata.");
 
 function differenceLine({ path, before, after }: FieldDifference, object: string): string {
   const operation = path === "operation" ? operationLine({ before, after }) : null;

@@ -196,7 +196,7 @@ function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonl
 
 function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   if (approvalStatus !== null && approvalStatus.missing !== "")
-    return [`Waiting for ${withoutCalled(approvalStatus.missing, request)}.`, ...plannedStartText(request)];
+    return [`Waiting for ${withoutNotified(approvalStatus.missing, request)}.`, ...plannedStartText(request)];
   const access = accessText(request);
   if (access !== null) return [bold("Done and verified."), " ", ...access];
   const denial = denialText(request);
@@ -212,7 +212,7 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
 }
 
 /** Leaves out the approvers' names if the line about who was called already lists the same people. */
-function withoutCalled(missing: string, request: Request): string {
+function withoutNotified(missing: string, request: Request): string {
   const [, needed, names = ""] = /^(.+) \(([^()]+)\)$/.exec(missing) ?? [];
   const called = calledText(request).length === 0 ? [] : (request.called?.people ?? []).map(({ name }) => name);
   const isSame =

@@ -16,7 +16,7 @@ export function commitStepParts(request: Request): readonly Part[] {
     if (isBegun && request.state === "failed") return "failed";
     return landed === undefined ? "skipped" : "pending";
   };
-  const following = (label: string, status: Step["status"]): Step =>
+  const toStep = (label: string, status: Step["status"]): Step =>
     status === "pending" && isOver(request) ? { label, status, detail: ["no longer watched"] } : { label, status };
   const steps: Step[] = [{ label: "Committed", status: "done", detail: linkTo(commit) }];
   if (pullRequest !== undefined) {
@@ -33,8 +33,8 @@ export function commitStepParts(request: Request): readonly Part[] {
   const isDone = request.state === "done";
   const synced = isSuspended === true ? "Already in the cluster" : "Synced";
   steps.push(
-    following(isSynced ? synced : "Sync", statusOf(isSynced === true, landed !== undefined)),
-    following(isDone ? "Rolled out and healthy" : "Rollout", statusOf(isDone, isSynced === true)),
+    toStep(isSynced ? synced : "Sync", statusOf(isSynced === true, landed !== undefined)),
+    toStep(isDone ? "Rolled out and healthy" : "Rollout", statusOf(isDone, isSynced === true)),
   );
   return [...leftCommitParts(request), { kind: "steps", title: "From Git to the pods", steps }];
 }

@@ -88,13 +88,13 @@ function findingText(finding: ShownContext["finding"]): Text {
 export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"): readonly Piece[] {
   if (lookups === undefined) return [];
   const { at, lines, isPartial } = lookups;
-  const left =
+  const partialNote =
     place === "card"
       ? "Not everybody here may read its health and recent changes. The form shows what you may."
       : "You may not read all of its health and recent changes.";
   const small: readonly Text[] = [
     ...lines.filter(({ isWarning }) => !isWarning).map(({ text }) => text),
-    ...(isPartial ? [[left]] : []),
+    ...(isPartial ? [[partialNote]] : []),
     ...(place === "card" && lines.length > 0 ? [["As of ", time(at)]] : []),
   ];
   return [

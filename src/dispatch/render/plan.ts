@@ -23,7 +23,7 @@ export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts
   const { missing, frozen, halted, command } = facts;
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
-    { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [wouldNeed(decision, missing)] },
+    { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [formatDecision(decision, missing)] },
     ...frozenParts(frozen),
     ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
@@ -45,7 +45,7 @@ function frozenParts(frozen: Freeze | null): readonly Part[] {
   return [{ kind: "text", icon: "stop", text: [`Freeze ${frozen.name} stops it now: ${frozen.reason}`] }];
 }
 
-function wouldNeed(decision: Decision, missing: string): string {
+function formatDecision(decision: Decision, missing: string): string {
   switch (decision.kind) {
     case "allow":
       return `It would run at once (${formatRuleNames(decision.rules)}).`;

@@ -11,8 +11,8 @@ export function askedBeforeMessage(
   first: Request,
   { missing, link }: { readonly missing: string; readonly link: string | null },
 ): Message {
-  const waits = first.state === "planned" || first.state === "pending";
-  const statusText = waits ? `waits for ${missing || "approvals"}` : formatState(first);
+  const isWaiting = first.state === "planned" || first.state === "pending";
+  const statusText = isWaiting ? `waits for ${missing || "approvals"}` : formatState(first);
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   return message(`You already requested this: ${first.id} ${statusText}`, [
     {
@@ -26,7 +26,7 @@ export function askedBeforeMessage(
         ` ${first.plan.title}. It ${statusText}. `,
         ...card,
         { kind: "channel", channelId: first.card.channelId },
-        ...(waits
+        ...(isWaiting
           ? [". To start over, cancel it first: ", code(`/ops cancel ${first.id}`)]
           : [". Try again when it is done."]),
       ],
@@ -39,12 +39,12 @@ export function duplicateMessage(
   first: Request,
   { missing, link }: { readonly missing: string; readonly link: string | null },
 ): Message {
-  const waits = first.state === "planned" || first.state === "pending";
-  const statusText = waits ? `waits for ${missing || "approvals"}` : formatState(first);
+  const isWaiting = first.state === "planned" || first.state === "pending";
+  const statusText = isWaiting ? `waits for ${missing || "approvals"}` : formatState(first);
   const opening = `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
-  const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
+  const noVote = isWaiting ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
   return message(`${opening}${first.id} ${statusText}`, [
     { kind: "text", icon: "info", text: [opening, code(first.id), `. It ${statusText}. `, ...card, channel, noVote] },
   ]);

@@ -59,7 +59,7 @@ async function readSituation(deps: Deps, request: Request, incident: Incident | 
   return { incident, candidates: isAnybody ? await withCandidates(deps.people, members, incident.people) : members };
 }
 
-async function choose(
+async function whomToCall(
   deps: Deps,
   request: Request,
   { incident, candidates, notified, isReminder }: Situation & { notified: readonly string[]; isReminder: boolean },
@@ -77,18 +77,18 @@ async function choose(
 const userIdsOf = (people: readonly PersonRef[]): readonly string[] => people.map(({ userId }) => userId);
 
 /**
- * A new request is stored with its call, so the first answer can name the people, and the transaction that records the
- * posted card sends it. While the directory is down, the first escalation level makes the call instead.
+ * Adds the first approvers to notify, so that the first reply can name them. They are notified when the posted card is
+ * recorded. While the directory is down, the first escalation level notifies them instead.
  */
 export async function withFirstCall(deps: Deps, request: Request): Promise<Request> {
   const { requirement } = request;
   if (requirement === null) return request;
   const now = deps.clock.now();
-  const nobody = (skipReason: NonNullable<NotifiedApprovers["skipReason"]>): Request => ({
+  const withoutCall = (skipReason: NonNullable<NotifiedApprovers["skipReason"]>): Request => ({
     ...request,
     called: { people: [], skipReason },
   });
-  if (!isOpenAt(requirement.hours ?? [], now)) return nobody(requirement.ping === "none" ? "rule" : "hours");
+  if (!isOpenAt(requirement.hours ?? [], now)) return withoutCall(requirement.ping === "none" ? "rule" : "hours");
   const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return request;
   const { incident, candidates } = situation;
@@ -97,14 +97,14 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
     // Each of them gets the card itself.
     const { eligible, lapsed } = waitingFor(request, candidates);
     const people = [...eligible, ...lapsed];
-    return people.length === 0 ? nobody("unknown") : { ...request, called: { people, ...urgency } };
+    return people.length === 0 ? withoutCall("unknown") : { ...request, called: { people, ...urgency } };
   }
-  if (requirement.ping === "none") return nobody("rule");
+  if (requirement.ping === "none") return withoutCall("rule");
   const mentioned = (await toAsk(deps, request, { ring: 1, candidates })).people;
-  const chosen = await choose(deps, request, { ...situation, notified: userIdsOf(mentioned), isReminder: false });
+  const chosen = await whomToCall(deps, request, { ...situation, notified: userIdsOf(mentioned), isReminder: false });
   const others = chosen.filter(({ userId }) => !userIdsOf(mentioned).includes(userId));
   const people = [...mentioned, ...others];
-  if (people.length === 0) return nobody("unknown");
+  if (people.length === 0) return withoutCall("unknown");
   const alerted = isUrgent(incident) ? { alerted: { at: now, userIds: userIdsOf(chosen) } } : {};
   return {
     ...request,
@@ -124,7 +124,7 @@ export async function callMissing(
 ): Promise<number | "soon" | null> {
   if (request.state === "planned") return "soon";
   if (request.state !== "pending" || request.requirement === null || request.requirement.ping === "none") return null;
-  // The first call has just looked for other incidents, and a raise since then has its own job.
+  // The first notification has just looked for other incidents, and a severity raised since then has its own job.
   const incident = await (after === "posting" && request.called?.skipReason === undefined ? ownIncident : findIncident)(
     deps,
     request,
@@ -138,7 +138,7 @@ export async function callMissing(
   const situation = await readSituation(deps, request, incident);
   if (isRefusal(situation)) return "soon";
   const notified = request.asked?.userIds ?? [];
-  const people = await choose(deps, request, { ...situation, notified, isReminder: false });
+  const people = await whomToCall(deps, request, { ...situation, notified, isReminder: false });
   if (people.length === 0) return null;
   const event = { kind: "call", version: request.version, people } as const;
   await transition(
@@ -166,7 +166,7 @@ export async function remind(deps: Deps, request: Request, by: Person): Promise<
   const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return situation;
   const notified = request.asked?.userIds ?? [];
-  const people = await choose(deps, request, { ...situation, notified, isReminder: true });
+  const people = await whomToCall(deps, request, { ...situation, notified, isReminder: true });
   if (people.length === 0)
     return refuse(
       "unreachable-quorum",

@@ -121,28 +121,28 @@ export async function createRequest(
     if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, input.deliveryKey, deps.clock))))
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
-    const hiding = await findPrivateIncident(tx, opened.request);
-    const own = await findRepeated(deps, tx, opened.request, input);
-    if (isRefusal(own)) return own;
-    const isShown = own !== null && (await findPrivateIncident(tx, own))?.id === hiding?.id;
+    const privateIn = await findPrivateIncident(tx, opened.request);
+    const repeated = await findRepeated(deps, tx, opened.request, input);
+    if (isRefusal(repeated)) return repeated;
+    const isShown = repeated !== null && (await findPrivateIncident(tx, repeated))?.id === privateIn?.id;
     const decided = { policy: deps.policy(), question: input.question };
     // An agent is always answered with its own earlier plan, which has counted the repetition.
-    if (isShown && (input.proposal !== undefined || !isStricter(own, opened.request)))
-      return { kind: "asked-before", first: own };
+    if (isShown && (input.proposal !== undefined || !isStricter(repeated, opened.request)))
+      return { kind: "asked-before", first: repeated };
     const first = input.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
     if (first !== null) return { kind: "asked-before", first };
-    const taken =
+    const blocker =
       (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await input.admits?.(tx)) ?? null;
-    if (taken !== null) return taken;
+    if (blocker !== null) return blocker;
     const { reason: reasonInPlan } = input.commandContext;
     const request =
-      hiding === null
+      privateIn === null
         ? asProposed({ ...withCall, ...context.known }, input.proposal)
-        : { ...inIncidentChannel(hiding, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
-    if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
+        : { ...inIncidentChannel(privateIn, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
+    if (privateIn !== null) await tx.incidents.putPrivate(request.id, privateIn.id);
     await tx.requests.insert(request);
-    if (hiding !== null && requirement !== null)
-      await tx.outbox.put(postTo(deps.channels.approvals, `private:${request.id}`, idOnly(request.id, hiding.id)));
+    if (privateIn !== null && requirement !== null)
+      await tx.outbox.put(postTo(deps.channels.approvals, `private:${request.id}`, idOnly(request.id, privateIn.id)));
     await writeEffects(deps, tx, request, opened.effects);
     await onTransition(deps, tx, request);
     return request;

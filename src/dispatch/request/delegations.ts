@@ -83,15 +83,15 @@ function checkDelegation(
     return refuse("cannot-lend", "You can't delegate to yourself.", "Name somebody else, as @name.");
   const others = groups.filter((group) => !from.groups.includes(group));
   const { lapsedGroups = [] } = from;
-  const own =
+  const hint =
     lapsedGroups.length > 0
       ? `Your membership in ${lapsedGroups.join(", ")} expired. ${signInAgainHint}`
       : from.groups.length === 0
         ? "See what the bot knows of you: `/ops whoami`"
         : `You can delegate for ${from.groups.join(", ")}.`;
   if (others.length > 0)
-    return refuse("cannot-lend", `You can't delegate for ${others.join(" and ")}: you are not a member.`, own);
-  if (groups.length === 0) return refuse("cannot-lend", "You are in no group that you could delegate for.", own);
+    return refuse("cannot-lend", `You can't delegate for ${others.join(" and ")}: you are not a member.`, hint);
+  if (groups.length === 0) return refuse("cannot-lend", "You are in no group that you could delegate for.", hint);
   if (forMs <= 0 || forMs > maxMs)
     return refuse(
       "cannot-lend",

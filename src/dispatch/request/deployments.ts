@@ -11,11 +11,11 @@ type Reads = Pick<RequestReads, "list">;
 /** Counts everybody who had the bot run this workflow on this commit: after a lost response, the run could be any of theirs. */
 export async function whoTriggered(requests: Reads, trigger: TriggeredBy): Promise<readonly string[]> {
   const found = await requests.list({ object: trigger.requests, limit: 1_000 });
-  const counts = ({ execution, plan }: Request): boolean =>
+  const isTrigger = ({ execution, plan }: Request): boolean =>
     execution !== null &&
     (trigger.workflow === undefined ||
       effectChanges(plan.changes)[0]?.on.toLowerCase() === trigger.workflow.toLowerCase());
-  return [...trigger.userIds, ...found.filter(counts).map(({ requester }) => requester.userId)];
+  return [...trigger.userIds, ...found.filter(isTrigger).map(({ requester }) => requester.userId)];
 }
 
 export async function requestFor(requests: Reads, key: string): Promise<Request | undefined> {

@@ -111,8 +111,8 @@ async function eligibleAskedUsers(deps: DigestDeps, request: Request): Promise<r
 
 async function publicPending(tx: Tx): Promise<readonly Request[]> {
   const all = await tx.requests.list({ states: ["pending"], limit: maxRequests });
-  const ofIncidents = all.flatMap(({ id, incident }) => (incident === undefined ? [] : [id]));
-  const hidden = ofIncidents.length === 0 ? new Map() : await tx.incidents.privateIncidentsFor(ofIncidents);
+  const incidentRequests = all.flatMap(({ id, incident }) => (incident === undefined ? [] : [id]));
+  const hidden = incidentRequests.length === 0 ? new Map() : await tx.incidents.privateIncidentsFor(incidentRequests);
   return all.filter(({ id }) => !hidden.has(id));
 }
 
@@ -150,7 +150,7 @@ async function updateDigest(deps: DigestDeps, tx: Tx, { known, request, waits, o
   if (openKey !== null) await post(tx, { userId, key: openKey, message: movedMessage() });
   const key = `digest:${userId}:${known.revision + 1}`;
   await post(tx, { userId, key, message });
-  // The alert's time may be of another replica's clock.
+  // The alert's time may come from another replica's clock.
   await put(tx, { ...known, key, openedAt: Math.max(now, alertedAt), pingedAt: now, requests: ids });
 }
 

@@ -19,9 +19,9 @@ export async function sendDirectCards(deps: Deps, request: Request, people: read
     ({ userId }) => userId,
   );
   await deps.store.transact(async (tx) => {
-    const now = await tx.requests.get(request.id);
-    if (now === null || userIds.every((userId) => now.directTo?.includes(userId))) return;
-    const next = { ...now, revision: now.revision + 1, directTo: [...new Set([...(now.directTo ?? []), ...userIds])] };
+    const row = await tx.requests.get(request.id);
+    if (row === null || userIds.every((userId) => row.directTo?.includes(userId))) return;
+    const next = { ...row, revision: row.revision + 1, directTo: [...new Set([...(row.directTo ?? []), ...userIds])] };
     await storeWithCard(deps, tx, next);
   });
   return true;

@@ -24,14 +24,14 @@ const timeoutMs = 2_000;
 
 export async function brokenParts(commandDeps: CommandDeps, person: Person): Promise<readonly Part[]> {
   const { clusters, clock } = commandDeps.deps;
-  const over = new AbortController();
-  const late = clock.wait(timeoutMs, over.signal).then(() => null);
-  const inEach = <T>(read: (cluster: string) => Promise<T>): Promise<readonly (T | null)[]> =>
-    Promise.all(clusters.all().map(({ name }) => Promise.race([read(name), late])));
+  const cancel = new AbortController();
+  const timeout = clock.wait(timeoutMs, cancel.signal).then(() => null);
+  const perCluster = <T>(read: (cluster: string) => Promise<T>): Promise<readonly (T | null)[]> =>
+    Promise.all(clusters.all().map(({ name }) => Promise.race([read(name), timeout])));
   const [workloads, alerts] = await Promise.all([
-    inEach((cluster) => workloadRows(commandDeps, person, cluster)),
-    inEach((cluster) => alertRows(commandDeps, person, cluster)),
-  ]).finally(() => over.abort());
+    perCluster((cluster) => workloadRows(commandDeps, person, cluster)),
+    perCluster((cluster) => alertRows(commandDeps, person, cluster)),
+  ]).finally(() => cancel.abort());
   // One Alertmanager may serve several clusters.
   const firing = new Map(alerts.flatMap((rows) => rows ?? []).map((row) => [JSON.stringify(row), row]));
   return [

@@ -52,24 +52,24 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
     deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
     brokenParts(commandDeps, person),
   ]);
-  const unseen = await new Visibility(deps, { person, channelId: "" }).hidden(
+  const hidden = await new Visibility(deps, { person, channelId: "" }).hidden(
     [...pending, ...recent].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
   );
   const lineOrId = (request: Request): readonly Part[] => {
-    const incident = unseen.get(request.id);
+    const incident = hidden.get(request.id);
     return incident === undefined ? [line(request)] : idOnly(request.id, incident).parts;
   };
-  const forMe = await waitingFor(
+  const forMe = await listVotable(
     deps,
     person,
-    pending.filter(({ id }) => !unseen.has(id)),
+    pending.filter(({ id }) => !hidden.has(id)),
   );
   const mayUse = (verb: string): boolean => isAllowed(deps, person, verb);
-  const ofFeatures = (await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayUse) ?? []))).flat();
+  const featureParts = (await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayUse) ?? []))).flat();
   const shownMine = mine.toSorted((a, b) => Number(isOver(a)) - Number(isOver(b))).slice(0, maxMine);
-  const ofOthers = mayUse("approvals") ? recent.filter(({ id }) => !shownMine.some((own) => own.id === id)) : [];
+  const byOthers = mayUse("approvals") ? recent.filter(({ id }) => !shownMine.some((own) => own.id === id)) : [];
   const sections = [
-    section("warn", "Broken now", [...ofFeatures.filter(({ kind }) => kind !== "buttons"), ...broken]),
+    section("warn", "Broken now", [...featureParts.filter(({ kind }) => kind !== "buttons"), ...broken]),
     section("wait", "Waiting for me", [
       ...forMe.slice(0, maxWaiting).flatMap((item) => waitingParts(deps, item)),
       ...moreNote(forMe.length),
@@ -81,12 +81,12 @@ export async function renderHome(commandDeps: CommandDeps, person: Person): Prom
       ...(mayUse("temp") ? await haltAndFreezeParts(deps) : []),
       ...(await delegationParts(deps, me)),
     ]),
-    section("ok", "Recent changes", ofOthers.flatMap(lineOrId)),
+    section("ok", "Recent changes", byOthers.flatMap(lineOrId)),
   ].flat();
   return message(`${forMe.length} waiting for you`, [
     ...expiredGroupsParts(person),
     ...(sections.length > 0 ? sections : [{ kind: "text", text: sentence(nothingToShow) } as const]),
-    ...ofFeatures.filter(({ kind }) => kind === "buttons"),
+    ...featureParts.filter(({ kind }) => kind === "buttons"),
     { kind: "small", text: ["Open this page again to refresh it. Updated ", time(deps.clock.now())] },
   ]);
 }
@@ -125,7 +125,7 @@ interface WaitingItem {
 }
 
 /** Lists what this person could approve now: those of a P0 or P1 first, then on-call requests, then by expiry. */
-async function waitingFor(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly WaitingItem[]> {
+async function listVotable(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly WaitingItem[]> {
   const me = person.account.userId;
   const found = await Promise.all(
     pending.map(async (request): Promise<readonly WaitingItem[]> => {

@@ -4,9 +4,9 @@ import type { Digest } from "../../core/json/digest.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";
 
-const everyMs = 5_000;
+const pollMs = 5_000;
 /** An approved request may return to waiting for votes under the same policy, so the check also runs once a minute. */
-const everyRounds = 12;
+const roundsPerCheck = 12;
 /** No installation has more waiting requests: each is open for hours at most. */
 const maxRequests = 5_000;
 
@@ -16,14 +16,14 @@ export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise
   for (let round = 0; !signal.aborted; round += 1) {
     const { digest } = deps.policy();
     try {
-      if (digest !== lastDigest || round % everyRounds === 0) await checkRequests(deps, signal);
+      if (digest !== lastDigest || round % roundsPerCheck === 0) await checkRequests(deps, signal);
       lastDigest = digest;
     } catch (error) {
       deps.log.warn("requests could not be held to the groups of the policy", {
         error: error instanceof Error ? error : undefined,
       });
     }
-    await deps.clock.wait(everyMs, signal);
+    await deps.clock.wait(pollMs, signal);
   }
 }
 

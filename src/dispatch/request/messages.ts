@@ -41,7 +41,7 @@ export function requestMessages(
       return [
         {
           ...inThread(request, `ask:${request.id}:${request.revision}`, message),
-          ...(hasApprovers ? {} : atTop(request)),
+          ...(hasApprovers ? {} : toCardChannel(request)),
         },
       ];
     }
@@ -102,7 +102,7 @@ function card(request: Request, message: OutboxMessage["message"]): OutboxMessag
   return {
     key: cardKey(request),
     living: true,
-    ...atTop(request),
+    ...toCardChannel(request),
     message,
     request: request.id,
     lane: "card",
@@ -148,6 +148,6 @@ function inThread(request: Request, key: string, message: OutboxMessage["message
   return { key, living: false, to, message, request: request.id, lane: "story" };
 }
 
-function atTop({ card: { channelId } }: Request): Pick<OutboxMessage, "to"> {
+function toCardChannel({ card: { channelId } }: Request): Pick<OutboxMessage, "to"> {
   return { to: { channelId, thread: null } };
 }

@@ -19,7 +19,7 @@ import { toAsk } from "./whom-to-ask.ts";
 const retryDelayMs = 30_000;
 
 /** A call waits this long for the directory, or for the card. */
-const callAgainMs = 5_000;
+const callRetryMs = 5_000;
 
 export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const due = parseEscalationJob(job.id);
@@ -63,9 +63,9 @@ async function callOthers(
   request: Request,
   after: Parameters<typeof callMissing>[2],
 ): Promise<undefined | { readonly againAt: number }> {
-  const again = await callMissing(deps, request, after);
-  if (again === null) return undefined;
-  return { againAt: again === "soon" ? deps.clock.now() + callAgainMs : again };
+  const retryAt = await callMissing(deps, request, after);
+  if (retryAt === null) return undefined;
+  return { againAt: retryAt === "soon" ? deps.clock.now() + callRetryMs : retryAt };
 }
 
 /** People who were notified a moment ago are named without a mention. Their digest lists the request. */

@@ -63,7 +63,7 @@ export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void
   while (!signal.aborted) {
     try {
       const found: readonly Request[] = await deps.store.requests.unplaced({ after, limit: pageSize });
-      for (const request of found) if (!signal.aborted) await adopt(deps, request).catch(ignoreError(deps, request));
+      for (const request of found) if (!signal.aborted) await syncCard(deps, request).catch(ignoreError(deps, request));
       if (found.length < pageSize) return;
       after = found.at(-1) ?? null;
     } catch (error) {
@@ -82,7 +82,7 @@ export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void>
     if (signal.aborted) return;
     try {
       const waiting = await deps.store.requests.list({ states: ["planned"], limit: maxSwept });
-      for (const request of waiting) await adopt(deps, request);
+      for (const request of waiting) await syncCard(deps, request);
     } catch (error) {
       deps.log.warn("posted cards could not be recorded", { error: error instanceof Error ? error : undefined });
     }
@@ -98,7 +98,7 @@ function ignoreError({ log }: Deps, { id }: Request): (error: unknown) => void {
 }
 
 /** Repeats if the card was posted again meanwhile, so that the last recorded message is the last one sent. */
-async function adopt(deps: Deps, request: Request): Promise<void> {
+async function syncCard(deps: Deps, request: Request): Promise<void> {
   const key = cardKey(request);
   for (let before: string | null = null; ; ) {
     const sent = await deps.store.outbox.sent(key);

@@ -63,7 +63,7 @@ export async function proposedBefore(
   if (byKey !== null) return byKey;
   const first = await findRepeated(tx.requests, next, limits);
   if (first === null) return checkProposalLimits(tx.requests, next, limits);
-  const counted = withOneMore(first, proposalOptions.key);
+  const counted = withRepeatCounted(first, proposalOptions.key);
   if (isRefusal(counted)) return counted;
   if (!(await tx.requests.replace(counted, first.revision)))
     throw new Error(`request ${first.id} changed within its own transaction`);
@@ -94,7 +94,7 @@ async function findRepeated(requests: RequestReads, next: Request, limits: Limit
 
 const isTurnedDown = ({ state, proposed }: Request): boolean => state === "denied" || proposed?.isTurnedDown === true;
 
-function withOneMore(first: Request, key: ProposalKey | null): Request | Refusal {
+function withRepeatCounted(first: Request, key: ProposalKey | null): Request | Refusal {
   const { count = 1, keys = [] } = first.proposed ?? {};
   if (key !== null && keys.length >= maxKeys)
     return refuse(

@@ -14,7 +14,7 @@ import { withoutRestartTime } from "../../kubernetes/history.ts";
 import { waitingStates } from "./similar-requests.ts";
 
 /** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
-const typedAgainMs = 2 * minuteMs;
+const retypeWindowMs = 2 * minuteMs;
 
 export const underWayStates: readonly RequestState[] = ["approved", "executing", "verifying"];
 /** How many requests of one person and one object are compared, newest first. */
@@ -40,7 +40,7 @@ export async function findRepeatedRequest(requests: Reads, next: Request): Promi
 /** Whether asking for the change of an open request means that request, and not the same change once more. */
 export async function isStillMeant(requests: Reads, first: Request, next: Request): Promise<boolean> {
   if (!underWayStates.includes(first.state)) return true;
-  return next.createdAt - first.createdAt <= typedAgainMs && !(await isOvertaken(requests, first));
+  return next.createdAt - first.createdAt <= retypeWindowMs && !(await isOvertaken(requests, first));
 }
 
 /**
@@ -48,12 +48,12 @@ export async function isStillMeant(requests: Reads, first: Request, next: Reques
  * another change.
  */
 export async function waitingBy(requests: Reads, next: Request): Promise<RequestId | null> {
-  const own = await requests.list({
+  const waiting = await requests.list({
     states: waitingStates,
     requesterUserId: next.requester.userId,
     limit: maxSearched,
   });
-  return own.find(({ deliveryKey }) => deliveryKey === next.deliveryKey)?.id ?? null;
+  return waiting.find(({ deliveryKey }) => deliveryKey === next.deliveryKey)?.id ?? null;
 }
 
 /** Whether one of its objects has a newer request. Repeating the first command then means to run it after that one. */

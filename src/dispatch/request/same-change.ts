@@ -37,7 +37,7 @@ export function isRepeatable(request: Request): boolean {
 export function reachesSameGoal(done: Request, request: Request): boolean {
   if (isSameChange(done, request)) return true;
   const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
-  if (wanted !== undefined) return left !== undefined && left.action !== "test" && leavesSame(left, wanted);
+  if (wanted !== undefined) return left !== undefined && left.action !== "test" && hasSameResult(left, wanted);
   const applied = objectChanges(done.plan.changes);
   if (request.plan.changes.length === 0) return false;
   return request.plan.changes.every((change) => {
@@ -48,7 +48,7 @@ export function reachesSameGoal(done: Request, request: Request): boolean {
 }
 
 /** Two versions of a chart may render the same. */
-const leavesSame = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
+const hasSameResult = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
   done.fingerprint === wanted.fingerprint && done.chart?.digest === wanted.chart?.digest;
 
 /** Whether the object has every value that the change would write. null: there is no such object. */

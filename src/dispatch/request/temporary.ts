@@ -16,16 +16,16 @@ import { type Halted, haltSetting } from "./on-hold.ts";
 
 /** Renders the halts and freezes that apply to everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
-  return [...(await haltsNow(deps)).map(haltPart), ...(await frozenNow(deps)).map(freezePart)];
+  return [...(await activeHalts(deps)).map(haltPart), ...(await activeFreezes(deps)).map(freezePart)];
 }
 
-async function haltsNow({ store }: Halted): Promise<readonly JsonObject[]> {
+async function activeHalts({ store }: Halted): Promise<readonly JsonObject[]> {
   return [await store.settings.get("halted"), await store.settings.get("agents-halted")].filter(isJsonObject);
 }
 
 /** Lists the current halts for `temp`. */
 export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
-  return (await haltsNow(deps)).map((halted) => {
+  return (await activeHalts(deps)).map((halted) => {
     const { what, unhalt } = haltTexts[haltSetting(halted)];
     const message = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
     return { id: unhalt.slice("un".length), what: message, userId: null, from: null, until: null };
@@ -70,7 +70,7 @@ function freezePart({ name, reason, ends }: FreezeTimes): Part {
 type TemporaryView = Pick<Deps, "store" | "clock" | "policy" | "freezesNow" | "log">;
 
 /** Freezes of the policy and of people. If they can't be read, this shows none; a change reports that problem. */
-async function frozenNow(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
+async function activeFreezes(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
   return (await allFreezes(deps)).filter((freeze) => freeze.inForce);
 }
 

@@ -54,7 +54,7 @@ export async function transition(
     if (looked === "not-there") return missingRefusal(deps, id);
     // No vote is discounted because the directory was down for a moment.
     if (looked !== null && looked.unknown !== null) return looked.unknown;
-    const stepped = await stepStored(deps, id, { event, options, looked });
+    const stepped = await applyStep(deps, id, { event, options, looked });
     if (stepped === "not-there") return missingRefusal(deps, id);
     if (stepped === "look-again") continue;
     if (isRefusal(stepped)) return stepped;
@@ -88,7 +88,7 @@ interface Step {
   readonly looked: VoterLookup | null;
 }
 
-async function stepStored(
+async function applyStep(
   deps: Deps,
   id: RequestId,
   { event, options, looked }: Step,

@@ -27,7 +27,7 @@ export async function toAsk(
     able,
     rung: request.asked?.rung ?? 0,
     shifts,
-    escalation: ring === 3 ? await escalation(deps, request) : [],
+    escalation: ring === 3 ? await escalationContacts(deps, request) : [],
     before: new Set(request.asked?.userIds),
   });
 }
@@ -48,7 +48,7 @@ function requiredGroups(candidates: readonly Candidate[], person: PersonRef): re
 }
 
 /** These people may be unable to approve, but can find somebody. A group that can't be looked up is left out. */
-async function escalation(deps: Deps, request: Request): Promise<readonly PersonRef[]> {
+async function escalationContacts(deps: Deps, request: Request): Promise<readonly PersonRef[]> {
   const groups = request.requirement?.escalateTo ?? [];
   const members = await Promise.all(groups.map((group) => deps.people.members(group)));
   const voted = new Set(activeVotes(request).map((vote) => vote.human));

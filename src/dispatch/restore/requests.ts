@@ -22,11 +22,11 @@ export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
     const next = mayAskAgain(request, now) ? reopen(request, { nonce, now }) : endedByRestore(request, now);
     await storeStep(deps, tx, { before: request, next, now });
   }
-  for await (const change of withJob(tx, "auto-undo")) {
+  for await (const change of requestsWithJob(tx, "auto-undo")) {
     const autoUndo = { state: "not-undone", says: "No undo any more: the bot's store was restored." } as const;
     if (change.autoUndo?.state === "armed") await recordAutoUndo(deps, tx, change, { autoUndo, notifies: true });
   }
-  for await (const first of withJob(tx, "follow-up")) {
+  for await (const first of requestsWithJob(tx, "follow-up")) {
     const next = { ...first, revision: first.revision + 1, followUpAskedAt: now };
     if (awaitsFollowUp(first)) await tx.requests.replace(next, first.revision);
   }
@@ -46,7 +46,7 @@ export function mayAskAgain(request: Request, now: number): boolean {
   return plan.changes.length > 0 && plan.changes.every(({ kind }) => kind === "object" || kind === "setting");
 }
 
-async function* withJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
+async function* requestsWithJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
   for (const job of await tx.jobs.listDue({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: everything })) {
     const request = await tx.requests.get(job.request);
     if (request !== null) yield request;

@@ -40,16 +40,16 @@ export interface SignInFlow {
   /** Handles the opening of the link. It changes nothing, since link scanners open links too. */
   landing(linkSecret: string): Promise<PageText | Refusal>;
   /** Binds the sign-in to this browser, and sends it to Slack. */
-  toSlack(linkSecret: string, cookie: string | null): Promise<Bound | Refusal>;
+  toSlack(linkSecret: string, cookie: string | null): Promise<BrowserRedirect | Refusal>;
   /** Handles the return from Slack, and redirects to the company's provider. */
-  backFromSlack(cookie: string | null, cameBackTo: URL): Promise<URL | Refusal>;
+  backFromSlack(cookie: string | null, callbackUrl: URL): Promise<URL | Refusal>;
   /** Handles the return from the company's provider. The consent page is at `signInPaths.agree`. */
-  backFromCompany(cookie: string | null, cameBackTo: URL): Promise<null | Refusal>;
+  backFromCompany(cookie: string | null, callbackUrl: URL): Promise<null | Refusal>;
   consent(cookie: string | null): Promise<(ConsentText & { readonly formToken: string }) | Refusal>;
   agree(cookie: string | null, formToken: string | null): Promise<PageText | Refusal>;
 }
 
-interface Bound {
+interface BrowserRedirect {
   readonly to: URL;
   readonly cookie: string;
 }
@@ -71,7 +71,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     state: SignIn["state"],
   ): Promise<CurrentSignIn | Refusal> {
     const signIn = cookie === null ? null : await store.signIns.byBrowser(hashOf(cookie));
-    if (signIn === null) return refused(null, leg, otherBrowser());
+    if (signIn === null) return refused(null, leg, refuseOtherBrowser());
     const closed = checkSignInOpen(signIn, clock.now());
     if (closed !== null) return refused(signIn, leg, closed);
     if (signIn.state !== state) return refused(signIn, leg, outOfOrderRefusal(signIn));
@@ -91,17 +91,17 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     const { secrets } = current.half;
     // Reject the response of another sign-in before it can use up this one's secrets.
     if (secrets === null || !isSameSecret(callback.url.searchParams.get("state"), secrets.state))
-      return refused(current.signIn, leg, otherState(current.signIn));
-    const signIn = await move(current.signIn, { kind: "came-back" }, leg);
+      return refused(current.signIn, leg, refuseOtherState(current.signIn));
+    const signIn = await advance(current.signIn, { kind: "came-back" }, leg);
     if (isRefusal(signIn)) return signIn;
     const proven = await callback.from.finish(callback.url, secrets, address(callback.path), callback.demands);
     if (isRefusal(proven)) return refused(signIn, leg, proven, "ends");
     if (proven.issuer !== callback.from.issuer)
-      return refused(signIn, leg, otherIssuer(signIn, proven, callback.from), "ends");
+      return refused(signIn, leg, refuseOtherIssuer(signIn, proven, callback.from), "ends");
     return { signIn, proven };
   }
 
-  async function move(current: SignIn, event: Parameters<typeof step>[1], leg: Leg): Promise<SignIn | Refusal> {
+  async function advance(current: SignIn, event: Parameters<typeof step>[1], leg: Leg): Promise<SignIn | Refusal> {
     const next = step(current, event, clock.now());
     if (isRefusal(next)) return refused(current, leg, next);
     const isStored = await store.transact((tx) => tx.signIns.replace(next, current.revision));
@@ -132,7 +132,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
 
     async landing(linkSecret) {
       const signIn = await store.signIns.byLink(hashOf(linkSecret));
-      if (signIn === null) return refused(null, "link", unknownLink());
+      if (signIn === null) return refused(null, "link", refuseUnknownLink());
       const closed = checkSignInOpen(signIn, clock.now());
       if (closed !== null) return refused(signIn, "link", closed);
       const text = await bindPurpose(purposes, signIn).landing();
@@ -141,9 +141,9 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
 
     async toSlack(linkSecret, cookie) {
       const signIn = await store.signIns.byLink(hashOf(linkSecret));
-      if (signIn === null) return refused(null, "link", unknownLink());
-      const isBack = cookie !== null && isSameSecret(signIn.browserHash, hashOf(cookie));
-      const browser = isBack ? cookie : newSecret(random);
+      if (signIn === null) return refused(null, "link", refuseUnknownLink());
+      const isSameBrowser = cookie !== null && isSameSecret(signIn.browserHash, hashOf(cookie));
+      const browser = isSameBrowser ? cookie : newSecret(random);
       const secrets = newSecrets(random);
       const next = step(signIn, { kind: "opened", browserHash: hashOf(browser), secrets }, clock.now());
       if (isRefusal(next)) return refused(signIn, "link", next);
@@ -166,7 +166,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const { demands } = bindPurpose(purposes, signIn);
       const to = await providers.company.begin(secrets, address(signInPaths.companyCallback), demands);
       if (isRefusal(to)) return refused(signIn, "company", to);
-      const next = await move(signIn, { kind: "slack-proven", secrets }, "slack");
+      const next = await advance(signIn, { kind: "slack-proven", secrets }, "slack");
       return isRefusal(next) ? next : to;
     },
 
@@ -180,7 +180,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const { signIn, proven } = verified;
       const text = await consent(proven);
       if (isRefusal(text)) return refused(signIn, "company", text, "ends");
-      const next = await move(signIn, { kind: "subject-proven", proven, formToken: newSecret(random) }, "company");
+      const next = await advance(signIn, { kind: "subject-proven", proven, formToken: newSecret(random) }, "company");
       return isRefusal(next) ? next : null;
     },
 
@@ -199,7 +199,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       if (isRefusal(current)) return current;
       const { proven } = current.half;
       if (!isSameSecret(current.half.formToken, formToken))
-        return refused(current.signIn, "agree", otherForm(current.signIn));
+        return refused(current.signIn, "agree", refuseOtherForm(current.signIn));
       if (proven === null) return refused(current.signIn, "agree", refuseForgotten(current.signIn));
       const next = step(current.signIn, { kind: "agreed" }, clock.now());
       if (isRefusal(next)) return refused(current.signIn, "agree", next);
@@ -222,7 +222,7 @@ interface ProviderCallback {
   readonly demands: SignInDemands;
 }
 
-function unknownLink(): Refusal {
+function refuseUnknownLink(): Refusal {
   return refuse(
     "sign-in-over",
     "This sign-in link is invalid or expired.",
@@ -230,7 +230,7 @@ function unknownLink(): Refusal {
   );
 }
 
-function otherBrowser(): Refusal {
+function refuseOtherBrowser(): Refusal {
   const message = "This sign-in was started in another browser, or this browser blocks cookies.";
   return refuse(
     "sign-in-over",
@@ -244,17 +244,17 @@ function refuseForgotten({ purpose }: SignIn): Refusal {
   return refuse("sign-in-over", message, formatNewLinkHint(purpose));
 }
 
-function otherState({ purpose }: SignIn): Refusal {
+function refuseOtherState({ purpose }: SignIn): Refusal {
   const message = "This page belongs to another sign-in than the one in this browser.";
   return refuse("sign-in-refused", message, formatNewLinkHint(purpose));
 }
 
-function otherIssuer({ purpose }: SignIn, proven: Authentication, from: IdentityProvider): Refusal {
+function refuseOtherIssuer({ purpose }: SignIn, proven: Authentication, from: IdentityProvider): Refusal {
   const message = `The sign-in came from ${proven.issuer} instead of ${from.issuer}.`;
   return refuse("sign-in-refused", message, formatNewLinkHint(purpose));
 }
 
-function otherForm({ purpose }: SignIn): Refusal {
+function refuseOtherForm({ purpose }: SignIn): Refusal {
   const message = "This form was not sent from the sign-in page in this browser.";
   return refuse(
     "sign-in-refused",

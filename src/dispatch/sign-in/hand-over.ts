@@ -26,7 +26,7 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
     }),
     demands: () => ({}),
     async consent(signIn, purpose, proven) {
-      const grant = await check(deps, { signIn, purpose, proven });
+      const grant = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(grant)) return grant;
       return {
         title: `Your kubeconfig for ${grant.id}`,
@@ -40,7 +40,7 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
       };
     },
     async finish({ signIn, next, purpose, proven }) {
-      const grant = await check(deps, { signIn, purpose, proven });
+      const grant = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(grant)) return grant;
       const used = await useUp(deps, { signIn, next, proven });
       if (isRefusal(used)) return used;
@@ -65,15 +65,15 @@ interface ProofContext {
   readonly proven: Authentication;
 }
 
-async function check(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<Grant | Refusal> {
+async function checkProof(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<Grant | Refusal> {
   const wrong = checkSubject(signIn, deps.linkCache.forAccount(signIn.account), proven);
   if (wrong !== null) return wrong;
   const person = await deps.people.person(signIn.account.userId);
-  return isRefusal(person) ? person : grantFor(deps, person, purpose.grant);
+  return isRefusal(person) ? person : findGrant(deps, person, purpose.grant);
 }
 
 /** The grant, if this person can fetch its kubeconfig now. */
-async function grantFor(deps: LinkDeps, person: Person, id: RequestId): Promise<Grant | Refusal> {
+async function findGrant(deps: LinkDeps, person: Person, id: RequestId): Promise<Grant | Refusal> {
   const grant = await deps.store.grants.get(id);
   if (grant === null) return noSuchGrant(id);
   return checkHandOver(grant, person, deps.clock.now()) ?? grant;
@@ -86,7 +86,7 @@ export async function beginHandOver(
   input: { readonly person: Person; readonly grant: RequestId },
 ): Promise<SignInOffer | Refusal> {
   const { person, grant: id } = input;
-  const grant = await grantFor(deps, person, id);
+  const grant = await findGrant(deps, person, id);
   if (isRefusal(grant)) return grant;
   const purpose = { kind: "hand-over", grant: id } as const;
   const { url, expiresAt } = await flow.begin({ account: person.account, name: person.name, purpose });

@@ -58,22 +58,22 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
         ...(isRenewed && facts.link !== null ? { renewedUntil: facts.link.seenAt + renewGroupsForMs } : {}),
       };
     },
-    logOut: (person) => end(deps, provider, { account: person.account, by: person, reason: null }),
-    unlink: (userId, by, reason) => end(deps, provider, { account: { ...by.account, userId }, by, reason }),
+    logOut: (person) => signOut(deps, provider, { account: person.account, by: person, reason: null }),
+    unlink: (userId, by, reason) => signOut(deps, provider, { account: { ...by.account, userId }, by, reason }),
   };
 }
 
-interface End {
+interface SignOutInput {
   readonly account: SlackAccount;
   readonly by: Person;
   readonly reason: string | null;
 }
 
 /** Also works for deactivated accounts, whose owners can't end the link themselves. */
-async function end(
+async function signOut(
   deps: LinkDeps,
   provider: IdentityProvider | null,
-  { account, by, reason }: End,
+  { account, by, reason }: SignOutInput,
 ): Promise<EndedLink | Refusal> {
   const { linkCache, clock, store, channels } = deps;
   const isOwn = by.account.userId === account.userId;

@@ -64,7 +64,7 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
       if (isRefusal(person)) return person;
       try {
         const direct = await directChannelId(deps, signIn.account.userId);
-        await deps.store.transact((tx) => store(deps, tx, { decided, next, before: signIn, person, proven, direct }));
+        await deps.store.transact((tx) => persist(deps, tx, { decided, next, before: signIn, person, proven, direct }));
       } catch (error) {
         if (error instanceof ConcurrentWrite) return refuseConcurrentChange();
         throw error;
@@ -115,7 +115,7 @@ interface LinkUpdate {
 }
 
 /** Stores the sign-in's end, the link, its audit record and the message to the person in one transaction. */
-async function store(deps: SignInDeps, tx: Tx, update: LinkUpdate): Promise<void> {
+async function persist(deps: SignInDeps, tx: Tx, update: LinkUpdate): Promise<void> {
   const { decided, before, next, person, proven, direct } = update;
   const { made, ends, kind } = decided;
   if (!(await tx.signIns.replace(next, before.revision))) throw new ConcurrentWrite();

@@ -34,7 +34,7 @@ export async function renewLink(deps: RenewDeps, id: string): Promise<Renewal["k
   const answer = await deps.provider.renew(held.token, link.link);
   if (answer.kind !== "renewed")
     deps.log.warn("groups were not renewed", { userId: link.account.userId, why: answer.message });
-  const updated = await storeUntil(deps, held.claimedUntil, (tx) => settle(deps, tx, claimed, answer));
+  const updated = await transactUntil(deps, held.claimedUntil, (tx) => storeAnswer(deps, tx, claimed, answer));
   deps.linkCache.keep(updated);
   deps.nudge();
   // After a logout in between, nobody else knows the new token.
@@ -55,7 +55,7 @@ async function claim(deps: RenewDeps, id: string): Promise<ClaimedToken | null> 
     if (!isRenewing(link) || !isDue(link.link, settings, now)) return { link, held: null };
     const found = await tx.refreshTokens.get(link);
     if (found === null)
-      return { link: await end(deps, tx, link, { how: "stopped", message: undecryptable }), held: null };
+      return { link: await endRenewal(deps, tx, link, { how: "stopped", message: undecryptable }), held: null };
     if (found.claimedUntil > now) return { link, held: null };
     const held = { token: found.token, claimedUntil: now + claimMs };
     await tx.refreshTokens.put(link, held);
@@ -68,7 +68,7 @@ async function claim(deps: RenewDeps, id: string): Promise<ClaimedToken | null> 
 const undecryptable = "The refresh token can't be decrypted with requests.key.";
 
 /** Returns the link as it is afterwards. An answer counts only while its claim is still the stored one. */
-async function settle(
+async function storeAnswer(
   deps: RenewDeps,
   tx: Tx,
   { link: { id }, held }: ClaimedToken,
@@ -76,7 +76,7 @@ async function settle(
 ): Promise<AccountLink> {
   const link = await storedLink(tx, id);
   if ((await tx.refreshTokens.get(link))?.claimedUntil !== held.claimedUntil) return link;
-  if (answer.kind === "refused") return end(deps, tx, link, { how: "refused", message: answer.message });
+  if (answer.kind === "refused") return endRenewal(deps, tx, link, { how: "refused", message: answer.message });
   const claimedUntil = answer.kind === "failed" ? held.claimedUntil : 0;
   await tx.refreshTokens.put(link, { token: answer.refreshToken, claimedUntil });
   if (answer.kind === "failed") return link;
@@ -92,7 +92,7 @@ async function settle(
 }
 
 /** The new token exists only in memory, so storing it is retried during a short outage. */
-async function storeUntil<T>(deps: RenewDeps, until: number, work: (tx: Tx) => Promise<T>): Promise<T> {
+async function transactUntil<T>(deps: RenewDeps, until: number, work: (tx: Tx) => Promise<T>): Promise<T> {
   const { store, clock, stopping } = deps;
   for (;;) {
     try {
@@ -115,14 +115,14 @@ export async function stopRenewing(
     const message = isRenewing(link) ? reasonOf(link) : null;
     if (message === null) return { link, token: null };
     const token = (await tx.refreshTokens.get(link))?.token ?? null;
-    return { link: await end(deps, tx, link, { how: "stopped", message }), token };
+    return { link: await endRenewal(deps, tx, link, { how: "stopped", message }), token };
   });
   deps.linkCache.keep(link);
   deps.nudge();
   return token;
 }
 
-async function end(
+async function endRenewal(
   { channels }: TokenDeps,
   tx: Tx,
   link: AccountLink,

@@ -14,18 +14,18 @@ import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 import { useUp } from "./use-up.ts";
 
-const stop = "If Slack shows another code, or you did not just approve this, stop here and tell your security team.";
+const warning = "If Slack shows another code, or you did not just approve this, stop here and tell your security team.";
 
 export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
   const { title } = deps.providers.company;
   return {
     async landing(signIn, purpose) {
-      const request = await sameRequest(deps, purpose);
+      const request = await readUnchangedRequest(deps, purpose);
       if (isRefusal(request)) return request;
       return {
         title: `Sign in to approve ${request.id}`,
         lines: [
-          `Match code: ${purpose.matchCode}. Slack shows you the same code. ${stop}`,
+          `Match code: ${purpose.matchCode}. Slack shows you the same code. ${warning}`,
           `You approve: ${visible(request.plan.title)}`,
           `This link works only for Slack account @${signIn.name} (${signIn.account.userId}).`,
           `Sign in with Slack, then with ${title}. Your approval counts after you press the button on the last page.`,
@@ -34,7 +34,7 @@ export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
     },
     demands: ({ demands }) => ({ stepUp: demands }),
     async consent(signIn, purpose, proven) {
-      const checked = await check(deps, { signIn, purpose, proven });
+      const checked = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(checked)) return checked;
       const { request } = checked;
       const { reason } = purpose.input;
@@ -44,14 +44,14 @@ export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
           visible(request.plan.title),
           `Request ${request.id}, version ${request.version}, digest ${shortDigest(purpose.digest)}.`,
           ...(reason === null || reason.trim() === "" ? [] : [`Your reason: “${visible(reason)}”`]),
-          `Match code: ${purpose.matchCode}. Slack shows you the same code. ${stop}`,
+          `Match code: ${purpose.matchCode}. Slack shows you the same code. ${warning}`,
           `You are signed in as ${proven.name} (${proven.subject}) at ${title}, and as @${signIn.name} (${signIn.account.userId}) in Slack.`,
         ],
         button: `Approve ${request.id}`,
       };
     },
     async finish({ signIn, next, purpose, proven }) {
-      const checked = await check(deps, { signIn, purpose, proven });
+      const checked = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(checked)) return checked;
       const used = await useUp(deps, { signIn, next, proven });
       if (isRefusal(used)) return used;
@@ -83,10 +83,10 @@ interface CheckedVote {
 }
 
 /** Checks everything that the sign-in is bound to against the current state. Changes nothing. */
-async function check(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<CheckedVote | Refusal> {
+async function checkProof(deps: SignInDeps, { signIn, purpose, proven }: ProofContext): Promise<CheckedVote | Refusal> {
   const wrong = checkSubject(signIn, deps.linkCache.forAccount(signIn.account), proven);
   if (wrong !== null) return wrong;
-  const request = await sameRequest(deps, purpose);
+  const request = await readUnchangedRequest(deps, purpose);
   if (isRefusal(request)) return request;
   const { authenticatedAt: at, acr, amr } = proven;
   const proof = at === null ? undefined : { at, acr, amr };
@@ -99,7 +99,7 @@ async function check(deps: SignInDeps, { signIn, purpose, proven }: ProofContext
 }
 
 /** Checks that the request still has the version and plan that the vote was submitted for. */
-async function sameRequest({ store }: SignInDeps, purpose: VotePurpose): Promise<Request | Refusal> {
+async function readUnchangedRequest({ store }: SignInDeps, purpose: VotePurpose): Promise<Request | Refusal> {
   const { request: id, version } = purpose.input;
   const request = await store.requests.get(id);
   if (request !== null && request.version === version && request.plan.digest === purpose.digest) return request;

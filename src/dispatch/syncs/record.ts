@@ -22,7 +22,7 @@ type Code = (typeof codes)[number];
 
 export function recordIntent(deps: Deps, context: StopContext, step: "withdraw" | "terminate"): Promise<void> {
   const message = `The request has ended, so the bot ${step}s its sync.`;
-  return withEarlier(deps, context, async (tx, earlier) => {
+  return withHistory(deps, context, async (tx, earlier) => {
     if (!earlier.some(({ details }) => details.says === message))
       await record(deps, tx, context, { code: "termination.intended", message });
   });
@@ -35,7 +35,7 @@ export function recordEnd(deps: Deps, context: StopContext, phase: string): Prom
     phase === "Succeeded"
       ? `The sync of ${name} finished before the bot could stop it.`
       : `The sync of ${name} is stopped, and will not run later. Anything that it had applied stays.`;
-  return withEarlier(deps, context, async (tx, earlier) => {
+  return withHistory(deps, context, async (tx, earlier) => {
     // A sync that ended by itself needs no message.
     if (earlier.length === 0 || earlier.some(({ details }) => details.says === message)) return;
     await record(deps, tx, context, { code: "termination.ended", message });
@@ -48,7 +48,7 @@ export function recordDelay(deps: Deps, context: StopContext, why: string): Prom
   const { request, object } = context;
   const byHand = `To do it by hand: argocd app terminate-op ${object.namespace}/${object.name}`;
   const message = `The sync of ${fullName(object)} may still run, although ${request.id} has ended. ${why}`;
-  return withEarlier(deps, context, async (tx, earlier) => {
+  return withHistory(deps, context, async (tx, earlier) => {
     if (has(earlier, "termination.delayed")) return;
     await record(deps, tx, context, { code: "termination.delayed", message });
     const said = notice("stop", [`${message} The bot keeps trying to stop it. ${byHand}`]);
@@ -62,7 +62,7 @@ export const hasIntent = async ({ store }: Deps, { request }: StopContext): Prom
 const has = (records: readonly AuditRecord[], expected: Code): boolean => records.some(({ code }) => code === expected);
 
 /** The job is claimed by one process at a time, so nobody writes these events in between. */
-async function withEarlier(
+async function withHistory(
   { store }: Deps,
   { request }: StopContext,
   work: (tx: Tx, earlier: readonly AuditRecord[]) => Promise<void>,

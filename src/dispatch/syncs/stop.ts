@@ -22,7 +22,7 @@ const pollMs = 3_000;
 const recheckMs = 15_000;
 const slowPollMs = 60_000;
 /** After this long, people are told that the sync has not stopped, and the job runs less often. */
-const expectedWithinMs = 2 * minuteMs;
+const lateAfterMs = 2 * minuteMs;
 /** A controller that writes the status in between makes a write stale. */
 const maxAttempts = 5;
 
@@ -33,7 +33,7 @@ export async function stopSync(deps: Deps, job: Job): Promise<undefined | { read
   if (request === null || sync === null) return undefined;
   const stopping = { request, ...sync };
   const result = await tryToStop(deps, stopping);
-  const isLate = deps.clock.now() - (request.endedAt ?? 0) >= expectedWithinMs;
+  const isLate = deps.clock.now() - (request.endedAt ?? 0) >= lateAfterMs;
   if (result === "over") return undefined;
   // A controller that was processing the operation finishes its pass, and then writes its state back.
   if (result === "stopped") return isLate ? undefined : { againAt: deps.clock.now() + recheckMs };
@@ -88,7 +88,7 @@ async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): 
   const stored = request.execution?.as;
   const person = stored ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;
-  const another = stored === undefined ? checkSamePerson(request.requester, person) : null;
+  const mismatch = stored === undefined ? checkSamePerson(request.requester, person) : null;
   const verb = request.execution?.commit === undefined ? request.plan.verb : "sync";
-  return another ?? requireCluster(clustersAs(deps.clusters, person, verb), cluster);
+  return mismatch ?? requireCluster(clustersAs(deps.clusters, person, verb), cluster);
 }

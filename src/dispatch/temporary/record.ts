@@ -84,7 +84,7 @@ export async function storeTemporaryChange(
   return null;
 }
 
-const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = {
+const writeByStepState: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = {
   "not-started": "none",
   refused: "none",
   proposed: "none",
@@ -99,7 +99,7 @@ const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = 
 export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const temporary = request.plan.end === undefined ? null : await tx.temporaryChanges.get(request.id);
   if (temporary === null) return;
-  const write = writes[request.execution?.steps.findLast(({ index }) => index === 0)?.state ?? "not-started"];
+  const write = writeByStepState[request.execution?.steps.findLast(({ index }) => index === 0)?.state ?? "not-started"];
   // An app that is resumed before it has the commit would undo the rollback.
   const isReplaced = request.state === "superseded" && findCommit(request.plan.changes) === undefined;
   // A canary runs only as long as its request.

@@ -78,7 +78,7 @@ async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }:
 }
 
 /** One notice per channel in this time. That also ends the loop if every admin channel refuses. */
-const quietMs = hourMs;
+const noticeIntervalMs = hourMs;
 
 /** Notifies the bot's admins that Slack refuses messages. The notice names channel and reason, never the content. */
 async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
@@ -93,7 +93,7 @@ async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise
     ` (${reason}). For the next hour, further ones are only logged and counted.`,
   ]);
   await deps.store.transact(async (tx) => {
-    if (await tx.seen.mark(`dropped:${channelId}`, deps.clock.now() + quietMs))
+    if (await tx.seen.mark(`dropped:${channelId}`, deps.clock.now() + noticeIntervalMs))
       await tx.outbox.put(postTo(to, `dropped:${row.id}`, message));
   });
 }
@@ -101,6 +101,6 @@ async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise
 /** The first channel gets the notices about all others. A notice about one of these goes to the next. */
 async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
   const { notifyChannel } = config.operations;
-  const own = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);
-  return [...new Set([...(own === null || isRefusal(own) ? [] : [own]), channels.audit, channels.approvals])];
+  const id = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);
+  return [...new Set([...(id === null || isRefusal(id) ? [] : [id]), channels.audit, channels.approvals])];
 }

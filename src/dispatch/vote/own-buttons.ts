@@ -41,7 +41,7 @@ interface ButtonPress {
 }
 
 /** A message shows its buttons a moment before the store has recorded it. */
-const recordedWithinMs = [0, 100, 300, 600];
+const retryDelaysMs = [0, 100, 300, 600];
 
 /** Whether the bot itself showed this request there. A message must be on record; a private view must carry the token. */
 export async function isOwnButton(
@@ -50,7 +50,7 @@ export async function isOwnButton(
   { userId, token, card }: ButtonPress,
 ): Promise<boolean> {
   if (card.isPrivate === true) return isButtonToken(token, request, userId);
-  for (const waitMs of recordedWithinMs) {
+  for (const waitMs of retryDelaysMs) {
     if (waitMs > 0) await deps.clock.wait(waitMs);
     const key = await deps.store.outbox.keyOf(card.channelId, card.ts);
     if (key === null) continue;

@@ -84,7 +84,7 @@ interface OpenVoteInput {
 
 async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refusal | null> {
   const { voter, request, choice, version, card } = input;
-  if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card }))) return notPosted(request);
+  if (request.state === "planned" || (await isBeingPosted(deps, request, { voter, card }))) return notPosted(request);
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
       "request-over",
@@ -123,7 +123,7 @@ const notPosted = ({ id }: Request): Refusal =>
   refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
 
 /** A copy or a moved card shows its buttons a moment before the store has recorded it. */
-async function isStillPosted(
+async function isBeingPosted(
   { store }: Deps,
   request: Request,
   { voter, card }: Pick<OpenVoteInput, "voter" | "card">,
@@ -240,7 +240,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
 }
 
 export function thanks(request: Request, choice: "approve" | "deny"): Message {
-  const text = afterVote(request, choice);
+  const text = formatVoteOutcome(request, choice);
   return message(`Your ${choice === "approve" ? "approval" : "denial"} of ${request.id} is recorded.`, [
     {
       kind: "text",
@@ -250,7 +250,7 @@ export function thanks(request: Request, choice: "approve" | "deny"): Message {
   ]);
 }
 
-function afterVote(request: Request, choice: "approve" | "deny"): string {
+function formatVoteOutcome(request: Request, choice: "approve" | "deny"): string {
   if (request.state === "pending") return `Still needed: ${request.says}.`;
   if (request.state === "approved" && choice === "deny")
     return "The request goes on all the same: it has enough approvals.";

@@ -40,11 +40,11 @@ export async function advanceAccessReview(
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
   if (answeredAt !== undefined) return advanceRevocation(commandDeps, review, { id, at: Number(answeredAt) });
   if (review.state === "gathering") {
-    await gather(commandDeps, review);
+    await collectItems(commandDeps, review);
     return { againAt: now };
   }
   if (now < review.until) return { againAt: await remind(deps, review, now) };
-  if (review.state === "open") await advanceReview(deps, review, (tx, current) => close(deps, tx, current));
+  if (review.state === "open") await advanceReview(deps, review, (tx, current) => closeReview(deps, tx, current));
   else if (now >= (review.closedAt ?? 0) + graceMs)
     await advanceReview(deps, review, (tx, current) => endAccessReview(deps, tx, current, null));
   return { againAt: (review.closedAt ?? now) + graceMs };
@@ -65,7 +65,7 @@ async function advanceReview(
 }
 
 /** Collects the review's items. This completes the approved request, so it reads with the requester's rights. */
-async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Promise<void> {
+async function collectItems({ deps, portsFor }: CommandDeps, review: AccessReview): Promise<void> {
   const person = await lookUpRequester(deps, { requester: review.by });
   const read = isRefusal(person)
     ? { found: [], gaps: [person.message] }
@@ -123,7 +123,7 @@ async function remind(deps: Deps, review: AccessReview, now: number): Promise<nu
   return next;
 }
 
-async function close(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
+async function closeReview(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
   // If the bot was down the whole time, nobody was asked, so a missing answer means nothing.
   const revokes = review.unanswered === "revoke" && review.remindedAt > 0;
   const defaultAnswer = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;

@@ -13,7 +13,9 @@ import { decideItem, endAccessReview, storeAccessReview, storedAccessReview, wit
 const listHint = "See what is left: `/ops access review`";
 
 export function accessReviewsPort(deps: Deps): AccessReviews {
-  const change = async <T>(work: (tx: Tx, review: AccessReview) => Promise<T | Refusal>): Promise<T | Refusal> => {
+  const updateReview = async <T>(
+    work: (tx: Tx, review: AccessReview) => Promise<T | Refusal>,
+  ): Promise<T | Refusal> => {
     const done =
       deps.checkAuditWritable() ??
       (await deps.store.transact(async (tx) => {
@@ -45,20 +47,20 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
       return checkIsAccessReviewer(review, person) ?? checkOpen(deps, review) ?? { campaign: review, items };
     },
     answer: (id, answer) =>
-      change(async (tx, review) => {
+      updateReview(async (tx, review) => {
         const closed = checkIsAccessReviewer(review, answer.by) ?? checkOpen(deps, review);
         if (closed !== null) return closed;
         const item = review.items.find((candidate) => candidate.id === id);
         if (item === undefined) return refuse("no-review", `Access review ${review.id} has no item “${id}”.`, listHint);
-        const own = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
-        if (own !== null) return own;
+        const conflict = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
+        if (conflict !== null) return conflict;
         if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, listHint);
         const decided = await decideItem(deps, tx, item, answer);
         await storeAccessReview(deps, tx, withItem(review, decided));
         return decided;
       }),
     stop: (by) =>
-      change(async (tx, review) => {
+      updateReview(async (tx, review) => {
         const isAdmin = by.groups.some((group) => deps.inForce().access.admins.includes(group));
         if (!isAdmin && !isHuman(by, review.by.human))
           return refuse(

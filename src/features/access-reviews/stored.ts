@@ -79,24 +79,24 @@ export async function storeAccessReview(deps: Deps, tx: Tx, review: AccessReview
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))
     return endAccessReview(deps, tx, review, null);
   await storeReview(tx, review);
-  await show(tx, review);
+  await postStatus(tx, review);
 }
 
 export async function endAccessReview(deps: Deps, tx: Tx, review: AccessReview, actor: Person | null): Promise<void> {
-  const over: AccessReview = { ...review, state: "over" };
-  for (const item of over.items) await recordItem(tx, item);
-  const message = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
+  const ended: AccessReview = { ...review, state: "over" };
+  for (const item of ended.items) await recordItem(tx, item);
+  const message = `${formatAccessReviewSummary(ended)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
   await appendAudit(
     tx,
-    plainEvent("campaign.ended", { actor, details: { campaign: over.id, says: message } }),
+    plainEvent("campaign.ended", { actor, details: { campaign: ended.id, says: message } }),
     deps.channels.audit,
   );
-  await show(tx, over);
-  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, accessReviewMessage(over, message)));
-  await storeReview(tx, { ...over, items: [] });
+  await postStatus(tx, ended);
+  await tx.outbox.put(postTo(ended.by.userId, `campaign:${ended.id}:end`, accessReviewMessage(ended, message)));
+  await storeReview(tx, { ...ended, items: [] });
 }
 
-function show(tx: Tx, review: AccessReview): Promise<void> {
+function postStatus(tx: Tx, review: AccessReview): Promise<void> {
   return tx.outbox.put({
     ...postTo(review.channelId, `campaign:${review.id}`, accessReviewMessage(review)),
     living: true,

@@ -97,7 +97,7 @@ async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
 
 /** Only a successful read counts. An unreachable cluster proves nothing about the grant. */
 async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
-  if (grant.membership !== undefined) return hasLeft(deps, grant.membership);
+  if (grant.membership !== undefined) return isMembershipGone(deps, grant.membership);
   const binding = grant.objects.at(-1);
   const cluster = binding === undefined ? null : deps.clusters.get(binding.cluster);
   if (binding === undefined || cluster === null) return false;
@@ -106,7 +106,7 @@ async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
   return !isRefusal(await cluster.identity("fresh")) && !(await wasRenamed(deps, grant));
 }
 
-async function hasLeft(deps: Deps, { target, member, role }: HeldMembership): Promise<boolean> {
+async function isMembershipGone(deps: Deps, { target, member, role }: HeldMembership): Promise<boolean> {
   const now = await deps.accessTargets.get(target)?.observe(member, role);
   return now !== undefined && !isRefusal(now) && !now.isMember;
 }

@@ -18,9 +18,9 @@ import { changeGrantIn, grantEvent } from "./store-grant.ts";
 export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person): Promise<HandedOver | Refusal> {
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked;
-  const taken = await deps.store.transact((tx) => take(deps, tx, id, to));
+  const taken = await deps.store.transact((tx) => takeToken(deps, tx, id, to));
   if (isRefusal(taken)) {
-    if (taken.code === "no-token") await recordLost(deps, id, { to, message: taken.message });
+    if (taken.code === "no-token") await recordMissingToken(deps, id, { to, message: taken.message });
     return taken;
   }
   deps.nudge();
@@ -30,7 +30,7 @@ export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person):
 }
 
 /** All checks come before the first write, so a refused hand-over changes nothing. */
-async function take(
+async function takeToken(
   deps: Deps,
   tx: Tx,
   id: RequestId,
@@ -41,14 +41,14 @@ async function take(
   const refusal = checkHandOver(grant, to, deps.clock.now());
   if (refusal !== null) return refusal;
   const issued = grant.tokenOf === null ? null : await tx.grantTokens.take(grant.tokenOf);
-  if (issued === null) return noToken(grant);
+  if (issued === null) return refuseNoToken(grant);
   const marked = await changeGrantIn(deps, tx, id, { kind: "handed-over", to });
   if (isRefusal(marked)) throw new Error(`grant ${id} changed within its own transaction`);
   return { grant: marked, issued };
 }
 
 /** The token should have been stored. The audit log must show that it was requested and was missing. */
-async function recordLost(
+async function recordMissingToken(
   deps: Deps,
   id: RequestId,
   lost: { readonly to: Person; readonly message: string },
@@ -70,7 +70,7 @@ async function recordLost(
   deps.nudge();
 }
 
-function noToken({ id }: Grant): Refusal {
+function refuseNoToken({ id }: Grant): Refusal {
   return refuse(
     "no-token",
     `The token of ${id} was deleted already.`,

@@ -13,7 +13,7 @@ import { grantsPort } from "./port.ts";
 import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
 import { watchAccess } from "./watch-access.ts";
 
-const jobGrantId = ({ id }: { readonly id: string }): string => id;
+const grantId = ({ id }: { readonly id: string }): string => id;
 
 export const accessFeature: Feature = {
   name: "access",
@@ -22,9 +22,9 @@ export const accessFeature: Feature = {
   privatePorts: {
     grants: (grants, { one, some }) => ({
       ...grants,
-      get: async (id) => one(await grants.get(id), jobGrantId),
-      list: async (filter) => some(await grants.list(filter), jobGrantId),
-      temporary: async () => some(await grants.temporary(), jobGrantId),
+      get: async (id) => one(await grants.get(id), grantId),
+      list: async (filter) => some(await grants.list(filter), grantId),
+      temporary: async () => some(await grants.temporary(), grantId),
     }),
   },
   jobs: {

@@ -38,26 +38,26 @@ export async function makeTokenFirst(
   if (plan.access?.credential !== "token" || index !== plan.changes.length - 1) return null;
   const { deps } = execution;
   const grant = await deps.store.grants.get(plan.access.grant);
-  if (grant === null) return cutShortBy(noSuchGrant(plan.access.grant));
+  if (grant === null) return stoppedOutcome(noSuchGrant(plan.access.grant));
   const storedExpiry = await deps.store.grantTokens.expiresAt(request.id);
-  const lastsMs = tokenLifetimeMs(plan, grant, deps.clock.now());
+  const lifetimeMs = tokenLifetimeMs(plan, grant, deps.clock.now());
   const isReusable =
-    storedExpiry !== null && (isResumed || Math.abs(storedExpiry - deps.clock.now() - lastsMs) <= toleranceMs);
+    storedExpiry !== null && (isResumed || Math.abs(storedExpiry - deps.clock.now() - lifetimeMs) <= toleranceMs);
   if (isReusable) return null;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: 2 * leaseMs });
   if (isRefusal(alive)) return { kind: "lost", message: alive.message };
-  const wanted = await buildTokenRequest(execution, plan, lastsMs);
-  if (isRefusal(wanted)) return cutShortBy(wanted);
+  const wanted = await buildTokenRequest(execution, plan, lifetimeMs);
+  if (isRefusal(wanted)) return stoppedOutcome(wanted);
   await recordTokenCall(deps, request, wanted, { code: "write.intended" });
   const refusal = await checkMayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
   if (refusal !== null) {
     await recordTokenCall(deps, request, wanted, { code: "write.failed", message: `Not sent: ${refusal.message}` });
-    return cutShortBy(refusal);
+    return stoppedOutcome(refusal);
   }
   const issued = await wanted.cluster.tokenFor(wanted.token);
   if (isRefusal(issued)) {
     await recordTokenCall(deps, request, wanted, { code: "write.failed", message: issued.message });
-    return cutShortBy(issued);
+    return stoppedOutcome(issued);
   }
   return storeToken(deps, request, { holder, wanted, issued });
 }
@@ -77,7 +77,7 @@ interface TokenRequest {
 async function buildTokenRequest(
   { clusters }: ExecutionContext,
   { changes }: Plan,
-  lastsMs: number,
+  lifetimeMs: number,
 ): Promise<TokenRequest | Refusal> {
   const account = findTokenObject(changes, "ServiceAccount");
   const secret = findTokenObject(changes, "Secret");
@@ -89,7 +89,7 @@ async function buildTokenRequest(
   const uid = textAt(liveSecret ?? undefined, "metadata", "uid");
   if (uid === "")
     return refuse("no-such-target", `${fullName(secret)} was deleted again.`, "Request the access again.");
-  const expiresInSeconds = Math.floor(lastsMs / 1_000);
+  const expiresInSeconds = Math.floor(lifetimeMs / 1_000);
   const token = { serviceAccount: account.name, namespace: account.namespace ?? "", expiresInSeconds };
   return { cluster, account, token: { ...token, secret: { name: secret.name, uid } } };
 }
@@ -101,7 +101,7 @@ async function storeToken(
   input: { readonly holder: Holder; readonly wanted: TokenRequest; readonly issued: IssuedToken },
 ): Promise<null | CutShort> {
   const { holder, wanted, issued } = input;
-  const kept = await deps.store.transact(async (tx) => {
+  const isStored = await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(request.id);
     if (now?.state !== "executing" || now.execution?.fence !== holder.fence) return false;
     await tx.grantTokens.put(request.id, issued);
@@ -110,7 +110,7 @@ async function storeToken(
     return true;
   });
   deps.nudge();
-  return kept ? null : { kind: "lost", message: "another replica took over the request while its token was made" };
+  return isStored ? null : { kind: "lost", message: "another replica took over the request while its token was made" };
 }
 
 interface TokenCall {
@@ -142,6 +142,6 @@ function tokenCallEvent(request: Request, { account }: TokenRequest, { code, mes
   });
 }
 
-function cutShortBy(refusal: Refusal): CutShort {
+function stoppedOutcome(refusal: Refusal): CutShort {
   return { kind: "stopped", outcome: "failed", message: `No token was made: ${refusal.message} ${refusal.hint}` };
 }

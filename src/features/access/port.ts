@@ -19,8 +19,8 @@ import { changeGrant } from "./store-grant.ts";
 const waitMs = 6_000;
 const pollIntervalMs = 50;
 
-export function grantsPort(executing: ExecutionDeps): Grants {
-  const { deps } = executing;
+export function grantsPort(executionDeps: ExecutionDeps): Grants {
+  const { deps } = executionDeps;
   return {
     catalogue: deps.inForce().access,
     targets: deps.accessTargets,
@@ -28,7 +28,7 @@ export function grantsPort(executing: ExecutionDeps): Grants {
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
     end: (id, by, options) => endNow(deps, id, by, options),
-    shorten: (id, by, lengthMs) => shortenGrant(executing, { id, by, lengthMs }),
+    shorten: (id, by, lengthMs) => shortenGrant(executionDeps, { id, by, lengthMs }),
     temporary: () => listTemporary(deps),
   };
 }

@@ -24,7 +24,7 @@ export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
   const locked = deps.checkAuditWritable();
   if (locked !== null) return { kind: "not-yet", message: locked.message };
   for (const [index, object] of grant.objects.toReversed().entries()) {
-    const failure = await removeOne(deps, grant, { object, index });
+    const failure = await removeObject(deps, grant, { object, index });
     if (failure !== null) return { kind: "not-yet", message: failure };
   }
   return grant.membership === undefined
@@ -44,11 +44,11 @@ async function removeMembership(
   if (isRefusal(before)) return { kind: "not-yet", message: before.message };
   if (!before.isMember) return { kind: "gone", message: `Read back: no member of ${role} on ${name}.` };
   const others = await overlappingGrants(deps, { id: grant.id, membership: { target: name, role, member } });
-  const keeper = others.find(({ stands }) => stands === "given");
-  if (keeper !== undefined)
+  const otherGrant = others.find(({ stands }) => stands === "given");
+  if (otherGrant !== undefined)
     return {
       kind: "gone",
-      message: `${member.name} stays a member of ${role} through ${keeper.id}. To end that too: \`/ops revoke ${keeper.id}\``,
+      message: `${member.name} stays a member of ${role} through ${otherGrant.id}. To end that too: \`/ops revoke ${otherGrant.id}\``,
     };
   if (others.some(({ stands }) => stands === "being-made"))
     return { kind: "not-yet", message: "another grant of the same membership is being made" };
@@ -73,7 +73,7 @@ async function removeMembership(
 }
 
 /** Returns null if the object is gone, or else why that is not confirmed. */
-async function removeOne(
+async function removeObject(
   deps: Deps,
   grant: Grant,
   { object, index }: { object: ObjectRef; index: number },

@@ -25,8 +25,8 @@ export interface ShortenInput {
   readonly lengthMs: number;
 }
 
-export async function shortenGrant(executing: ExecutionDeps, input: ShortenInput): Promise<Request | Refusal> {
-  const { deps } = executing;
+export async function shortenGrant(executionDeps: ExecutionDeps, input: ShortenInput): Promise<Request | Refusal> {
+  const { deps } = executionDeps;
   const request = await deps.store.requests.get(input.id);
   if (request === null)
     return refuse("no-such-request", `There is no request ${input.id}.`, "Open requests: `/ops approvals`");
@@ -39,7 +39,7 @@ export async function shortenGrant(executing: ExecutionDeps, input: ShortenInput
   const action = deps.verbs.get(invocation.verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, requestAgainHint(request));
-  const execution = await actAs(executing, request);
+  const execution = await actAs(executionDeps, request);
   if (isRefusal(execution)) return execution;
   const { requester } = execution;
   if (isRefusal(requester)) return requester;
@@ -47,7 +47,7 @@ export async function shortenGrant(executing: ExecutionDeps, input: ShortenInput
   if (isRefusal(invoked)) return invoked;
   const commandContext = commandContextOfRequest(request, requester);
   const { digestKey } = request;
-  const ports = executing.portsFor(requester, action);
+  const ports = executionDeps.portsFor(requester, action);
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const questionContext = { person: requester, now: deps.clock.now(), dryRun: false };

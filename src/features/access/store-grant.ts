@@ -25,11 +25,16 @@ export async function changeGrantIn(deps: Deps, tx: Tx, id: RequestId, event: Gr
   if (grant === null) return noSuchGrant(id);
   const stepped = stepGrant(grant, event, deps.clock.now());
   if (isRefusal(stepped)) return stepped;
-  await storeStepped(deps, tx, grant.revision, stepped);
+  await storeTransition(deps, tx, grant.revision, stepped);
   return stepped.grant;
 }
 
-async function storeStepped(deps: Deps, tx: Tx, revision: number, { grant, effects }: GrantTransition): Promise<void> {
+async function storeTransition(
+  deps: Deps,
+  tx: Tx,
+  revision: number,
+  { grant, effects }: GrantTransition,
+): Promise<void> {
   if (!(await tx.grants.replace(grant, revision)))
     throw new Error(`grant ${grant.id} changed within its own transaction`);
   for (const effect of effects) await applyEffect(deps, tx, grant, effect);

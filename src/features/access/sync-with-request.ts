@@ -95,8 +95,8 @@ function plannedMembership(changes: Request["plan"]["changes"]): Pick<Grant, "me
 export async function readActivation(deps: Deps, request: Request): Promise<Activation | null | Refusal> {
   const { access, changes } = request.plan;
   if (access === undefined) return null;
-  const over = await checkNotEnded(deps, access);
-  if (over !== null) return over;
+  const ended = await checkNotEnded(deps, access);
+  if (ended !== null) return ended;
   const token = access.credential === "token" ? await storedToken(deps, request) : null;
   if (isRefusal(token)) return token;
   const objects: ObjectRef[] = [];

@@ -13,11 +13,11 @@ import { type PersonRate, personRate } from "../../dispatch/rate.ts";
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
 
 export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
-  const take = callRates();
+  const checkRate = createRateCheck();
   return async ({ bearer, ownName }, ...scopes) => {
     const { agents } = deps.inForce();
     if (agents === null) return agentsOff();
-    const limited = await take(agents.limits, `${bearer.subject.issuer}#${bearer.subject.subject}`, bearer.client);
+    const limited = await checkRate(agents.limits, `${bearer.subject.issuer}#${bearer.subject.subject}`, bearer.client);
     if (limited !== null) return limited;
     if (!scopes.some((scope) => bearer.scopes.includes(scope)))
       return refuse(
@@ -41,7 +41,7 @@ export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
  * These limits are separate from the person's own, so that a looping agent can't keep them from typing `halt agents`.
  * An agent over its limit uses none of the budget of the person's other agents.
  */
-function callRates() {
+function createRateCheck() {
   const rates = new Map<string, PersonRate>();
   const rate = (subject: string, perMinute: number): PersonRate => {
     const key = `${subject} ${perMinute}`;

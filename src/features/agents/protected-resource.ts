@@ -40,34 +40,39 @@ export function metadataResponse({ resource, issuer, agents: { oauth } }: Protec
 }
 
 export async function authenticateBearer(
-  at: ProtectedResource,
+  server: ProtectedResource,
   { headers, query }: Pick<WebRequest, "headers" | "query">,
 ): Promise<Bearer | WebResponse> {
   if (query.has("access_token")) {
     const message = "A token in the address ends up in logs. Send it in the header Authorization only.";
-    return challenge(at, { status: 400, error: "invalid_request", message });
+    return challenge(server, { status: 400, error: "invalid_request", message });
   }
   const [scheme = "", token = "", ...more] = (headers.get("authorization") ?? "").split(/ +/);
   // RFC 6750, section 3.1: no error code for a client that did not know that it needs a token.
   if (scheme.toLowerCase() !== "bearer")
-    return challenge(at, {
+    return challenge(server, {
       status: 401,
       message: "Sign in, and send the access token as Authorization: Bearer TOKEN.",
     });
   if (more.length > 0 || !/^[\x21-\x7e]+$/.test(token))
-    return challenge(at, { status: 401, error: "invalid_token", message: "The header Authorization holds no token." });
-  const bearer = await at.tokens.check(token);
+    return challenge(server, {
+      status: 401,
+      error: "invalid_token",
+      message: "The header Authorization holds no token.",
+    });
+  const bearer = await server.tokens.check(token);
   if ("kind" in bearer) {
-    if (bearer.kind === "invalid") return challenge(at, { status: 401, error: "invalid_token", message: bearer.why });
+    if (bearer.kind === "invalid")
+      return challenge(server, { status: 401, error: "invalid_token", message: bearer.why });
     // A 401 would make clients throw away a token that may be good.
     const message = `The access token cannot be checked now. ${bearer.why} Try again in a minute.`;
     return jsonResponse(503, { error: "temporarily_unavailable", error_description: message }, { "retry-after": "10" });
   }
-  if (!isListed(at.agents, bearer.client)) {
+  if (!isListed(server.agents, bearer.client)) {
     const message = "This client is not allowed here. Ask the bot's admin to add its client id to agents.clients.";
     return jsonResponse(403, { error: "unauthorized_client", error_description: message });
   }
-  return bearer.scopes.length === 0 ? insufficientScope(at, "read") : bearer;
+  return bearer.scopes.length === 0 ? insufficientScope(server, "read") : bearer;
 }
 
 function isListed({ oauth, clients }: ProtectedResource["agents"], client: string): boolean {
@@ -75,10 +80,10 @@ function isListed({ oauth, clients }: ProtectedResource["agents"], client: strin
 }
 
 /** Lists `read` together with `propose`, so that a client that signs in again with these scopes keeps what it had. */
-export function insufficientScope(at: ProtectedResource, scope: AgentScope): WebResponse {
-  const message = `The access token lacks the scope ${requestedScope(at.agents.oauth, scope)}.`;
+export function insufficientScope(server: ProtectedResource, scope: AgentScope): WebResponse {
+  const message = `The access token lacks the scope ${requestedScope(server.agents.oauth, scope)}.`;
   const scopes = scope === "read" ? [scope] : agentScopes;
-  return challenge(at, { status: 403, error: "insufficient_scope", message, scopes });
+  return challenge(server, { status: 403, error: "insufficient_scope", message, scopes });
 }
 
 interface Challenge {
@@ -88,12 +93,15 @@ interface Challenge {
   readonly scopes?: readonly AgentScope[];
 }
 
-function challenge(at: ProtectedResource, { status, error, message, scopes = agentScopes }: Challenge): WebResponse {
+function challenge(
+  server: ProtectedResource,
+  { status, error, message, scopes = agentScopes }: Challenge,
+): WebResponse {
   const parts = {
     // Keep only the characters that RFC 6750, section 3, allows, because the sentence contains settings.
     ...(error !== undefined && { error, error_description: message.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
-    scope: scopes.map((scope) => requestedScope(at.agents.oauth, scope)).join(" "),
-    resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, at.resource).href,
+    scope: scopes.map((scope) => requestedScope(server.agents.oauth, scope)).join(" "),
+    resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, server.resource).href,
   };
   const header = Object.entries(parts).map(([name, value]) => `${name}="${value}"`);
   const body = { error: error ?? "unauthorized", error_description: message };

@@ -24,7 +24,7 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf)
     guard(deps, async () => {
       const person = await admit(call, ...scopes);
       const answer = isRefusal(person) ? person : await work(person);
-      return isRefusal(answer) ? forAgent(answer) : answer;
+      return isRefusal(answer) ? withAgentHint(answer) : answer;
     });
   // A halted agent can still read the outcome of its plans, and withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
@@ -57,7 +57,7 @@ function asRead(parsed: Parsed): Parsed | Refusal {
 }
 
 /** Replaces the usual hint, which says that the credential has been in Slack. */
-function forAgent(refusal: Refusal): Refusal {
+function withAgentHint(refusal: Refusal): Refusal {
   if (refusal.code !== "contains-credential") return refusal;
   const hint =
     "Nothing was done. Send it again without the credential, and tell your user to replace it: a model has seen it.";

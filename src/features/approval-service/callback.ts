@@ -3,7 +3,7 @@
 import type { Job } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 
-const [soonestMs, latestMs] = [2_000, 300_000];
+const [minRetryMs, maxRetryMs] = [2_000, 300_000];
 
 export async function callBack(
   { store, statements, clock, log }: Deps,
@@ -30,5 +30,5 @@ export async function callBack(
   log.warn("a callback was not taken", { ...logFields, why });
   // The pause grows with the elapsed time, so no count of attempts is needed.
   const pauseMs = Math.floor((now - (request.endedAt ?? now)) / 2);
-  return { againAt: now + Math.min(Math.max(pauseMs, soonestMs), latestMs) };
+  return { againAt: now + Math.min(Math.max(pauseMs, minRetryMs), maxRetryMs) };
 }

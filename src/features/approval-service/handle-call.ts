@@ -46,8 +46,8 @@ export async function takeApprovalCall(
   const created = await propose(commandDeps, call, { statements, admits: (tx) => checkKeyAndLimit(tx.requests, call) });
   if (!("refusal" in created)) return { request: created, isNew: true };
   // The same key may have come twice at once, also at another replica.
-  const meanwhile = await findEarlierCall(deps.store.requests, call);
-  return meanwhile ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, created);
+  const concurrent = await findEarlierCall(deps.store.requests, call);
+  return concurrent ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, created);
 }
 
 async function findEarlierCall(requests: RequestReads, call: Call): Promise<AcceptedCall | Refusal | null> {

@@ -86,7 +86,7 @@ async function judgeStep(
     const readings = isWorthShowing ? [...downsample(course.readings), reading] : course.readings;
     const updated = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says: message } };
     if (kind === "fail") return endEarly(deps, tx, updated, message);
-    return isWorthShowing ? store(tx, updated) : tx.temporaryChanges.put(updated);
+    return isWorthShowing ? storeAndShow(tx, updated) : tx.temporaryChanges.put(updated);
   });
   return isStored && kind === "pass";
 }
@@ -138,7 +138,7 @@ async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split 
       readings,
       says: "Waiting for requests.",
     };
-    return store(tx, { ...stored, during: written ?? stored.during, course });
+    return storeAndShow(tx, { ...stored, during: written ?? stored.during, course });
   });
 }
 
@@ -146,7 +146,7 @@ async function rollBack(deps: Deps, temporary: TemporaryChange, why: string): Pr
   await updateIfSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
 }
 
-async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
+async function storeAndShow(tx: Tx, temporary: TemporaryChange): Promise<void> {
   await tx.temporaryChanges.put(temporary);
   await showCanary(tx, temporary);
 }

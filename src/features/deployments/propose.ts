@@ -39,7 +39,7 @@ export async function propose(commandDeps: CommandDeps, gate: NamedGate, deploym
       request: null,
       lane: "answer",
       to: { channelId: deps.channels.approvals, thread: null },
-      message: offer(deployment, gate, { why, command }),
+      message: adoptionOffer(deployment, gate, { why, command }),
     });
   });
   deps.nudge();
@@ -65,7 +65,7 @@ async function requestAs(
   return reply.kind === "refusal" ? reply.refusal : null;
 }
 
-function offer(
+function adoptionOffer(
   deployment: WaitingDeployment,
   { adoptWithinMs }: NamedGate,
   { why, command }: Record<"why" | "command", string>,

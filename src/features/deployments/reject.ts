@@ -16,7 +16,7 @@ interface Rejection {
 }
 
 /** A poll and a delivery may handle a deployment at the same time, and only one of them may send. */
-const sendingMs = 60_000;
+const sendLockMs = 60_000;
 
 export async function reject(deps: Deps, gate: Gate, { deployment, request, why }: Rejection): Promise<void> {
   const { store, clock, channels } = deps;
@@ -30,7 +30,7 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
   };
   const maySend = await store.transact(async (tx) => {
     if (await isFirst(tx, key, clock)) await appendAudit(tx, event("ok", why), channels.audit);
-    return tx.seen.mark(`${key}:sending`, clock.now() + sendingMs);
+    return tx.seen.mark(`${key}:sending`, clock.now() + sendLockMs);
   });
   if (!maySend) return;
   const sent = await gate.reject(deployment, why);

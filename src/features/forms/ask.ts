@@ -17,7 +17,7 @@ export async function askForMissing(
   context: FormContext,
   refusal: Refusal,
 ): Promise<Reply | null> {
-  return refusal.code === "missing-argument" ? ask(commandDeps, context, refusal) : null;
+  return refusal.code === "missing-argument" ? buildFormReply(commandDeps, context, refusal) : null;
 }
 
 /** Handles the few verbs that detect a missing argument themselves. `run` runs the command. */
@@ -32,16 +32,16 @@ export async function orForm(
   if (parsed.action.name === "freeze" && toFormValues(parsed).scope === undefined) {
     const bare = { ...parsed, typed: {} };
     const lacks = refuse("missing-argument", formatMissingArgument(bare) ?? "", exampleText(bare));
-    return (await ask(commandDeps, context, lacks)) ?? run();
+    return (await buildFormReply(commandDeps, context, lacks)) ?? run();
   }
   const reply = await run();
   if (reply.kind !== "refusal") return reply;
   const { code } = reply.refusal;
   const lacks = code === "missing-argument" || (code === "reason-required" && parsed.action.name === "delegate");
-  return (lacks ? await ask(commandDeps, context, reply.refusal) : null) ?? reply;
+  return (lacks ? await buildFormReply(commandDeps, context, reply.refusal) : null) ?? reply;
 }
 
-async function ask(commandDeps: CommandDeps, context: FormContext, refusal: Refusal): Promise<Reply | null> {
+async function buildFormReply(commandDeps: CommandDeps, context: FormContext, refusal: Refusal): Promise<Reply | null> {
   const { input, parsed } = context;
   const isTyped = input.isFromPerson === true && input.values === undefined && input.document === null;
   if (!isTyped || input.text.length > maxCommandLength) return null;

@@ -20,7 +20,7 @@ const readNames = (text: string) =>
     ? refuse("bad-argument", "This field takes only names.", "The length and the reason have their own fields.")
     : text;
 
-const after = (keyword: string, value = ""): string => (value === "" ? "" : ` ${keyword} ${value}`);
+const keywordSuffix = (keyword: string, value = ""): string => (value === "" ? "" : ` ${keyword} ${value}`);
 
 const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
   [
@@ -32,7 +32,7 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
         for: optionalParsedWord({ usage: "DURATION", summary: "4h if left out" }, readDuration),
       },
       pattern: /^(?<scope>.*?)(?:(?:^| )for (?<for>.*))?$/is,
-      join: (values) => `${values.scope ?? ""}${after("for", values.for)}`,
+      join: (values) => `${values.scope ?? ""}${keywordSuffix("for", values.for)}`,
     },
   ],
   [
@@ -45,7 +45,8 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
         reason: word({ usage: "REASON", summary: "" }),
       },
       pattern: /^(?<groups>.*?)(?:(?:^| )for (?<for>.*?))?(?:(?:^| )because (?<reason>.*))?$/is,
-      join: (values) => `${values.groups ?? ""}${after("for", values.for)}${after("because", values.reason)}`.trim(),
+      join: (values) =>
+        `${values.groups ?? ""}${keywordSuffix("for", values.for)}${keywordSuffix("because", values.reason)}`.trim(),
     },
   ],
 ]);

@@ -69,7 +69,7 @@ function submitLabel({ action, dryRun }: Parsed): string {
 }
 
 /** The form must open within three seconds. */
-const countWithinMs = 300;
+const countTimeoutMs = 300;
 
 /** Reads the replica count from the watch cache, if the person may see it. The text names the workload, which can be changed. */
 async function currentCountText({ deps }: CommandDeps, { person }: FormContext, object: ObjectRef): Promise<string> {
@@ -77,7 +77,7 @@ async function currentCountText({ deps }: CommandDeps, { person }: FormContext, 
   const row = overview?.live === true ? overview.workloads[0] : undefined;
   if (row === undefined) return "";
   const mayRead = createAudience(deps, [person])(statusRights(object)).catch(() => false);
-  return (await withTimeout(deps.clock, countWithinMs, mayRead, () => false))
+  return (await withTimeout(deps.clock, countTimeoutMs, mayRead, () => false))
     ? `${object.name} has ${row.desired} now.`
     : "";
 }
@@ -161,6 +161,6 @@ async function buildField(commandDeps: CommandDeps, context: FieldContext, quest
 
 /** A typed value that is not an option stays as text, so that it is neither lost nor replaced. */
 function withOptions(field: FormField, options: readonly FieldOption[]): FormField {
-  const fits = options.some(({ value }) => field.initial === "" || value === field.initial);
-  return fits ? { ...field, kind: "choice", options } : field;
+  const isListed = options.some(({ value }) => field.initial === "" || value === field.initial);
+  return isListed ? { ...field, kind: "choice", options } : field;
 }

@@ -11,7 +11,7 @@ function target({ words: [first = "", second] }: Line): string {
 }
 
 /** Returns null for several objects, because one command takes only one. */
-const forOne =
+const singleTarget =
   (verb: string) =>
   (line: Line): string | null =>
     line.words.length > (target(line) === line.words[0] ? 1 : 2) ? null : `${verb} ${target(line)}`;
@@ -98,23 +98,23 @@ export const kubectl: Tool = {
       command: "top pods",
       flags: { A: "--all-namespaces", "all-namespaces": "--all-namespaces" },
     },
-    { typed: "rollout undo", command: forOne("rollback") },
+    { typed: "rollout undo", command: singleTarget("rollback") },
     ...["restart", "status", "history", "pause", "resume"].map((verb) => ({
       typed: `rollout ${verb}`,
-      command: forOne(verb),
+      command: singleTarget(verb),
     })),
     {
       typed: "scale",
       command: (line) =>
         flagValue(line, "replicas") === undefined
           ? null
-          : (forOne("scale")(line)?.concat(` ${flagValue(line, "replicas")}`) ?? null),
+          : (singleTarget("scale")(line)?.concat(` ${flagValue(line, "replicas")}`) ?? null),
       flags: { replicas: "" },
     },
     {
       typed: "set image",
       command: (line) =>
-        forOne("set image")({ ...line, words: line.words.filter((word) => !word.includes("=")) })?.concat(
+        singleTarget("set image")({ ...line, words: line.words.filter((word) => !word.includes("=")) })?.concat(
           ...line.words.filter((word) => word.includes("=")).map((word) => ` ${word}`),
         ) ?? null,
     },
@@ -124,14 +124,14 @@ export const kubectl: Tool = {
         /^(?:cronjobs?|cj)(?:\.batch)?\//.test(flagValue(line, "from") ?? "") ? `run ${flagValue(line, "from")}` : null,
       flags: { from: "" },
     },
-    { typed: "drain", command: forOne("drain"), flags: { "delete-local-data": "--delete-emptydir-data" } },
-    ...["cordon", "uncordon", "delete"].map((verb) => ({ typed: verb, command: forOne(verb) })),
+    { typed: "drain", command: singleTarget("drain"), flags: { "delete-local-data": "--delete-emptydir-data" } },
+    ...["cordon", "uncordon", "delete"].map((verb) => ({ typed: verb, command: singleTarget(verb) })),
     { typed: "apply|diff", command: "{0}", flags: ignored("f filename server-side") },
     { typed: "auth can-i", command: canI, flags: { list: "" } },
     { typed: "auth whoami", command: "whoami" },
     { typed: "version", command: "versions", flags: ignored("short client") },
     { typed: "cluster-info|config", command: "status" },
-    { typed: "wait", command: forOne("status"), flags: { for: "" } },
+    { typed: "wait", command: singleTarget("status"), flags: { for: "" } },
     {
       typed: "exec|attach|debug|cp|port-forward|proxy|run",
       command: "help grant",

@@ -54,11 +54,11 @@ export function readLine(all: readonly string[], { valueFlags }: Tool): Line {
       left.unshift(`-${joined}`);
     }
   }
-  return { words, flags: [...flags, ...piped(end === -1 ? [] : all.slice(end))] };
+  return { words, flags: [...flags, ...pipeAsFlags(end === -1 ? [] : all.slice(end))] };
 }
 
-/** `| grep ERROR` and `| tail -20` are what the flags of those names do. */
-function piped(words: readonly string[]): Line["flags"] {
+/** Translates `| grep ERROR` and `| tail -20` into the flags --grep and --tail. */
+function pipeAsFlags(words: readonly string[]): Line["flags"] {
   if (words[0] === undefined || words[0] === "--") return [];
   const [, program = "", ...others] = words;
   const pattern = others.find((word) => !word.startsWith("-"));

@@ -36,22 +36,22 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
   const text = args.join(" ").toLowerCase();
   const implied = impliedTools.find(([start]) => start.test(text))?.[1];
   if (implied !== undefined) return translate([implied, ...all], verbs);
-  const named = text.startsWith("argo rollouts")
+  const namedTool = text.startsWith("argo rollouts")
     ? undefined
     : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
-  if (named === undefined && !kubectlVerbs.test(text) && !/ --?[a-z]/.test(text)) return null;
-  const tool = named ?? kubectl;
-  const line = readLine(args.slice(named === undefined ? 0 : 1), tool);
+  if (namedTool === undefined && !kubectlVerbs.test(text) && !/ --?[a-z]/.test(text)) return null;
+  const tool = namedTool ?? kubectl;
+  const line = readLine(args.slice(namedTool === undefined ? 0 : 1), tool);
   for (const translation of tool.translations) {
     const command = formatCommand(translation, line);
     const action = command === null ? undefined : findAction(command, verbs);
     if (command === null || action === undefined) continue;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
-    if (translation.instead !== undefined && named === undefined && !kubectlVerbs.test(text)) return null;
+    if (translation.instead !== undefined && namedTool === undefined && !kubectlVerbs.test(text)) return null;
     if (translation.instead !== undefined) return { command, note: translation.instead, isInstead: true };
     const { kept, lost } = flagsFor(action, line, { ...tool, flags: { ...tool.flags, ...translation.flags } });
     // Without the tool's name, an unknown flag is more likely a typo, and its refusal helps more.
-    if (named === undefined && lost.some((flag) => !isKubectlFlag(flag))) return null;
+    if (namedTool === undefined && lost.some((flag) => !isKubectlFlag(flag))) return null;
     // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
     const isDry = lost.length > 0 && action.kind === "change" && !kept.includes("--dry-run");
     const words = [command, ...kept, ...(isDry ? ["--dry-run"] : []), ...(action.kind === "change" ? reason : [])];
@@ -105,11 +105,11 @@ function flagsFor(action: AnyAction, line: Line, tool: Tool): { kept: string[]; 
   for (const [name, value] of line.flags) {
     const typed = /^\W/.test(name) ? name : `${name.length === 1 ? "-" : "--"}${name}`;
     const unchanged = value === null ? typed : `${typed} {}`;
-    const here = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? unchanged : undefined;
-    const isTaken = here !== undefined && (!here.startsWith("--") || known.has(/^--([\w-]+)/.exec(here)?.[1] ?? ""));
-    if (isTaken && here !== "") kept.push(here.replace("{}", () => quoted(value ?? "")));
+    const ours = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? unchanged : undefined;
+    const isTaken = ours !== undefined && (!ours.startsWith("--") || known.has(/^--([\w-]+)/.exec(ours)?.[1] ?? ""));
+    if (isTaken && ours !== "") kept.push(ours.replace("{}", () => quoted(value ?? "")));
     // A read without a namespace looks everywhere anyway.
-    else if (!isTaken && here !== "--all-namespaces") lost.push(typed);
+    else if (!isTaken && ours !== "--all-namespaces") lost.push(typed);
   }
   return { kept, lost };
 }

@@ -26,7 +26,7 @@ export async function gatherAccess(
   const bindings = await readAcross(reader, targets, async (listing) => {
     const kinds = listing.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
     const { items } = await listing.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
-    return items.filter((item) => !isDefaultBinding(item.object) && !isOfGrant(item, live)).map(bindingItem);
+    return items.filter((item) => !isDefaultBinding(item.object) && !belongsToGrant(item, live)).map(bindingItem);
   });
   const inScope = live.filter(
     ({ state, objects }) =>
@@ -58,7 +58,7 @@ async function grantItem(
 }
 
 /** Whether the binding belongs to a grant. Anybody can set a label, so the grant must also list the binding. */
-function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
+function belongsToGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
   const label = readGrantId(mapAt(object, "metadata", "labels"));
   return grants.some(
     ({ id, objects }) => id === label && objects.some((grantObject) => fullName(grantObject) === fullName(ref)),

@@ -11,11 +11,11 @@ export const canIExtraParams = {
   for: withKeyword("for", optionalWord({ usage: "DURATION", summary: "for grant: how long" })),
 };
 
-type Word = "person" | "role" | "for" | "as" | "to";
-type Given = Readonly<Partial<Record<Word, string | undefined>>>;
+type ExtraArgName = "person" | "role" | "for" | "as" | "to";
+type ExtraArgs = Readonly<Partial<Record<ExtraArgName, string | undefined>>>;
 
 /** Maps each extra argument to the name of the verb's own parameter. */
-const paramNamesByVerb: Readonly<Record<string, Readonly<Partial<Record<Word, string>>>>> = Object.assign(
+const paramNamesByVerb: Readonly<Record<string, Readonly<Partial<Record<ExtraArgName, string>>>>> = Object.assign(
   Object.create(null) as Record<string, never>,
   {
     grant: { person: "person", role: "role", for: "for", as: "as" },
@@ -25,7 +25,7 @@ const paramNamesByVerb: Readonly<Record<string, Readonly<Partial<Record<Word, st
   },
 );
 
-export function canIExtraArgs(verb: string, given: Given): Pick<SimulatedCommand, "args" | "gains"> | Refusal {
+export function canIExtraArgs(verb: string, given: ExtraArgs): Pick<SimulatedCommand, "args" | "gains"> | Refusal {
   const args: Record<string, string> = {};
   for (const word of ["person", "role", "for", "as", "to"] as const) {
     const text = given[word];

@@ -19,7 +19,8 @@ export async function findGrant(grants: Grants, id: RequestId): Promise<Grant | 
 
 /** Formats the hint that tells the holder how to request the same access again. */
 export function formatRegrantHint({ role, objects }: Grant): string {
-  const own = objects.at(-1);
-  const where = own === undefined ? "" : ` on ${own.cluster}:${own.namespace === null ? "" : `${own.namespace}/`}`;
+  const binding = objects.at(-1);
+  const where =
+    binding === undefined ? "" : ` on ${binding.cluster}:${binding.namespace === null ? "" : `${binding.namespace}/`}`;
   return `For new access: \`/ops grant me ${role}${where} for 1h\``;
 }

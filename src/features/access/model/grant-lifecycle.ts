@@ -73,7 +73,7 @@ function stepOpen(grant: Grant, event: GrantEvent, now: number): Outcome {
     case "extended":
       return extend(grant, event);
     case "end":
-      return end(grant, event, now);
+      return beginEnding(grant, event, now);
     case "gone":
       return confirmGone(grant, event, now);
     case "never-began":
@@ -94,7 +94,7 @@ function activate(grant: Grant, { objects, activeAt, token }: EventOf<"activated
   const endsAt = effectiveEnd(activeAt + grant.lengthMs, token);
   const tokenOf = token?.of ?? null;
   const next: Grant = { ...grant, state: "active", objects, activeAt, endsAt, tokenOf, says: "active" };
-  return runningStep(next, "grant.activated", "active");
+  return activeTransition(next, "grant.activated", "active");
 }
 
 function extend(grant: Grant, { lengthMs, token }: EventOf<"extended">): Outcome {
@@ -103,7 +103,7 @@ function extend(grant: Grant, { lengthMs, token }: EventOf<"extended">): Outcome
   const endsAt = effectiveEnd(grant.activeAt + lengthMs, token);
   // A token that was handed over keeps its own expiry. The extension gets a new token.
   const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };
-  const stepped = runningStep(next, "grant.extended", "extended");
+  const stepped = activeTransition(next, "grant.extended", "extended");
   return { ...stepped, effects: [...stepped.effects, ...eraseToken(grant)] };
 }
 
@@ -116,7 +116,11 @@ function eraseToken({ tokenOf }: Grant): readonly GrantEffect[] {
   return tokenOf === null ? [] : [{ kind: "erase-token", of: tokenOf }];
 }
 
-function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Outcome, { kind: "stepped" }> {
+function activeTransition(
+  next: Grant,
+  code: AuditCode,
+  update: "active" | "extended",
+): Extract<Outcome, { kind: "stepped" }> {
   const details = { ...grantAuditDetails(next), until: next.endsAt ?? 0, credential: next.credential };
   return {
     kind: "stepped",
@@ -124,13 +128,13 @@ function runningStep(next: Grant, code: AuditCode, what: "active" | "extended"):
     effects: [
       { kind: "audit", code, by: null, outcome: "ok", details },
       ...[warnJob(next), endJob(next)].map((job) => ({ kind: "job" as const, ...job })),
-      { kind: "tell", what },
+      { kind: "tell", what: update },
     ],
   };
 }
 
 /** Starts the removal. The reason is durable in the audit log before the first call to the cluster. */
-function end(grant: Grant, { how, by, reason }: EventOf<"end">, now: number): Outcome {
+function beginEnding(grant: Grant, { how, by, reason }: EventOf<"end">, now: number): Outcome {
   if (grant.state === "ending") return alreadyInStateRefusal(grant);
   const ending = { how, by: by === null ? null : toPersonRef(by), reason, at: now };
   const next: Grant = { ...grant, state: "ending", ending, says: endingMessages[how] };

@@ -32,8 +32,8 @@ export async function findOverlappingGrants(
   const running = await grants.list({ states: ["active", "ending"], beneficiaryUserId: userId, limit: maxGrants });
   const isApproved = commandContext.requestId !== undefined && (await grants.get(commandContext.requestId)) !== null;
   const endsAt = (notBefore ?? commandContext.requestedAt) + lengthMs;
-  const lasts = (grant: Grant) => grant.state === "active" && (grant.endsAt ?? 0) + minGrantMs > endsAt;
-  return { running, lasting: isApproved ? [] : running.filter(lasts) };
+  const lastsLongEnough = (grant: Grant) => grant.state === "active" && (grant.endsAt ?? 0) + minGrantMs > endsAt;
+  return { running, lasting: isApproved ? [] : running.filter(lastsLongEnough) };
 }
 
 /** Returns the grant whose binding the cluster names as its reason to allow an action, or null if it names none. */

@@ -33,15 +33,15 @@ export function grantedRoles(access: AccessConfig): {
   readonly wide: readonly string[];
   readonly accounts: string | null;
 } {
-  const bound = (kind: "ClusterRole" | "Role", scope: RoleConfig["scope"]) => [
+  const roleNames = (kind: "ClusterRole" | "Role", scope: RoleConfig["scope"]) => [
     ...new Set(
       access.roles.filter((role) => role.bound.kind === kind && role.scope === scope).map((role) => role.bound.name),
     ),
   ];
   return {
-    clusterRoles: bound("ClusterRole", "namespace"),
-    roles: bound("Role", "namespace"),
-    wide: bound("ClusterRole", "cluster"),
+    clusterRoles: roleNames("ClusterRole", "namespace"),
+    roles: roleNames("Role", "namespace"),
+    wide: roleNames("ClusterRole", "cluster"),
     accounts: access.roles.some((role) => role.credentials.includes("token")) ? access.namespace : null,
   };
 }

@@ -16,12 +16,12 @@ export function checkNotOwnAccess(
   person: Person,
   namesOf: (person: Person, cluster: string) => ClusterNames | null,
 ): Refusal | null {
-  const own = refuse(
+  const refusal = refuse(
     "own-request",
     `You can't review ${id}: you hold or requested this access.`,
     "Another reviewer must answer. See the rest: `/ops access review`",
   );
-  if (access.kind === "grant") return access.humans.some((human) => isHuman(person, human)) ? own : null;
+  if (access.kind === "grant") return access.humans.some((human) => isHuman(person, human)) ? refusal : null;
   if (access.users.length + access.groups.length === 0) return null;
   const { cluster } = access.object;
   const names = person.isLapsed === true ? null : namesOf(person, cluster);
@@ -31,5 +31,7 @@ export function checkNotOwnAccess(
       `The bot doesn't know who you are on ${cluster}, so ${id} may be your own access.`,
       "Sign in: `/ops login`",
     );
-  return access.users.includes(names.user) || names.groups.some((group) => access.groups.includes(group)) ? own : null;
+  return access.users.includes(names.user) || names.groups.some((group) => access.groups.includes(group))
+    ? refusal
+    : null;
 }

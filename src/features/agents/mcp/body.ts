@@ -13,8 +13,8 @@ const maxBatch = 10;
 /** Leaves extra room, because a manifest's limit counts neither its indentation nor JSON's escapes. */
 export const bodyLimit = (manifestBytes: number): number => 2 * manifestBytes + 65_536;
 
-export async function readBody(sent: RequestBody, limit: number): Promise<{ json: Json } | WebResponse> {
-  const bytes = await sent.read();
+export async function readBody(body: RequestBody, limit: number): Promise<{ json: Json } | WebResponse> {
+  const bytes = await body.read();
   if (bytes === "too-large") return rejection(413, `The request is larger than ${limit} bytes. Split the manifest.`);
   if (bytes !== "busy") return parseMessages(bytes);
   const busy = rejection(429, "Other large calls are under way. Send this one again in a few seconds.");

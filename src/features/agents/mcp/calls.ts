@@ -16,10 +16,10 @@ type Outcome = Promise<CallToolResult | Refusal>;
 export async function read(context: ToolContext, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
   const { action, keys, verbs } = tool;
   const input = tool.input.safeParse(given);
-  if (!input.success) return withRateLimit(context, action.name, wrongArguments(action.name, input.error));
+  if (!input.success) return withRateLimit(context, action.name, refuseArguments(action.name, input.error));
   const { cursor, ...args } = input.data;
   const pagedCall = toPagedCall(context, action.name, args);
-  if (typeof cursor === "string") return furtherPage(context, pagedCall, cursor);
+  if (typeof cursor === "string") return readNextPage(context, pagedCall, cursor);
   const document = keys.find((key) => action.params[key]?.place === "document");
   const manifest = document === undefined ? null : args[argumentName(document)];
   if (manifest === undefined)
@@ -40,16 +40,16 @@ export async function read(context: ToolContext, tool: ReadTool & { readonly ver
 
 export async function propose(context: ToolContext, given: unknown): Promise<PlanView | Refusal> {
   const input = planInputs.propose_change.safeParse(given);
-  if (!input.success) return withRateLimit(context, "propose_change", wrongArguments("propose_change", input.error));
+  if (!input.success) return withRateLimit(context, "propose_change", refuseArguments("propose_change", input.error));
   const { command, manifest = null, reason, idempotency_key: key = null } = input.data;
   return context.agentService.propose(context.call, { command, manifest, reason, key });
 }
 
 export async function getPlan(context: ToolContext, given: unknown): Outcome {
   const input = planInputs.get_plan.safeParse(given);
-  if (!input.success) return withRateLimit(context, "get_plan", wrongArguments("get_plan", input.error));
+  if (!input.success) return withRateLimit(context, "get_plan", refuseArguments("get_plan", input.error));
   const { plan_id, wait_seconds = 0, cursor } = input.data;
-  if (cursor !== undefined) return furtherPage(context, toPagedCall(context, "get_plan", { plan_id }), cursor);
+  if (cursor !== undefined) return readNextPage(context, toPagedCall(context, "get_plan", { plan_id }), cursor);
   const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: context.signal };
   const plan = await context.agentService.plan(context.call, plan_id, wait);
   return isRefusal(plan) ? plan : firstPlanPage(context, plan);
@@ -57,13 +57,13 @@ export async function getPlan(context: ToolContext, given: unknown): Outcome {
 
 export async function withdraw(context: ToolContext, given: unknown): Outcome {
   const input = planInputs.withdraw_plan.safeParse(given);
-  if (!input.success) return withRateLimit(context, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
+  if (!input.success) return withRateLimit(context, "withdraw_plan", refuseArguments("withdraw_plan", input.error));
   const plan = await context.agentService.withdraw(context.call, input.data.plan_id, input.data.reason ?? null);
   return isRefusal(plan) ? plan : firstPlanPage(context, plan);
 }
 
 /** Admits the call again, because the person may have lost their rights since the first page. */
-const furtherPage = (context: ToolContext, pagedCall: PagedCall, cursor: string): Outcome =>
+const readNextPage = (context: ToolContext, pagedCall: PagedCall, cursor: string): Outcome =>
   withRateLimit(context, pagedCall.tool, context.kept.page(pagedCall, cursor));
 
 /** A call that never reaches the agent service still counts against the limits. */
@@ -72,7 +72,7 @@ async function withRateLimit<T>({ agentService, call }: ToolContext, tool: strin
 }
 
 /** Names the arguments but never repeats a value, which may be a credential. */
-function wrongArguments(tool: string, { issues }: z.ZodError): Refusal {
+function refuseArguments(tool: string, { issues }: z.ZodError): Refusal {
   const hint = `The input schema of ${tool} lists its arguments. Leave out those that you don't need.`;
   const unknown = issues.flatMap((issue) => (issue.code === "unrecognized_keys" ? issue.keys : []));
   const names = unknown.slice(0, 5).map((name) => `“${name.slice(0, 24)}”`);

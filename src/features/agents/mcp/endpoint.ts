@@ -27,9 +27,9 @@ export interface Endpoint {
 
 /** The limit for one person on one replica. Each request may hold a body, or wait for a plan. */
 export const maxOpenRequests = 16;
-const answeredWithinMs = 5_000;
+const shutdownGraceMs = 5_000;
 /** The SDK takes a `Request`, which needs an address. Nothing is sent there. */
-const inProcess = "http://localhost/mcp";
+const placeholderUrl = "http://localhost/mcp";
 
 interface EndpointState extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
@@ -60,9 +60,9 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
     async stop() {
       stopping.abort();
       if (underWay.size === 0) return;
-      const over = new AbortController();
-      await Promise.race([Promise.all(underWay), settings.clock.wait(answeredWithinMs, over.signal)]);
-      over.abort();
+      const cancel = new AbortController();
+      await Promise.race([Promise.all(underWay), settings.clock.wait(shutdownGraceMs, cancel.signal)]);
+      cancel.abort();
     },
   };
 }
@@ -76,7 +76,7 @@ async function serve(endpoint: EndpointState, request: IncomingMessage, response
   };
   const sent = endpoint.readBody(request);
   try {
-    const refused = await answerOne(endpoint, { request, response, sent, hungUp: hungUp.signal });
+    const refused = await answerRequest(endpoint, { request, response, sent, hungUp: hungUp.signal });
     if (refused !== null) send(refused);
   } catch (error) {
     if (hungUp.signal.aborted || request.socket.destroyed) return;
@@ -97,12 +97,12 @@ interface Exchange {
 }
 
 /** Returns an error response to send, or null if it has already answered. */
-async function answerOne(
+async function answerRequest(
   endpoint: EndpointState,
   { request, response, sent, hungUp }: Exchange,
 ): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
-  const bearer = await authenticateRequest(endpoint, headers, new URL(request.url ?? "", inProcess).searchParams);
+  const bearer = await authenticateRequest(endpoint, headers, new URL(request.url ?? "", placeholderUrl).searchParams);
   if ("status" in bearer) return bearer;
   if (request.method !== "POST")
     return withHeaders(
@@ -123,7 +123,7 @@ async function answerOne(
   if (missing !== null) return endpoint.lacksScope(missing);
   const forSdk = [...headers].filter(([name]) => /^(accept|content-type|mcp-.*)$/.test(name));
   const answer = await (await endpoint.protocol())({
-    request: new Request(inProcess, { method: "POST", headers: forSdk, signal: hungUp }),
+    request: new Request(placeholderUrl, { method: "POST", headers: forSdk, signal: hungUp }),
     body: body.json,
     call: { bearer, ownName: selfReportedName(headers, body.json) },
     signal: AbortSignal.any([hungUp, endpoint.stopping]),

@@ -23,23 +23,25 @@ const meanings: Readonly<Record<RequestState, string>> = {
   cancelled: "It was withdrawn or cancelled.",
 };
 
-const inStages = "This plan is only the first part of your manifest: the rest becomes a plan of its own afterwards.";
+const stagesNote = "This plan is only the first part of your manifest: the rest becomes a plan of its own afterwards.";
 
-const uncompared =
+const uncomparedNote =
   "This is the earlier plan of your idempotency key, whose manifest is no longer kept. " +
   "If you sent another manifest now, nothing of it was planned or applied: propose it with a new key.";
 
 export function explainPlan(plan: PlanView): string {
-  return plan.isUncompared === true ? `${uncompared} Of the earlier plan: ${explainState(plan)}` : explainState(plan);
+  return plan.isUncompared === true
+    ? `${uncomparedNote} Of the earlier plan: ${explainState(plan)}`
+    : explainState(plan);
 }
 
 function explainState(plan: PlanView): string {
   const { state, reach, isOver } = plan;
-  if (state === "done") return doneMeaning(plan);
-  return reach === "first-part" && !isOver ? `${meanings[state]} ${inStages}` : meanings[state];
+  if (state === "done") return explainDone(plan);
+  return reach === "first-part" && !isOver ? `${meanings[state]} ${stagesNote}` : meanings[state];
 }
 
-function doneMeaning({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): string {
+function explainDone({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): string {
   if (isAlreadyDone === true) return "Its goal was already reached, so this plan changed nothing.";
   if (reach === "whole") return meanings.done;
   if (reach === "answer") return "The call was answered. What it changed was not read back.";

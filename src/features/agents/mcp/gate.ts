@@ -24,13 +24,13 @@ const isLoopback = (name: string | undefined): boolean => ["localhost", "127.0.0
  * `Origin`.
  */
 export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse | null {
-  const own = new URL(baseUrl);
+  const base = new URL(baseUrl);
   const origin = headers.get("origin");
-  const isLocal = isLoopback(own.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);
-  if (origin !== undefined && origin !== own.origin && !isLocal)
+  const isLocal = isLoopback(base.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);
+  if (origin !== undefined && origin !== base.origin && !isLocal)
     return rejection(403, "Pages of other sites can't call this server: Origin must be that of identity.baseUrl.");
   const host = hostnameOf(headers.get("host"));
-  const isOwn = [host, hostnameOf(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
+  const isOwn = [host, hostnameOf(headers.get("x-forwarded-host")?.split(",")[0])].includes(base.hostname);
   if (isOwn || isLoopback(host) || isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return null;
   return rejection(403, "Host is not that of identity.baseUrl. A proxy must pass Host on, or set X-Forwarded-Host.");
 }

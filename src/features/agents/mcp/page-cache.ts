@@ -37,12 +37,12 @@ interface CachedPages extends PagedCall {
 
 export function makePageCache({ clock, newId }: { readonly clock: Clock; readonly newId: () => string }): PageCache {
   const cache = new Map<string, CachedPages>();
-  const dropOldest = (room: number, counts: (entry: CachedPages) => boolean): void => {
+  const dropOldest = (maxBytes: number, isCounted: (entry: CachedPages) => boolean): void => {
     let used = 0;
     for (const [age, [id, entry]] of [...cache].reverse().entries()) {
-      used += counts(entry) ? entry.bytes : 0;
+      used += isCounted(entry) ? entry.bytes : 0;
       // The newest entry is never evicted for size, or its cursor would never work.
-      if (entry.until <= clock.now() || (counts(entry) && used > room && age > 0)) cache.delete(id);
+      if (entry.until <= clock.now() || (isCounted(entry) && used > maxBytes && age > 0)) cache.delete(id);
     }
   };
   return {

@@ -48,10 +48,10 @@ export function splitByBytes(text: string, bytes: number): readonly string[] {
 }
 
 /** Room for the bot's own sentences around the block. */
-const ownBytes = 800;
+const reservedBytes = 800;
 
 export function pagesOfLines(lines: readonly string[]): readonly (readonly string[])[] {
-  const room = pageBytes - ownBytes;
+  const room = pageBytes - reservedBytes;
   const fitting = lines.flatMap((line) =>
     splitByBytes(line, room - continued.length - 1).map((piece, index) =>
       index === 0 ? piece : `${continued}${piece}`,

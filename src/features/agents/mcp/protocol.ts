@@ -52,7 +52,7 @@ interface ToolCatalogue extends ProtocolSettings {
 export function openProtocol(settings: ProtocolSettings): Protocol {
   const { agentService, verbs, newId, log } = settings;
   const reads = readTools(verbs);
-  const offered = { ...settings, reads, listed: listedTools(verbs, reads) };
+  const catalogue = { ...settings, reads, listed: listedTools(verbs, reads) };
   const kept = makePageCache(settings);
   // The SDK's error messages repeat what the client sent, so they stay out of the log.
   const onerror = ({ name }: Error): void => log.debug("an MCP request was rejected", { kind: name });
@@ -63,31 +63,31 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
       at(body, "params", "_meta", PROTOCOL_VERSION_META_KEY) === undefined
     )
       request.headers.set("mcp-protocol-version", "2026-07-28");
-    const handler = createMcpHandler(() => createServer(offered, { agentService, call, kept, newId, signal }), {
+    const handler = createMcpHandler(() => createServer(catalogue, { agentService, call, kept, newId, signal }), {
       onerror,
     });
     return handler.fetch(request, { parsedBody: body });
   };
 }
 
-function createServer(offered: ToolCatalogue, serving: ToolContext): McpServer {
-  const tasks = planTasks(serving);
-  const serverInfo = { name: "countersign", title: "Countersign", version: offered.version };
+function createServer(catalogue: ToolCatalogue, toolContext: ToolContext): McpServer {
+  const tasks = planTasks(toolContext);
+  const serverInfo = { name: "countersign", title: "Countersign", version: catalogue.version };
   const mcp = new McpServer(serverInfo, { instructions, extensions: [tasks.extension] });
   // The list never changes, so a client that listens for changes is answered at once and no stream stays open.
   mcp.server.registerCapabilities({ tools: { listChanged: false } });
-  mcp.server.setRequestHandler("tools/list", () => ({ tools: [...offered.listed] }));
+  mcp.server.setRequestHandler("tools/list", () => ({ tools: [...catalogue.listed] }));
   mcp.server.setRequestHandler("tools/call", async ({ params: { name, arguments: given = {} } }, context) => {
     // Models in strict mode must name every argument, and send null for those that they leave out.
     const args = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
-    if (!offered.listed.some((tool) => tool.name === name))
+    if (!catalogue.listed.some((tool) => tool.name === name))
       throw new ProtocolError(ProtocolErrorCode.InvalidParams, unknownTool);
-    const outcome = await callTool(offered, serving, { name, args, tasks, context }).catch((error: unknown) => {
-      const id = offered.newId();
-      offered.log.error("a tool failed", { tool: name, id, error: error instanceof Error ? error : undefined });
+    const outcome = await callTool(catalogue, toolContext, { name, args, tasks, context }).catch((error: unknown) => {
+      const id = catalogue.newId();
+      catalogue.log.error("a tool failed", { tool: name, id, error: error instanceof Error ? error : undefined });
       return refuse("internal", `Internal error ${id}.`, "The bot's admin finds it in the log by this id.");
     });
-    return isRefusal(outcome) ? refusalResult(serving, outcome) : outcome;
+    return isRefusal(outcome) ? refusalResult(toolContext, outcome) : outcome;
   });
   return mcp;
 }
@@ -104,15 +104,15 @@ interface ToolCall {
 
 async function callTool(
   { reads, verbs }: ToolCatalogue,
-  serving: ToolContext,
+  toolContext: ToolContext,
   call: ToolCall,
 ): Promise<CallToolResult | Refusal> {
   const { name, args, tasks, context } = call;
   const tool = reads.get(name);
-  if (tool !== undefined) return read(serving, { ...tool, verbs }, args);
-  if (name === "get_plan") return getPlan(serving, args);
-  if (name === "withdraw_plan") return withdraw(serving, args);
-  const plan = await propose(serving, args);
+  if (tool !== undefined) return read(toolContext, { ...tool, verbs }, args);
+  if (name === "get_plan") return getPlan(toolContext, args);
+  if (name === "withdraw_plan") return withdraw(toolContext, args);
+  const plan = await propose(toolContext, args);
   if (isRefusal(plan)) return plan;
-  return declaresTasksExtension(context) ? tasks.asTask(plan, context) : firstPlanPage(serving, plan);
+  return declaresTasksExtension(context) ? tasks.asTask(plan, context) : firstPlanPage(toolContext, plan);
 }

@@ -38,8 +38,8 @@ function normalizeValues({ params }: AnyAction, given: Values): Values {
     const value = values[key];
     if (param.isAsTyped === true && value !== undefined) values[key] = value.replaceAll(/[\r\n\t]/g, " ").trim();
     const name = param.target?.afterName;
-    const both = name === undefined || value !== undefined ? null : nameAndTarget(values[name] ?? "");
-    if (name !== undefined && both !== null) Object.assign(values, { [name]: both.name, [key]: both.target });
+    const pair = name === undefined || value !== undefined ? null : nameAndTarget(values[name] ?? "");
+    if (name !== undefined && pair !== null) Object.assign(values, { [name]: pair.name, [key]: pair.target });
   }
   return values;
 }

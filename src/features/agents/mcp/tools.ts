@@ -55,16 +55,16 @@ export function readTools(verbs: Verbs): ReadonlyMap<string, ReadTool> {
     agentReads.map((name) => {
       const action = verbs.get(name);
       if (action?.kind !== "read") throw new Error(`${name} is not a verb that reads`);
-      const own = Object.entries(action.params).map(([key, param]) => [key, paramSchema(param)] as const);
+      const verbParams = Object.entries(action.params).map(([key, param]) => [key, paramSchema(param)] as const);
       const hasTarget = Object.values(action.params).some(({ place }) => place === "target");
-      const all = [...own, ...(hasTarget ? places.filter(([key]) => !(key in action.params)) : [])];
+      const all = [...verbParams, ...(hasTarget ? placeParams.filter(([key]) => !(key in action.params)) : [])];
       const shape = Object.fromEntries(all.map(([key, input]) => [argumentName(key), input]));
       return [name, { action, input: z.strictObject({ ...shape, cursor }), keys: all.map(([key]) => key) }];
     }),
   );
 }
 
-const places = (["cluster", "namespace"] as const).map(
+const placeParams = (["cluster", "namespace"] as const).map(
   (key) => [key, textSchema(`which ${key}, if target does not say it`).optional()] as const,
 );
 

@@ -31,11 +31,11 @@ export async function checkStatement(
 ): Promise<Verdict> {
   const signed = await verifySignature(jws, keys);
   if (signed.kind === "invalid") return signed;
-  for (const [name, wanted] of Object.entries(expected)) {
+  for (const [name, expectedValue] of Object.entries(expected)) {
     const given = textAt(signed.claims, name);
-    if (wanted !== undefined && given !== wanted)
+    if (expectedValue !== undefined && given !== expectedValue)
       return invalid(
-        `It is for something else: its ${name} is “${displayValue(given)}”, not “${displayValue(wanted)}”.`,
+        `It is for something else: its ${name} is “${displayValue(given)}”, not “${displayValue(expectedValue)}”.`,
       );
   }
   const signedAt = numberAt(signed.claims, 0, "iat") * 1_000;

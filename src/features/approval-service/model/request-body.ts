@@ -62,8 +62,8 @@ const fields: Readonly<Record<string, Field>> = {
   callback: textField("one of the caller's configured addresses", (text) => text !== "" && text.length <= 400),
 };
 
-export function readApprovalBody(written: string): ApprovalBody | Refusal {
-  const read = readStrictJson(written, "The body", approvalBodyLimits.depth + 1);
+export function readApprovalBody(text: string): ApprovalBody | Refusal {
+  const read = readStrictJson(text, "The body", approvalBodyLimits.depth + 1);
   if (isRefusal(read)) return read;
   if (!isJsonObject(read.value))
     return refuseJson("The body is not a JSON object.", `Send one with ${requiredFields.join(", ")}.`);
@@ -112,10 +112,10 @@ function checkSize(parameters: JsonObject): Refusal | null {
     [values, approvalBodyLimits.values, "values"],
     [keyLength, approvalBodyLimits.keyLength, "characters in a key"],
   ] as const;
-  const over = sizes.find(([size, limit]) => size > limit);
-  if (over === undefined) return null;
+  const exceeded = sizes.find(([size, limit]) => size > limit);
+  if (exceeded === undefined) return null;
   return refuseJson(
-    `The parameters have ${over[0]} ${over[2]}, and the limit is ${over[1]}.`,
+    `The parameters have ${exceeded[0]} ${exceeded[2]}, and the limit is ${exceeded[1]}.`,
     "Send what approvers must read, and the SHA-256 of the whole as “digest”.",
   );
 }

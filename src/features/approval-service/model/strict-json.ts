@@ -13,41 +13,41 @@ export interface Read {
 /** Matches the tokens of valid JSON: a string (with its colon if it is a key), a number, or a bracket. */
 const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}[\]]/g;
 
-/** `what` is “The body” or a file's name. */
-export function readStrictJson(written: string, what: string, maxDepth: number): Read | Refusal {
+/** `subject` is “The body” or a file's name. */
+export function readStrictJson(written: string, subject: string, maxDepth: number): Read | Refusal {
   const text = written.replace(/^\uFEFF/, "");
   if (text.includes("\uFFFD") || text.includes("\0"))
-    return refuseJson(`${what} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
+    return refuseJson(`${subject} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
   const read = readJson(text, { ...jsonLimits.usual, maxDepth });
-  if (read.kind === "json") return checkAmbiguous(text, what) ?? { value: read.value };
+  if (read.kind === "json") return checkAmbiguous(text, subject) ?? { value: read.value };
   if (read.kind === "over-limit")
     return refuseJson(
-      `${what} ${read.problem}.`,
+      `${subject} ${read.problem}.`,
       read.limit === "depth" ? "Send a flatter form." : "Send fewer values.",
     );
   return refuseJson(
-    `${what} is not JSON${read.position === undefined ? "" : `: see ${read.position}`}.`,
+    `${subject} is not JSON${read.position === undefined ? "" : `: see ${read.position}`}.`,
     "Send one JSON object.",
   );
 }
 
-function checkAmbiguous(text: string, what: string): Refusal | null {
+function checkAmbiguous(text: string, subject: string): Refusal | null {
   const open: Set<string>[] = [];
   for (const [token, quoted, colon, number] of text.matchAll(tokens)) {
     if (token === "{" || token === "[") open.push(new Set());
     if (token === "}" || token === "]") open.pop();
     if (number !== undefined && !isExact(number))
       return refuseJson(
-        `${what} has the number ${displayValue(number)}, which JSON readers round.`,
+        `${subject} has the number ${displayValue(number)}, which JSON readers round.`,
         "Send it as a string.",
       );
     if (quoted === undefined) continue;
     const parsed = JSON.parse(quoted) as string;
     if (!parsed.isWellFormed())
-      return refuseJson(`${what} has half of a surrogate pair in a string.`, "Send whole characters.");
+      return refuseJson(`${subject} has half of a surrogate pair in a string.`, "Send whole characters.");
     if (colon === undefined) continue;
     if (open.at(-1)?.has(parsed))
-      return refuseJson(`${what} has the key “${displayValue(parsed)}” twice.`, "Send each key once.");
+      return refuseJson(`${subject} has the key “${displayValue(parsed)}” twice.`, "Send each key once.");
     open.at(-1)?.add(parsed);
   }
   return null;

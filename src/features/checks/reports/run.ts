@@ -20,9 +20,9 @@ import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
 /** A report that an outage delayed is still posted within this time. An older one is dropped. */
-const lateMs = hourMs;
+const maxDelayMs = hourMs;
 /** A monthly report may be later, because the next one is a month away. */
-const monthlyLateMs = 24 * lateMs;
+const monthlyMaxDelayMs = 24 * maxDelayMs;
 
 /**
  * The answer, its audit record and the mark that it was posted are one transaction. After a crash before that, the
@@ -40,7 +40,7 @@ export async function runReport(
   const account = accounts.find(({ name }) => name === report?.account);
   if (report === undefined || account === undefined) return undefined;
   const { last: due, next } = timesAround(report, now);
-  if (now - due > (report.dayOfMonth === undefined ? lateMs : monthlyLateMs)) return { againAt: next };
+  if (now - due > (report.dayOfMonth === undefined ? maxDelayMs : monthlyMaxDelayMs)) return { againAt: next };
   await waitForClusters(deps, signal);
   if (signal.aborted) return { againAt: now };
   await post(commandDeps, { report, account, due });
@@ -57,13 +57,13 @@ async function waitForClusters(
   for (let seconds = 0; seconds < 60 && !signal.aborted && isCold(); seconds += 1) await clock.wait(1_000, signal);
 }
 
-interface Due {
+interface DueReport {
   readonly report: ReportConfig;
   readonly account: AccountConfig;
   readonly due: number;
 }
 
-async function post(commandDeps: CommandDeps, { report, account, due }: Due): Promise<void> {
+async function post(commandDeps: CommandDeps, { report, account, due }: DueReport): Promise<void> {
   const { deps } = commandDeps;
   const { name, command } = report;
   const person = accountPerson(account, report.timeZone);
