@@ -7,7 +7,7 @@ import { JobRunner } from "./runner.ts";
 const sweepMs = 15_000;
 const afterFaultMs = 1_000;
 /** More rows than can be running anywhere, so that they include a startable job if there is one. */
-const enoughRows = 200;
+const maxRowsRead = 200;
 
 /** Starts at once with what is due, which also recovers after a crash. */
 export function startEmbeddedJobs(options: JobsOptions): Jobs {
@@ -19,8 +19,8 @@ export function startEmbeddedJobs(options: JobsOptions): Jobs {
   const running = begin(options, work, Object.values(pollers));
   return {
     nudge: (put) => {
-      const hit = new Set(put.map(({ kind }) => jobPoolOf(kind)));
-      for (const pool of jobPools) if (hit.has(pool) || pollers[pool].isLate()) pollers[pool].nudge();
+      const affectedPools = new Set(put.map(({ kind }) => jobPoolOf(kind)));
+      for (const pool of jobPools) if (affectedPools.has(pool) || pollers[pool].isLate()) pollers[pool].nudge();
     },
     counts: () => work.counted(),
     queue: () => ({ kind: "none" }),
@@ -52,7 +52,7 @@ export async function releaseAll({ store, clock, log }: JobsOptions, signal: Abo
 
 class PoolPoller {
   readonly #options: JobsOptions;
-  readonly #work: JobRunner;
+  readonly #runner: JobRunner;
   readonly #pool: JobPool;
   #sleep = new AbortController();
   #nudged = false;
@@ -60,7 +60,7 @@ class PoolPoller {
 
   constructor(options: JobsOptions, work: JobRunner, pool: JobPool) {
     this.#options = options;
-    this.#work = work;
+    this.#runner = work;
     this.#pool = pool;
   }
 
@@ -76,7 +76,7 @@ class PoolPoller {
 
   async loop(): Promise<void> {
     const { clock, log } = this.#options;
-    while (!this.#work.signal.aborted) {
+    while (!this.#runner.signal.aborted) {
       this.#sleep = new AbortController();
       this.#nudged = false;
       let until = clock.now() + afterFaultMs;
@@ -94,19 +94,19 @@ class PoolPoller {
 
   /** Starts the due, unclaimed jobs, and returns when to poll next. Each job that ends nudges the loop. */
   async #beginDue(): Promise<number> {
-    const work = this.#work;
+    const work = this.#runner;
     const room = work.room(this.#pool);
     const now = this.#options.clock.now();
     if (room <= 0) return now + sweepMs;
-    const queued = await work.startable(this.#pool, now + sweepMs, enoughRows);
+    const queued = await work.startable(this.#pool, now + sweepMs, maxRowsRead);
     const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const due = free.filter(({ dueAt }) => dueAt <= now).slice(0, room);
     await work.begin(
       this.#pool,
       due.map(({ id }) => id),
     );
-    const held = queued.flatMap(({ id, claim }) => (claim === null || work.has(id) ? [] : [claim.until]));
-    const next = Math.min(...free.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now), ...held);
+    const claimExpiries = queued.flatMap(({ id, claim }) => (claim === null || work.has(id) ? [] : [claim.until]));
+    const next = Math.min(...free.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now), ...claimExpiries);
     return Math.min(now + sweepMs, next);
   }
 }

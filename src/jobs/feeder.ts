@@ -21,8 +21,8 @@ export interface FeederTimes {
 export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, waitLimitMs: 4_000, horizonMs: 7_000 };
 
 const afterFaultMs = 1_000;
-const rowsAtOnce = 1_000;
-/** While a slot becomes free this often, short jobs wait for one here. The queue would cost more than they do. */
+const batchSize = 1_000;
+/** If slots become free at least this often, due jobs wait here for one, because the queue costs more than a short job. */
 const turnoverMs = 1_000;
 
 export interface FeederParts {
@@ -39,12 +39,12 @@ export class Feeder {
   /** When each hint was added, so that a waiting hint is not added again at every sweep. */
   readonly #addedAt = new Map<string, number>();
   /** A job does not inherit the trace or the priority of the command that stored it. */
-  readonly #outside = AsyncLocalStorage.snapshot();
+  readonly #inCleanContext = AsyncLocalStorage.snapshot();
   #toAdd: Job[] = [];
   #adding: Promise<void> | null = null;
   #sleep = new AbortController();
   #isNudged = false;
-  /** A slot has become free while jobs were waiting, whose hints may be used up. */
+  /** A slot has become free while jobs were waiting. Their hints may have been consumed already. */
   #hasFreedSlot = false;
   #hasWaitingJobs = false;
   #lastEndAt = Number.NEGATIVE_INFINITY;
@@ -77,7 +77,7 @@ export class Feeder {
     // The clock passed the timer: the machine slept, or the clock was set.
     if (now >= this.#wakesAt) this.look();
     for (const job of jobs) {
-      if (job.dueAt <= now) void this.#outside(() => this.#startHere(job));
+      if (job.dueAt <= now) void this.#inCleanContext(() => this.#startHere(job));
       else if (job.dueAt <= now + times.horizonMs) this.#addSoon(job);
     }
   }
@@ -104,7 +104,7 @@ export class Feeder {
   /** Jobs that arrive during an add go together in the next one. */
   async #addAll(): Promise<void> {
     await Promise.resolve();
-    while (this.#toAdd.length > 0) await this.#add(this.#toAdd.splice(0, rowsAtOnce));
+    while (this.#toAdd.length > 0) await this.#add(this.#toAdd.splice(0, batchSize));
     this.#adding = null;
   }
 
@@ -131,21 +131,21 @@ export class Feeder {
     const now = options.clock.now();
     const startsAll = this.#hasFreedSlot || connection.state.kind === "away";
     this.#hasFreedSlot = false;
-    const queued = await work.startable(this.#pool, now + times.horizonMs, rowsAtOnce);
+    const queued = await work.startable(this.#pool, now + times.horizonMs, batchSize);
     const free = queued.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
-    const isKept = this.#keepsDueJobs();
+    const keepsDueJobs = this.#keepsDueJobs();
     const due = free.filter(({ dueAt }) => dueAt <= now);
-    const mine = due.filter(({ dueAt }) => startsAll || isKept || now - dueAt >= times.waitLimitMs);
-    this.#hasWaitingJobs = due.length > Math.min(mine.length, work.room(this.#pool));
-    const begun = await work.begin(
+    const startHere = due.filter(({ dueAt }) => startsAll || keepsDueJobs || now - dueAt >= times.waitLimitMs);
+    this.#hasWaitingJobs = due.length > Math.min(startHere.length, work.room(this.#pool));
+    const started = await work.begin(
       this.#pool,
-      mine.slice(0, Math.max(0, work.room(this.#pool))).map(({ id }) => id),
+      startHere.slice(0, Math.max(0, work.room(this.#pool))).map(({ id }) => id),
     );
-    const rest = free.filter(({ id, dueAt }) => !begun.has(id) && !(isKept && dueAt <= now));
+    const rest = free.filter(({ id, dueAt }) => !started.has(id) && !(keepsDueJobs && dueAt <= now));
     this.#forget(queued, now);
-    await this.#add(rest.filter((job) => this.#isNew(job, now)));
+    await this.#add(rest.filter((job) => this.#needsHint(job, now)));
     const wakesAt = this.#nextPollAt(queued, now);
-    return isKept && this.#hasWaitingJobs ? Math.min(wakesAt, now + turnoverMs) : wakesAt;
+    return keepsDueJobs && this.#hasWaitingJobs ? Math.min(wakesAt, now + turnoverMs) : wakesAt;
   }
 
   /** The time of the next poll. While the queue is down, that is when the next job is due. */
@@ -173,7 +173,7 @@ export class Feeder {
   }
 
   /** True if it was never added, or may be lost: due, added long ago, and not taken although slots are free. */
-  #isNew(job: Hint, now: number): boolean {
+  #needsHint(job: Hint, now: number): boolean {
     const addedAt = this.#addedAt.get(hintKey(job));
     if (addedAt === undefined) return true;
     const { times, work } = this.#parts;

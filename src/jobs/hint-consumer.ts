@@ -7,32 +7,32 @@ import type { JobRunner } from "./runner.ts";
 /** The allowed clock skew between processes. A hint that is due later is dropped; the sweep finds its job. */
 const maxEarlyMs = 10_000;
 
-interface Waiting {
+interface WaitingClaim {
   readonly id: string;
   readonly begun: (ended: Promise<void> | undefined) => void;
 }
 
 export class HintConsumer {
   readonly #options: Pick<JobsOptions, "clock" | "log">;
-  readonly #work: JobRunner;
-  readonly #waiting = new Map<JobPool, Waiting[]>();
+  readonly #runner: JobRunner;
+  readonly #waiting = new Map<JobPool, WaitingClaim[]>();
   /** Pools with a claim in progress. Hints that arrive meanwhile form the next claim. */
   readonly #claiming = new Set<JobPool>();
   /** Pools that got a hint while no worker slot was free. */
-  readonly #missed = new Set<JobPool>();
+  readonly #poolsWithMissedHints = new Set<JobPool>();
 
   constructor(options: Pick<JobsOptions, "clock" | "log">, work: JobRunner) {
     this.#options = options;
-    this.#work = work;
+    this.#runner = work;
   }
 
   /** Never rejects: if a hint comes to nothing, the sweep finds its job. */
   async take(pool: JobPool, { id, dueAt }: Hint): Promise<void> {
-    const early = dueAt - this.#options.clock.now();
-    if (early > maxEarlyMs) return;
-    if (early > 0) await this.#options.clock.wait(early, this.#work.signal);
-    if (this.#work.has(id) || this.#work.signal.aborted) return;
-    if (this.#work.room(pool) <= 0) this.#missed.add(pool);
+    const earlyMs = dueAt - this.#options.clock.now();
+    if (earlyMs > maxEarlyMs) return;
+    if (earlyMs > 0) await this.#options.clock.wait(earlyMs, this.#runner.signal);
+    if (this.#runner.has(id) || this.#runner.signal.aborted) return;
+    if (this.#runner.room(pool) <= 0) this.#poolsWithMissedHints.add(pool);
     else await (await this.#enqueue(pool, id))?.ended;
   }
 
@@ -43,7 +43,7 @@ export class HintConsumer {
 
   /** Whether a hint was dropped for lack of a free slot since the last call. */
   hasMissed(pool: JobPool): boolean {
-    return this.#missed.delete(pool);
+    return this.#poolsWithMissedHints.delete(pool);
   }
 
   async #enqueue(pool: JobPool, id: string): Promise<{ readonly ended: Promise<void> } | undefined> {
@@ -69,10 +69,10 @@ export class HintConsumer {
   async #claim(pool: JobPool): Promise<void> {
     const waiting = this.#waiting.get(pool) ?? [];
     this.#waiting.delete(pool);
-    if (waiting.length > this.#work.room(pool)) this.#missed.add(pool);
+    if (waiting.length > this.#runner.room(pool)) this.#poolsWithMissedHints.add(pool);
     let begun: ReadonlyMap<string, Promise<void>> = new Map();
     try {
-      begun = await this.#work.begin(
+      begun = await this.#runner.begin(
         pool,
         waiting.map(({ id }) => id),
       );

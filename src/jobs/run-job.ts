@@ -20,13 +20,13 @@ export async function runJob(
   signals: Signals,
 ): Promise<JobRetry | null> {
   // An interrupted job has not failed: the next process runs it at once.
-  const untouched = { at: job.dueAt, failures: job.failures };
-  if (signals.stop.aborted) return untouched;
+  const unchangedRetry = { at: job.dueAt, failures: job.failures };
+  if (signals.stop.aborted) return unchangedRetry;
   try {
     const again = await handlers[job.kind](job, signals.job);
     return again === undefined ? null : { at: again.againAt, failures: 0 };
   } catch (error) {
-    if (signals.stop.aborted) return untouched;
+    if (signals.stop.aborted) return unchangedRetry;
     const failures = job.failures + 1;
     const fault = error instanceof Error ? error : String(error);
     log.warn("job failed: retrying later", { job: job.id, request: job.request, failures, error: fault });

@@ -11,7 +11,7 @@ import { WaitNotifier } from "./wait-notifier.ts";
 const leaseMs = 30_000;
 const renewEveryMs = 10_000;
 /** The maximum number of stored executions that are read to order them by target. */
-const maxInLine = 5_000;
+const maxExecutionsRead = 5_000;
 
 interface RunningJob {
   readonly lane: JobPool;
@@ -23,21 +23,21 @@ interface RunningJob {
 
 export class JobRunner {
   readonly #options: JobsOptions;
-  readonly #ended: (pool: JobPool) => void;
+  readonly #onJobEnded: (pool: JobPool) => void;
   readonly #stopping = new AbortController();
   readonly #running = new Map<string, RunningJob>();
   /** Claims that the store has not answered yet. */
   readonly #claiming = new Map<string, JobPool>();
   readonly #notifier: WaitNotifier;
-  readonly #ends: FinishedJobs;
+  readonly #finishedJobs: FinishedJobs;
   readonly #renewing: Promise<void>;
 
   /** `ended` is called each time a job frees its slot. */
   constructor(options: JobsOptions, ended: (pool: JobPool) => void) {
     this.#options = options;
-    this.#ended = ended;
+    this.#onJobEnded = ended;
     this.#notifier = new WaitNotifier(options);
-    this.#ends = new FinishedJobs(options, this.#stopping.signal);
+    this.#finishedJobs = new FinishedJobs(options, this.#stopping.signal);
     this.#renewing = this.#renew();
   }
 
@@ -62,7 +62,7 @@ export class JobRunner {
   async startable(pool: JobPool, by: number, limit: number): Promise<readonly QueuedJob[]> {
     const { store, clock } = this.#options;
     if (pool !== "executions") return this.#clearStale(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit }));
-    const jobs = this.#clearStale(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit: maxInLine }));
+    const jobs = this.#clearStale(await store.jobs.listDue({ kinds: poolKinds(pool), by, limit: maxExecutionsRead }));
     const { blocked } = this.#order(jobs);
     this.#notifier.tell(blocked);
     const waiting = new Set(blocked.map(({ job }) => job.id));
@@ -75,7 +75,7 @@ export class JobRunner {
     const now = clock.now();
     const { all, due } = await store.jobs.counts(now);
     const executions = this.#clearStale(
-      await store.jobs.listDue({ kinds: poolKinds("executions"), by: now, limit: maxInLine }),
+      await store.jobs.listDue({ kinds: poolKinds("executions"), by: now, limit: maxExecutionsRead }),
     );
     const kinds = jobPools.filter((pool) => pool !== "executions").flatMap(poolKinds);
     const others = this.#clearStale(await store.jobs.listDue({ kinds, by: now, limit: this.#running.size + 100 }));
@@ -114,22 +114,22 @@ export class JobRunner {
 
   async #claim(tx: Tx, pool: JobPool, ids: readonly string[]): Promise<{ readonly until: number }> {
     const { clock, runner } = this.#options;
-    const mine = pool === "executions" ? await this.#inTurn(tx.jobs, ids) : ids;
+    const allowedIds = pool === "executions" ? await this.#startableExecutions(tx.jobs, ids) : ids;
     const now = clock.now();
-    await tx.jobs.claim(mine, { by: runner, until: now + leaseMs, now });
+    await tx.jobs.claim(allowedIds, { by: runner, until: now + leaseMs, now });
     return { until: now + leaseMs };
   }
 
   /**
    * Runs inside the claiming transaction, so no other claim comes between and no target or cluster limit is exceeded.
    */
-  async #inTurn(reads: JobReads, ids: readonly string[]): Promise<readonly string[]> {
+  async #startableExecutions(reads: JobReads, ids: readonly string[]): Promise<readonly string[]> {
     const by = this.#options.clock.now();
-    const queued = await reads.listDue({ kinds: poolKinds("executions"), by, limit: maxInLine });
-    const wanted = new Set(ids);
-    const { go, blocked } = this.#order(this.#clearStale(queued, wanted));
+    const queued = await reads.listDue({ kinds: poolKinds("executions"), by, limit: maxExecutionsRead });
+    const requestedIds = new Set(ids);
+    const { go, blocked } = this.#order(this.#clearStale(queued, requestedIds));
     this.#notifier.tell(blocked);
-    return go.map(({ id }) => id).filter((id) => wanted.has(id));
+    return go.map(({ id }) => id).filter((id) => requestedIds.has(id));
   }
 
   /**
@@ -152,14 +152,14 @@ export class JobRunner {
     if (this.#stopping.signal.aborted) abort.abort();
     const signals = { job: abort.signal, stop: this.#stopping.signal };
     const run = runJob(this.#options, job, signals);
-    const noted = run.then((again) => {
+    const recorded = run.then((again) => {
       const running = this.#running.get(job.id);
       if (running !== undefined) running.isOver = true;
-      return this.#ends.put(job.id, again);
+      return this.#finishedJobs.put(job.id, again);
     });
-    const ended = noted.then(() => {
+    const ended = recorded.then(() => {
       this.#running.delete(job.id);
-      this.#ended(pool);
+      this.#onJobEnded(pool);
     });
     this.#running.set(job.id, { lane: pool, abort, ended, isOver: false });
     return ended;

@@ -18,9 +18,9 @@ export function orderByTarget(
 ): TargetOrder {
   const isUnderWay = ({ claim }: QueuedJob): boolean => claim !== null && claim.until > now;
   const taken = new TakenTargets();
-  const busy = new Map<string, number>();
+  const runningByCluster = new Map<string, number>();
   const count = (job: QueuedJob): void => {
-    for (const cluster of jobClusters(job)) busy.set(cluster, (busy.get(cluster) ?? 0) + 1);
+    for (const cluster of jobClusters(job)) runningByCluster.set(cluster, (runningByCluster.get(cluster) ?? 0) + 1);
   };
   for (const job of queued.filter(isUnderWay)) {
     taken.add(job, true);
@@ -31,10 +31,13 @@ export function orderByTarget(
   const waiting = queued.filter((job) => !isUnderWay(job) && job.dueAt <= now).toSorted(byQueuePosition);
   for (const job of waiting) {
     const before = taken.before(job);
-    const full = [...jobClusters(job)].find((cluster) => (busy.get(cluster) ?? 0) >= perCluster);
+    const fullCluster = [...jobClusters(job)].find((cluster) => (runningByCluster.get(cluster) ?? 0) >= perCluster);
     if (before !== null) blocked.push({ job, behind: { kind: "job", ...before } });
-    else if (full !== undefined)
-      blocked.push({ job, behind: { kind: "cluster", cluster: full, underWay: busy.get(full) ?? 0 } });
+    else if (fullCluster !== undefined)
+      blocked.push({
+        job,
+        behind: { kind: "cluster", cluster: fullCluster, underWay: runningByCluster.get(fullCluster) ?? 0 },
+      });
     else {
       go.push(job);
       count(job);
@@ -60,23 +63,26 @@ interface Holder {
 
 /** Keys nest as locks do: `a:shop` conflicts with `a:shop/deployment/checkout` and not with `a:shopping`. */
 class TakenTargets {
-  readonly #at = new Map<string, Holder>();
+  readonly #holderByKey = new Map<string, Holder>();
   /** The job that holds a key below each prefix. */
-  readonly #below = new Map<string, Holder>();
+  readonly #holderByPrefix = new Map<string, Holder>();
 
   add(before: QueuedJob, isUnderWay: boolean): void {
     for (const key of before.targets ?? []) {
-      const taker = { before, isUnderWay };
-      for (const above of parentKeys(key)) if (!this.#below.has(above)) this.#below.set(above, taker);
-      if (!this.#at.has(key)) this.#at.set(key, taker);
+      const holder = { before, isUnderWay };
+      for (const parentKey of parentKeys(key))
+        if (!this.#holderByPrefix.has(parentKey)) this.#holderByPrefix.set(parentKey, holder);
+      if (!this.#holderByKey.has(key)) this.#holderByKey.set(key, holder);
     }
   }
 
   before({ targets = [] }: QueuedJob): Holder | null {
     for (const key of targets) {
-      const found = [key, ...parentKeys(key)].map((path) => this.#at.get(path)).find((taker) => taker !== undefined);
-      const taker = found ?? this.#below.get(key);
-      if (taker !== undefined) return taker;
+      const found = [key, ...parentKeys(key)]
+        .map((path) => this.#holderByKey.get(path))
+        .find((holder) => holder !== undefined);
+      const holder = found ?? this.#holderByPrefix.get(key);
+      if (holder !== undefined) return holder;
     }
     return null;
   }

@@ -5,14 +5,14 @@ import type { JobsOptions, JobWaitReason } from "../core/ports/jobs.ts";
 import type { TargetOrder } from "./target-order.ts";
 
 /** Jobs further back than this are not reported again when the job ahead of them changes. */
-const firstInLine = 50;
+const maxReportedPosition = 50;
 const maxRemembered = 10_000;
 
 export class WaitNotifier {
   readonly #options: Pick<JobsOptions, "waits" | "log">;
   readonly #reported = new BoundedMap<string, string>(maxRemembered, "clear");
   /** The order is computed inside a transaction, and reporting it needs a transaction of its own. */
-  readonly #outside = AsyncLocalStorage.snapshot();
+  readonly #inCleanContext = AsyncLocalStorage.snapshot();
   #reporting: Promise<void> = Promise.resolve();
 
   constructor(options: Pick<JobsOptions, "waits" | "log">) {
@@ -25,10 +25,10 @@ export class WaitNotifier {
     for (const [index, { job, behind }] of blocked.entries()) {
       const cause = formatWait(behind);
       const before = this.#reported.get(job.id);
-      if (before === cause || (before !== undefined && index >= firstInLine)) continue;
+      if (before === cause || (before !== undefined && index >= maxReportedPosition)) continue;
       this.#reported.set(job.id, cause);
       this.#reporting = this.#reporting
-        .then(() => this.#outside(() => waits(job, behind)))
+        .then(() => this.#inCleanContext(() => waits(job, behind)))
         .catch((error: unknown) =>
           log.warn("could not show what a job waits for", {
             job: job.id,

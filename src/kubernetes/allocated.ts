@@ -10,14 +10,14 @@ export function withoutAllocated(service: JsonObject | null, given: readonly Jso
     ...listAt(item, "spec", "clusterIPs"),
     ...listAt(item, "spec", "ports").map((port) => at(port, "nodePort")),
   ]);
-  const masked = (value: Json): Json => (value === "None" || fixed.includes(value) ? value : "allocated");
-  const within = (map: Json | undefined): JsonObject =>
+  const mask = (value: Json): Json => (value === "None" || fixed.includes(value) ? value : "allocated");
+  const maskMap = (map: Json | undefined): JsonObject =>
     Object.fromEntries(
       Object.entries(mapAt(map)).map(([key, value]) => {
-        if (key === "ports") return [key, listAt(value).map(within)];
-        if (key === "clusterIPs") return [key, listAt(value).map(masked)];
-        return [key, ["clusterIP", "healthCheckNodePort", "nodePort"].includes(key) ? masked(value) : value];
+        if (key === "ports") return [key, listAt(value).map(maskMap)];
+        if (key === "clusterIPs") return [key, listAt(value).map(mask)];
+        return [key, ["clusterIP", "healthCheckNodePort", "nodePort"].includes(key) ? mask(value) : value];
       }),
     );
-  return { ...service, spec: within(service.spec) };
+  return { ...service, spec: maskMap(service.spec) };
 }

@@ -77,7 +77,7 @@ function isSeen({ metadata, status }: JsonObject): boolean {
   );
 }
 
-const analysisPlaces = [
+const analysisPaths = [
   ["Step analysis", "canary", "currentStepAnalysisRunStatus"],
   ["Background analysis", "canary", "currentBackgroundAnalysisRunStatus"],
   ["Pre-promotion analysis", "blueGreen", "prePromotionAnalysisRunStatus"],
@@ -85,7 +85,7 @@ const analysisPlaces = [
 ] as const;
 
 export function analysisLines({ status }: JsonObject): readonly string[] {
-  return analysisPlaces.flatMap(([title, ...path]) => {
+  return analysisPaths.flatMap(([title, ...path]) => {
     const field = (name: string) => textAt(status, ...path, name);
     return field("name") === ""
       ? []
@@ -104,11 +104,11 @@ export function formatRolloutStep(step: Json | undefined): string {
 }
 
 export function formatRolloutState({ revision, weight, weightOf, step, steps, isAborted }: RolloutState): string {
-  const where =
+  const stepText =
     step < steps.length && !isAborted
       ? `, at step ${step + 1} of ${steps.length} (${formatRolloutStep(steps[step])})`
       : "";
-  return `Revision ${revision} has ${weight}% of the ${weightOf}${where}.`;
+  return `Revision ${revision} has ${weight}% of the ${weightOf}${stepText}.`;
 }
 
 /** Text from the cluster must not pass for a command. Errors of metric providers quote addresses, which can hold keys. */

@@ -35,15 +35,15 @@ const slackMs = 2_000;
 
 export function findScaler(scaling: Scaling, all: Autoscalers): Scaler {
   if (isAutoscalerManager(scaling.by)) return "autoscaler";
-  const targetsIt = ({ spec }: JsonObject): boolean =>
+  const isForTarget = ({ spec }: JsonObject): boolean =>
     (textAt(spec, "scaleTargetRef", "kind") || "Deployment") === scaling.kind &&
     textAt(spec, "scaleTargetRef", "name") === scaling.name;
-  const [horizontal, scaledObjects] = [all.horizontal.filter(targetsIt), all.scaledObjects.filter(targetsIt)];
+  const [horizontal, scaledObjects] = [all.horizontal.filter(isForTarget), all.scaledObjects.filter(isForTarget)];
   if (scaling.by !== null)
     return [...horizontal, ...scaledObjects].flatMap(controllerNames).includes(scaling.by) ? "autoscaler" : "somebody";
-  const ofKeda = scaledObjects.length > 0 ? scaledObjects : horizontal.flatMap(scaledObjectBehind);
-  if (ofKeda.some((item) => isByKeda(scaling, item))) return "autoscaler";
-  const found = horizontal.map((hpa) => scalerBy(scaling, hpa, all.rescales));
+  const kedaObjects = scaledObjects.length > 0 ? scaledObjects : horizontal.flatMap(inferScaledObject);
+  if (kedaObjects.some((item) => isByKeda(scaling, item))) return "autoscaler";
+  const found = horizontal.map((hpa) => scalerFromHpa(scaling, hpa, all.rescales));
   return (["autoscaler", "unsure"] as const).find((kind) => found.includes(kind)) ?? "somebody";
 }
 
@@ -54,7 +54,7 @@ const controllerNames = (autoscaler: JsonObject): readonly string[] =>
     .map((item) => textAt(item, "manager"));
 
 /** Derives a ScaledObject that can't be read from the HorizontalPodAutoscaler that KEDA creates for it. */
-const scaledObjectBehind = (horizontal: JsonObject): readonly JsonObject[] =>
+const inferScaledObject = (horizontal: JsonObject): readonly JsonObject[] =>
   listAt(horizontal, "metadata", "ownerReferences").some((ref) => textAt(ref, "kind") === "ScaledObject")
     ? [{ spec: { idleReplicaCount: 0, minReplicaCount: numberAt(horizontal, 1, "spec", "minReplicas") } }]
     : [];
@@ -64,16 +64,16 @@ function isByKeda({ from, to }: Scaling, { metadata, spec, status }: JsonObject)
   const pausedAt = textAt(metadata, "annotations", "autoscaling.keda.sh/paused-replicas");
   if (pausedAt !== "") return Number(pausedAt) === to;
   if (textAt(metadata, "annotations", "autoscaling.keda.sh/paused") === "true") return false;
-  const holds = (type: string): boolean =>
+  const isTrue = (type: string): boolean =>
     listAt(status, "conditions").some((item) => textAt(item, "type") === type && textAt(item, "status") === "True");
-  if (holds("Fallback") && at(spec, "fallback", "replicas") === to) return true;
+  if (isTrue("Fallback") && at(spec, "fallback", "replicas") === to) return true;
   const min = numberAt(spec, 0, "minReplicaCount");
-  if (to === numberAt(spec, min, "idleReplicaCount") && to < Math.max(1, min)) return !holds("Active");
+  if (to === numberAt(spec, min, "idleReplicaCount") && to < Math.max(1, min)) return !isTrue("Active");
   return to === Math.max(1, min) && (from ?? 0) < to;
 }
 
 /** Source: k8s.io/kubernetes pkg/controller/podautoscaler/horizontal.go, reconcileAutoscaler. */
-function scalerBy(scaling: Scaling, horizontal: JsonObject, events: readonly JsonObject[]): Scaler {
+function scalerFromHpa(scaling: Scaling, horizontal: JsonObject, events: readonly JsonObject[]): Scaler {
   const { to, notBefore, notAfter } = scaling;
   const rescales = events
     .filter((event) => textAt(event, "involvedObject", "name") === textAt(horizontal, "metadata", "name"))
@@ -88,14 +88,14 @@ function scalerBy(scaling: Scaling, horizontal: JsonObject, events: readonly Jso
   );
   if (scaledAt > notAfter + slackMs) {
     // The status is about a later step. Events can be lost, so if there are none, the autoscaler's bounds decide.
-    const mayBe =
+    const isInRange =
       to >= numberAt(horizontal, 1, "spec", "minReplicas") && to <= numberAt(horizontal, 0, "spec", "maxReplicas");
     const hasEvent = rescales.some(({ size, atMs }) => size === to && atMs >= notBefore - slackMs);
-    return hasEvent || (rescales.length === 0 && mayBe) ? "autoscaler" : "somebody";
+    return hasEvent || (rescales.length === 0 && isInRange) ? "autoscaler" : "somebody";
   }
   // An autoscaler also reports replicas that somebody set as desired, if it sees no reason to change them.
   const last = rescales.filter(({ atMs }) => Math.abs(atMs - scaledAt) <= slackMs);
-  const isItsSize = last.length === 0 || last.some(({ size }) => size === to);
-  if (desired === to && isInTime(scaledAt) && isItsSize) return "autoscaler";
+  const sizeMatches = last.length === 0 || last.some(({ size }) => size === to);
+  if (desired === to && isInTime(scaledAt) && sizeMatches) return "autoscaler";
   return desired === to || current === to ? "somebody" : "unsure";
 }

@@ -12,9 +12,9 @@ const postgresFailures = ["failed", "walArchivingFailing", "invalid backup defin
 
 const judges: ReadonlyMap<string, Judge> = new Map([
   ["batch/Job", jobStatus],
-  ["velero.io/Backup", byPhase("Backup", "Completed", veleroFailures)],
-  ["velero.io/Restore", byPhase("Restore", "Completed", veleroFailures)],
-  ["postgresql.cnpg.io/Backup", byPhase("Backup", "completed", postgresFailures)],
+  ["velero.io/Backup", phaseJudge("Backup", "Completed", veleroFailures)],
+  ["velero.io/Restore", phaseJudge("Restore", "Completed", veleroFailures)],
+  ["postgresql.cnpg.io/Backup", phaseJudge("Backup", "completed", postgresFailures)],
   ["postgresql.cnpg.io/Cluster", databaseStatus],
 ]);
 
@@ -31,11 +31,11 @@ export function completionStatus({ group, kind }: Pick<Kind, "group" | "kind">, 
 }
 
 /** The operator's error text is left out: it may quote a signed URL, and this goes into the audit log. */
-function byPhase(word: string, good: string, failures: readonly string[]): Judge {
+function phaseJudge(label: string, donePhase: string, failures: readonly string[]): Judge {
   return (object) => {
-    const name = `${word} ${textAt(object, "metadata", "name")}`;
+    const name = `${label} ${textAt(object, "metadata", "name")}`;
     const phase = textAt(object, "status", "phase");
-    if (phase === good) return { kind: "succeeded", done: 1, total: 1, message: `${name} completed.` };
+    if (phase === donePhase) return { kind: "succeeded", done: 1, total: 1, message: `${name} completed.` };
     if (failures.includes(phase))
       return { kind: "failed", done: 0, total: 1, message: `${name} failed (phase ${phase}).` };
     const message = phase === "" ? `${name} has not started yet` : `${name} is in phase ${phase}`;

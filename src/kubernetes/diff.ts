@@ -72,7 +72,7 @@ function compareMaps(before: JsonObject, after: JsonObject, path: string, found:
 }
 
 function compareLists(before: readonly Json[], after: readonly Json[], place: Place, found: FieldDifference[]): void {
-  const keyed = keyedBoth(before, after, place.field);
+  const keyed = keyBothLists(before, after, place.field);
   if (keyed === null) {
     for (let index = 0; index < Math.max(before.length, after.length); index++) {
       compare(before[index], after[index], { path: `${place.path}[${index}]`, field: "" }, found);
@@ -80,7 +80,7 @@ function compareLists(before: readonly Json[], after: readonly Json[], place: Pl
     return;
   }
   for (const key of new Set([...keyed.before.keys(), ...keyed.after.keys()])) {
-    compare(keyed.before.get(key), keyed.after.get(key), { path: `${place.path}[${named(key)}]`, field: "" }, found);
+    compare(keyed.before.get(key), keyed.after.get(key), { path: `${place.path}[${quoteKey(key)}]`, field: "" }, found);
   }
   const common = (keys: Iterable<string>, others: ReadonlyMap<string, Json>) =>
     [...keys].filter((key) => others.has(key));
@@ -93,7 +93,7 @@ function compareLists(before: readonly Json[], after: readonly Json[], place: Pl
 
 type Keyed = ReadonlyMap<string, Json>;
 
-function keyedBoth(
+function keyBothLists(
   before: readonly Json[],
   after: readonly Json[],
   field: string,
@@ -120,9 +120,9 @@ function keyedList(list: readonly Json[], keys: readonly string[]): Keyed | null
 }
 
 function itemKey(item: Json, key: string): string {
-  let here: Json | undefined = item;
-  for (const step of key.split(".")) here = isJsonObject(here) ? getOwn(here, step) : undefined;
-  return typeof here === "string" || typeof here === "number" ? String(here) : "";
+  let value: Json | undefined = item;
+  for (const step of key.split(".")) value = isJsonObject(value) ? getOwn(value, step) : undefined;
+  return typeof value === "string" || typeof value === "number" ? String(value) : "";
 }
 
 const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
@@ -133,5 +133,5 @@ const joinPath = (path: string, field: string): string => {
   return path === "" ? field : `${path}.${field}`;
 };
 
-const named = (key: string): string =>
+const quoteKey = (key: string): string =>
   /^[A-Za-z0-9._/:-]+$/.test(key) ? key : `"${visible(key).replaceAll('"', '\\"')}"`;

@@ -9,19 +9,19 @@ export function driftedFields(declared: JsonObject, live: JsonObject): readonly 
 }
 
 /** A dry run allocates other addresses and ports than the write, and a restart is not drift. */
-const unstable = /^(clusterIPs?|nodePort|healthCheckNodePort|kubectl\.kubernetes\.io\/restartedAt)$/;
+const unstableKey = /^(clusterIPs?|nodePort|healthCheckNodePort|kubectl\.kubernetes\.io\/restartedAt)$/;
 
 /** Turns a dry run's result into a manifest, without the fields that always differ and the values hidden as secrets. */
 export function comparable(result: JsonObject): JsonObject {
-  const kept = (key: string, value: Json): Json =>
-    unstable.test(key) || (typeof value === "string" && /^\*{3}$|\*{3} \(/.test(value)) ? null : value;
-  return JSON.parse(JSON.stringify(result, kept)) as JsonObject;
+  const replacer = (key: string, value: Json): Json =>
+    unstableKey.test(key) || (typeof value === "string" && /^\*{3}$|\*{3} \(/.test(value)) ? null : value;
+  return JSON.parse(JSON.stringify(result, replacer)) as JsonObject;
 }
 
 function differences(declared: Json | undefined, live: Json | undefined, path: string): readonly string[] {
   if (declared === undefined || declared === null) return [];
   if (live === undefined || live === null) return isEmpty(declared) ? [] : [path];
-  if (Array.isArray(declared)) return inList(listAt(declared), listAt(live), path);
+  if (Array.isArray(declared)) return listDifferences(listAt(declared), listAt(live), path);
   if (!isJsonObject(declared)) return isSame(declared, live, path) ? [] : [path];
   return Object.entries(declared).flatMap(([key, value]) => {
     const actual = at(live, key);
@@ -30,7 +30,7 @@ function differences(declared: Json | undefined, live: Json | undefined, path: s
 }
 
 /** Named items are matched by name, others by position. */
-function inList(declared: readonly Json[], live: readonly Json[], path: string): readonly string[] {
+function listDifferences(declared: readonly Json[], live: readonly Json[], path: string): readonly string[] {
   const keyOf = (item: Json): string => textAt(item, "mountPath") || textAt(item, "name");
   if (declared.some((item) => keyOf(item) === ""))
     return declared.length === live.length

@@ -25,7 +25,7 @@ export interface Enforcement {
 const apiVersion = "admissionregistration.k8s.io/v1";
 const scaled = (...resources: readonly string[]) => resources.flatMap((resource) => [resource, `${resource}/scale`]);
 
-const guarded: Readonly<Record<string, readonly string[]>> = {
+const guardedKinds: Readonly<Record<string, readonly string[]>> = {
   "": [
     "pods",
     "pods/eviction",
@@ -131,7 +131,10 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
 }
 
 function enforcementRules({ listed }: Enforcement): readonly JsonObject[] {
-  const all = [...Object.entries(guarded), ...listed.map(({ group, resource }) => [group, scaled(resource)] as const)];
+  const all = [
+    ...Object.entries(guardedKinds),
+    ...listed.map(({ group, resource }) => [group, scaled(resource)] as const),
+  ];
   return [
     // A namespace selector never skips cluster-scoped objects, so the scope excludes them.
     ...all.map(([group, resources]) => ({

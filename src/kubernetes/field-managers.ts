@@ -23,7 +23,7 @@ const isApply = (entry: Json): boolean => textAt(entry, "operation") === "Apply"
 const isOurs = (entry: Json): boolean => isMain(entry) && isApply(entry) && textAt(entry, "manager") === applyManager;
 
 /** Entries whose fields an apply gives up where the manifest no longer has them. */
-interface Earlier {
+interface SplitEntries {
   readonly entries: readonly Json[];
   readonly others: readonly Json[];
 }
@@ -32,7 +32,7 @@ interface Earlier {
  * Earlier appliers are client-side ones, which wrote the last-applied annotation by an update, and this bot's own field
  * manager, under which older versions applied.
  */
-function earlierAppliers(object: JsonObject): Earlier {
+function earlierAppliers(object: JsonObject): SplitEntries {
   const all = listAt(object, "metadata", "managedFields");
   const clientSide = new Set(
     all
@@ -53,18 +53,18 @@ export function managedFieldsAfterTakeover(object: JsonObject, apiVersion: strin
   const { entries, others } = earlierAppliers(object);
   const [latest] = entries;
   if (!isJsonObject(latest)) return null;
-  const own = others.find(isOurs);
-  const version = own === undefined ? apiVersion : textAt(own, "apiVersion");
+  const ours = others.find(isOurs);
+  const version = ours === undefined ? apiVersion : textAt(ours, "apiVersion");
   const fields = entries
     .filter((entry) => textAt(entry, "apiVersion") === version)
     .map(ownedFields)
-    .reduce(union, own === undefined ? {} : ownedFields(own));
+    .reduce(union, ours === undefined ? {} : ownedFields(ours));
   const { subresource: _none, ...base } = latest;
   const joined: JsonObject = {
-    ...(isJsonObject(own) ? own : { ...base, manager: applyManager, operation: "Apply", apiVersion: version }),
+    ...(isJsonObject(ours) ? ours : { ...base, manager: applyManager, operation: "Apply", apiVersion: version }),
     fieldsV1: fields,
   };
-  const rest = others.filter((entry) => entry !== own);
+  const rest = others.filter((entry) => entry !== ours);
   const isKept = rest.some((entry) => isApply(entry) && owns(ownedFields(entry), annotationPath));
   const holdsAnnotation = textAt(object, "metadata", "annotations", lastAppliedAnnotation) !== "" && !isKept;
   const holder: JsonObject = {
@@ -102,17 +102,17 @@ export function formatFieldManager(owner: string): string {
 
 /** Returns the fields that either set owns. */
 function union(a: Fields, b: Fields): Fields {
-  const both: Record<string, Json> = { ...a };
-  for (const [element, below] of Object.entries(b)) {
+  const merged: Record<string, Json> = { ...a };
+  for (const [element, children] of Object.entries(b)) {
     const other = mapAt(a, element);
     // An empty map means the element itself. Once the map has other keys, `.` marks the element.
-    const joined = Object.hasOwn(a, element) ? { ...union(other, mapAt(b, element)) } : below;
+    const joined = Object.hasOwn(a, element) ? { ...union(other, mapAt(b, element)) } : children;
     if (isJsonObject(joined) && Object.hasOwn(a, element) && Object.keys(joined).length > 0) {
       const itself = isMember(other) || isMember(mapAt(b, element));
-      both[element] = itself ? { ".": {}, ...joined } : joined;
-    } else both[element] = joined;
+      merged[element] = itself ? { ".": {}, ...joined } : joined;
+    } else merged[element] = joined;
   }
-  return both;
+  return merged;
 }
 
 /**
@@ -122,7 +122,7 @@ function union(a: Fields, b: Fields): Fields {
 function withoutGivenUp(object: JsonObject, givenUp: Fields, owned: Fields): JsonObject {
   const left: Record<string, Json> = {};
   for (const [name, value] of Object.entries(object)) {
-    const kept = prunedAt(`f:${name}`, value, { givenUp, owned });
+    const kept = pruneElement(`f:${name}`, value, { givenUp, owned });
     if (kept !== undefined) left[name] = kept;
   }
   return left;
@@ -133,24 +133,24 @@ function prunedList(list: readonly Json[], givenUp: Fields, owned: Fields): read
   const left: Json[] = [];
   for (const [index, item] of list.entries()) {
     const element = elements.find((key) => isElement(key, item, index));
-    const kept = element === undefined ? item : prunedAt(element, item, { givenUp, owned });
+    const kept = element === undefined ? item : pruneElement(element, item, { givenUp, owned });
     if (kept !== undefined) left.push(kept);
   }
   return left;
 }
 
-function prunedAt(
+function pruneElement(
   element: string,
   value: Json,
   { givenUp, owned }: { readonly givenUp: Fields; readonly owned: Fields },
 ): Json | undefined {
   if (!Object.hasOwn(givenUp, element)) return value;
-  const below = mapAt(givenUp, element);
+  const children = mapAt(givenUp, element);
   // A field exists only for what is owned below it, while a list item has its own owner.
-  const isItself = element.startsWith("f:") || isMember(below);
-  if (!Object.hasOwn(owned, element) && isItself) return undefined;
+  const isMemberItself = element.startsWith("f:") || isMember(children);
+  if (!Object.hasOwn(owned, element) && isMemberItself) return undefined;
   const others = mapAt(owned, element);
-  if (Object.keys(below).length === 0) return value;
-  if (Array.isArray(value)) return prunedList(listAt(value), below, others);
-  return isJsonObject(value) ? withoutGivenUp(value, below, others) : value;
+  if (Object.keys(children).length === 0) return value;
+  if (Array.isArray(value)) return prunedList(listAt(value), children, others);
+  return isJsonObject(value) ? withoutGivenUp(value, children, others) : value;
 }

@@ -8,27 +8,27 @@ export type Steps = readonly (string | number)[];
 
 /** Returns the value, or undefined. A name may hold dots, as a ConfigMap's keys do, so the object's keys decide where it ends. */
 export function fieldAt(object: JsonObject, field: string): Json | undefined {
-  const steps = stepsIn(object, field);
+  const steps = findSteps(object, field);
   return steps === null ? undefined : at(object, ...steps);
 }
 
 /** Returns the object without these fields. Fields that it does not have are ignored. */
 export function withoutFields(object: JsonObject, fields: readonly string[]): JsonObject {
   return fields.reduce<JsonObject>((left, field) => {
-    const steps = stepsIn(left, field);
-    return steps === null || steps.length === 0 ? left : (without(left, steps) as JsonObject);
+    const steps = findSteps(left, field);
+    return steps === null || steps.length === 0 ? left : (removeAt(left, steps) as JsonObject);
   }, object);
 }
 
 /** Returns the keys and indexes that lead to the field, or null if the object has no such field. */
 export function parseSteps(object: JsonObject, field: string): Steps | null {
-  return stepsIn(object, /^[.[]/.test(field) ? field : `.${field}`);
+  return findSteps(object, /^[.[]/.test(field) ? field : `.${field}`);
 }
 
-function stepsIn(value: Json | undefined, field: string): Steps | null {
+function findSteps(value: Json | undefined, field: string): Steps | null {
   if (field === "") return [];
   for (const { step, length } of candidates(value, field)) {
-    const rest = stepsIn(at(value, step), field.slice(length));
+    const rest = findSteps(at(value, step), field.slice(length));
     if (rest !== null) return [step, ...rest];
   }
   return null;
@@ -75,14 +75,14 @@ function readElement(field: string): Element | null {
   };
 }
 
-function without(value: Json | undefined, [step, ...rest]: Steps): Json {
+function removeAt(value: Json | undefined, [step, ...rest]: Steps): Json {
   if (Array.isArray(value)) {
     const list = listAt(value);
     if (rest.length === 0) return list.filter((_, index) => index !== step);
-    return list.map((item, index) => (index === step ? without(item, rest) : item));
+    return list.map((item, index) => (index === step ? removeAt(item, rest) : item));
   }
   const map = isJsonObject(value) ? value : {};
   const others = Object.entries(map).filter(([name]) => name !== step);
-  const kept = Object.entries(map).map(([name, item]) => [name, name === step ? without(item, rest) : item] as const);
+  const kept = Object.entries(map).map(([name, item]) => [name, name === step ? removeAt(item, rest) : item] as const);
   return Object.fromEntries(rest.length === 0 ? others : kept);
 }

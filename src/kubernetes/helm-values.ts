@@ -12,12 +12,12 @@ export function assignedValues(base: JsonObject, assignments: readonly Assignmen
 
 function withoutValue(values: Json, path: ValuePath): Json {
   if (at(values, ...path) === undefined) return values;
-  const [above, last] = [path.slice(0, -1), path.at(-1)];
-  const parent = at(values, ...above);
+  const [parentPath, last] = [path.slice(0, -1), path.at(-1)];
+  const parent = at(values, ...parentPath);
   const rest = isJsonObject(parent)
     ? Object.fromEntries(Object.entries(parent).filter(([key]) => key !== last))
     : listAt(parent).filter((_, index) => index !== last);
-  return withValue(values, above, rest);
+  return withValue(values, parentPath, rest);
 }
 
 function withValue(old: Json | undefined, [step, ...rest]: ValuePath, value: Json): Json {

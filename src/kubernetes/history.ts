@@ -45,9 +45,9 @@ export function deploymentRevisions(
 }
 
 /** A StatefulSet's or DaemonSet's revisions, oldest first, among the ControllerRevisions of its namespace. */
-export function controllerRevisions(workload: JsonObject, kept: readonly JsonObject[]): readonly Revision[] {
+export function controllerRevisions(workload: JsonObject, stored: readonly JsonObject[]): readonly Revision[] {
   const revisions: Revision[] = [];
-  for (const rev of kept) {
+  for (const rev of stored) {
     const number = at(rev, "revision");
     if (typeof number !== "number" || !isControlledBy(rev, workload)) continue;
     const data = mapAt(rev, "data");
@@ -58,13 +58,13 @@ export function controllerRevisions(workload: JsonObject, kept: readonly JsonObj
 }
 
 /** A StatefulSet's status names the fully rolled-out revision and the one in progress. A DaemonSet's names none. */
-function readyPodCount({ status }: JsonObject, kept: JsonObject): Pick<Revision, "readyPods"> {
-  const [name, whole] = [textAt(kept, "metadata", "name"), textAt(status, "currentRevision")];
-  if (whole === "") return {};
+function readyPodCount({ status }: JsonObject, stored: JsonObject): Pick<Revision, "readyPods"> {
+  const [name, current] = [textAt(stored, "metadata", "name"), textAt(status, "currentRevision")];
+  if (current === "") return {};
   const ready = numberAt(status, 0, "readyReplicas");
-  const ofWhole = whole === textAt(status, "updateRevision") ? ready : numberAt(status, 0, "currentReplicas");
-  if (name === whole) return { readyPods: Math.min(ready, ofWhole) };
-  return { readyPods: name === textAt(status, "updateRevision") ? Math.max(0, ready - ofWhole) : 0 };
+  const currentPods = current === textAt(status, "updateRevision") ? ready : numberAt(status, 0, "currentReplicas");
+  if (name === current) return { readyPods: Math.min(ready, currentPods) };
+  return { readyPods: name === textAt(status, "updateRevision") ? Math.max(0, ready - currentPods) : 0 };
 }
 
 const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
@@ -83,8 +83,8 @@ export function withoutRestartTime(template: JsonObject): JsonObject {
 export function withoutHash(template: JsonObject): JsonObject {
   const labels = at(template, "metadata", "labels");
   if (!isJsonObject(labels) || !Object.hasOwn(labels, hashLabel)) return template;
-  const kept = Object.fromEntries(Object.entries(labels).filter(([key]) => key !== hashLabel));
-  return { ...template, metadata: { ...mapAt(template, "metadata"), labels: kept } };
+  const stored = Object.fromEntries(Object.entries(labels).filter(([key]) => key !== hashLabel));
+  return { ...template, metadata: { ...mapAt(template, "metadata"), labels: stored } };
 }
 
 /** Whether the object's controller owner reference names the owner's uid (metav1.IsControlledBy). */

@@ -19,8 +19,8 @@ export function buildMergePatch(before: JsonObject, after: JsonObject): JsonObje
 }
 
 /** Maps are merged, and everything else is replaced. */
-export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
-  const merged = Object.entries(over).map(([key, value]): [string, Json] => {
+export function mergedValues(base: JsonObject, overrides: JsonObject): JsonObject {
+  const merged = Object.entries(overrides).map(([key, value]): [string, Json] => {
     const old = at(base, key);
     return [key, isJsonObject(old) && isJsonObject(value) ? mergedValues(old, value) : value];
   });

@@ -10,8 +10,8 @@ export function isNodeReady(node: KubeObject): boolean {
 
 /** Whether the node is ready, and neither a cordon nor a taint keeps out pods without tolerations. */
 export function takesPods(node: KubeObject): boolean {
-  const closing = listAt(node, "spec", "taints").map((taint) => textAt(taint, "effect"));
-  const isClosed = at(node, "spec", "unschedulable") === true || closing.some((effect) => /^No/.test(effect));
+  const effects = listAt(node, "spec", "taints").map((taint) => textAt(taint, "effect"));
+  const isClosed = at(node, "spec", "unschedulable") === true || effects.some((effect) => /^No/.test(effect));
   return isNodeReady(node) && !isClosed;
 }
 

@@ -32,7 +32,7 @@ export function normalizeObject(object: JsonObject): JsonObject {
   for (const [key, value] of Object.entries(object)) {
     if (key === "status") continue;
     normalized[key] =
-      key === "metadata" && isJsonObject(value) ? normalizeMetadata(value, isOwnUid) : without(value, isOwnUid);
+      key === "metadata" && isJsonObject(value) ? normalizeMetadata(value, isOwnUid) : withoutUids(value, isOwnUid);
   }
   return withoutRepeatedSources(normalized);
 }
@@ -74,7 +74,7 @@ function normalizeMetadata(metadata: JsonObject, isOwnUid: IsOwnUid): JsonObject
   for (const [key, value] of Object.entries(metadata)) {
     if (versionFields.has(key)) continue;
     if (key !== "annotations" || !isJsonObject(value)) {
-      normalized[key] = key === "labels" ? without(value, isOwnUid) : value;
+      normalized[key] = key === "labels" ? withoutUids(value, isOwnUid) : value;
       continue;
     }
     const kept = Object.entries(value).filter(([name]) => !versionAnnotations.has(name));
@@ -83,13 +83,13 @@ function normalizeMetadata(metadata: JsonObject, isOwnUid: IsOwnUid): JsonObject
   return normalized;
 }
 
-function without(value: Json, isOwnUid: IsOwnUid): Json {
-  if (Array.isArray(value)) return listAt(value).map((item) => without(item, isOwnUid));
+function withoutUids(value: Json, isOwnUid: IsOwnUid): Json {
+  if (Array.isArray(value)) return listAt(value).map((item) => withoutUids(item, isOwnUid));
   if (!isJsonObject(value)) return value;
   const kept: Record<string, Json> = {};
   for (const [key, item] of Object.entries(value)) {
     if ((key === "creationTimestamp" && item === null) || isOwnUid(key, item)) continue;
-    kept[key] = without(item, isOwnUid);
+    kept[key] = withoutUids(item, isOwnUid);
   }
   return kept;
 }

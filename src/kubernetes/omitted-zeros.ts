@@ -43,19 +43,19 @@ function isBuiltIn(object: JsonObject): boolean {
   return isBuiltInGroup(version === undefined ? "" : group);
 }
 
-function filled(value: Json, other: Json | undefined): Json {
+function fillZeros(value: Json, other: Json | undefined): Json {
   if (isJsonObject(value) && isJsonObject(other)) return filledMap(value, other);
   if (Array.isArray(value) && Array.isArray(other)) return filledList(listAt(value), listAt(other));
   return value;
 }
 
 function filledMap(side: JsonObject, other: JsonObject): JsonObject {
-  const own = Object.entries(side).map(([key, value]) => [key, filled(value, at(other, key))] as const);
+  const entries = Object.entries(side).map(([key, value]) => [key, fillZeros(value, at(other, key))] as const);
   const zeros = Object.entries(other).flatMap(([key, value]) => {
     const zero = Object.hasOwn(side, key) || !leftOutWhenZero.has(key) ? undefined : zeroLike(value);
     return zero === undefined ? [] : [[key, zero] as const];
   });
-  return Object.fromEntries([...own, ...zeros]);
+  return Object.fromEntries([...entries, ...zeros]);
 }
 
 function zeroLike(value: Json): Json | undefined {

@@ -12,12 +12,12 @@ export type Fields = JsonObject;
 
 /** Whether the path is owned itself, not only something below it. */
 export function owns(fields: Fields, path: readonly string[]): boolean {
-  let here: Json = fields;
+  let node: Json = fields;
   for (const element of path) {
-    if (!isJsonObject(here) || !Object.hasOwn(here, element)) return false;
-    here = here[element] ?? {};
+    if (!isJsonObject(node) || !Object.hasOwn(node, element)) return false;
+    node = node[element] ?? {};
   }
-  return isJsonObject(here) && isMember(here);
+  return isJsonObject(node) && isMember(node);
 }
 
 export const isMember = (below: JsonObject): boolean => Object.keys(below).length === 0 || Object.hasOwn(below, ".");
@@ -43,9 +43,9 @@ export function onlyOwned(value: Json, owned: Fields): Json {
 export function isElement(element: string, item: Json, index: number): boolean {
   const rest = element.slice(2);
   if (element.startsWith("i:")) return rest === String(index);
-  const meant = tryJson(rest);
-  if (meant === undefined) return false;
-  if (element.startsWith("v:")) return canonicalJson(meant) === canonicalJson(item);
-  if (!element.startsWith("k:") || !isJsonObject(meant) || !isJsonObject(item)) return false;
-  return Object.entries(meant).every(([key, value]) => canonicalJson(item[key] ?? null) === canonicalJson(value));
+  const parsed = tryJson(rest);
+  if (parsed === undefined) return false;
+  if (element.startsWith("v:")) return canonicalJson(parsed) === canonicalJson(item);
+  if (!element.startsWith("k:") || !isJsonObject(parsed) || !isJsonObject(item)) return false;
+  return Object.entries(parsed).every(([key, value]) => canonicalJson(item[key] ?? null) === canonicalJson(value));
 }

@@ -87,8 +87,8 @@ function autoscalerFacts(object: JsonObject, name: string, autoscaler: JsonObjec
 
 function budgetFacts(object: JsonObject, name: string, budget: JsonObject): readonly RiskFact[] {
   const podLabels = mapAt(object, "spec", "template", "metadata", "labels");
-  const isAbout = sameNamespace(object, budget) && selectorMatches(at(budget, "spec", "selector"), podLabels);
-  if (!isAbout || Object.keys(podLabels).length === 0) return [];
+  const applies = sameNamespace(object, budget) && selectorMatches(at(budget, "spec", "selector"), podLabels);
+  if (!applies || Object.keys(podLabels).length === 0) return [];
   if (at(budget, "status", "disruptionsAllowed") !== 0) return [];
   // Without pods nothing can be disrupted, although the server still reports zero allowed disruptions.
   if (at(budget, "status", "expectedPods") === 0) return [];

@@ -7,7 +7,7 @@ import { minuteMs } from "../core/time/duration.ts";
 import { startFailures } from "./pod-state.ts";
 
 /** Longer than the kubelet's longest back-off of five minutes. */
-const latelyMs = 15 * minuteMs;
+const recentMs = 15 * minuteMs;
 
 /** When a container last ended before a restart, in seconds since the epoch; 0 if none did. */
 export function restartedSeconds(pod: JsonObject): number {
@@ -26,7 +26,7 @@ const isStuck = ({ reason }: PodSummary): boolean => reason !== "CrashLoopBackOf
 /** One restart is not a sign of trouble, because many programs exit once while a dependency is still starting. */
 function isRestarting(pod: PodSummary, now: number): boolean {
   if (pod.reason === "CrashLoopBackOff") return true;
-  return pod.restarts >= 2 && !isStuck(pod) && pod.restartedSeconds * 1_000 >= now - latelyMs;
+  return pod.restarts >= 2 && !isStuck(pod) && pod.restartedSeconds * 1_000 >= now - recentMs;
 }
 
 export function podFigures(all: readonly PodSummary[], now: number): PodFigures {

@@ -7,7 +7,7 @@ const generated = `${random}{5}`;
 const maxBaseLength = 58;
 
 /** By kind: the part between the workload's name with its dash and the generated suffix, and its maximum length. */
-const between: Readonly<Record<string, readonly [pattern: string, longest: number]>> = {
+const middleByKind: Readonly<Record<string, readonly [pattern: string, longest: number]>> = {
   Deployment: [`${random}{1,10}-`, 11],
   Rollout: [`${random}{1,10}-`, 11],
   ReplicaSet: ["", 0],
@@ -27,14 +27,14 @@ export function podNamePattern({
   readonly kind: { readonly kind: string };
   readonly name: string;
 }): string {
-  const exact = (text: string): string => text.replaceAll(".", "\\.");
-  if (kind.kind === "StatefulSet") return `${exact(name)}-[0-9]+`;
-  const middle = between[kind.kind];
-  if (middle === undefined) return exact(name);
+  const escapeDots = (text: string): string => text.replaceAll(".", "\\.");
+  if (kind.kind === "StatefulSet") return `${escapeDots(name)}-[0-9]+`;
+  const middle = middleByKind[kind.kind];
+  if (middle === undefined) return escapeDots(name);
   const base = `${name}-`;
   const remainingLength = maxBaseLength - base.length;
-  if (remainingLength >= middle[1]) return `${exact(base)}${middle[0]}${generated}`;
-  return `${exact(base.slice(0, maxBaseLength))}[a-z0-9-]{0,${Math.max(0, remainingLength)}}${generated}`;
+  if (remainingLength >= middle[1]) return `${escapeDots(base)}${middle[0]}${generated}`;
+  return `${escapeDots(base.slice(0, maxBaseLength))}[a-z0-9-]{0,${Math.max(0, remainingLength)}}${generated}`;
 }
 
 /** Matches a whole pod name, and captures its workload's name. It can't tell a DaemonSet called `x-db` from `x`. */

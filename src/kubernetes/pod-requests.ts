@@ -9,8 +9,8 @@ export function podRequestTotal(pod: JsonObject, resource: string): number {
     typeof value === "string" || typeof value === "number" ? (parseQuantity(String(value)) ?? 0) : 0;
   const requested = (value: Json): number => amount(at(value, "resources", "requests", resource));
   const overhead = amount(at(pod, "spec", "overhead", resource));
-  const ofPod = at(pod, "spec", "resources", "requests", resource);
-  if (ofPod !== undefined) return amount(ofPod) + overhead;
+  const podLevel = at(pod, "spec", "resources", "requests", resource);
+  if (podLevel !== undefined) return amount(podLevel) + overhead;
   let sidecars = 0;
   let starting = 0;
   for (const item of listAt(pod, "spec", "initContainers")) {

@@ -55,9 +55,9 @@ function podProblem(
 ): PodProblem | null {
   const deleting = textAt(pod, "metadata", "deletionTimestamp");
   // The deletion timestamp is the end of the grace period. Only a pod that outlives it has a problem.
-  if (deleting !== "") return { reason: "Terminating", since: time(deleting), rank: 4, graceMs: startingGraceMs };
+  if (deleting !== "") return { reason: "Terminating", since: parseTime(deleting), rank: 4, graceMs: startingGraceMs };
   if (phase === "Succeeded") return null;
-  const created = time(textAt(pod, "metadata", "creationTimestamp"));
+  const created = parseTime(textAt(pod, "metadata", "creationTimestamp"));
   const podReason = textAt(pod, "status", "reason");
   if (phase === "Failed")
     return {
@@ -80,7 +80,7 @@ function podProblem(
     const reason = textAt(scheduled, "reason") || "Pending";
     return {
       reason,
-      since: time(textAt(scheduled, "lastTransitionTime")) || created,
+      since: parseTime(textAt(scheduled, "lastTransitionTime")) || created,
       rank: 2,
       graceMs: startingGraceMs,
     };
@@ -110,7 +110,7 @@ function lastReason(containers: readonly Json[]): string {
 
 function lastChange(pod: JsonObject, created: number): number {
   const ready = condition(pod, "Ready");
-  return time(textAt(ready, "lastTransitionTime")) || created;
+  return parseTime(textAt(ready, "lastTransitionTime")) || created;
 }
 
 const condition = (pod: JsonObject, type: string): Json | undefined =>
@@ -118,7 +118,7 @@ const condition = (pod: JsonObject, type: string): Json | undefined =>
 
 const isTrue = (item: Json | undefined): boolean => textAt(item, "status") === "True";
 
-const time = (text: string): number => {
+const parseTime = (text: string): number => {
   const ms = Date.parse(text);
   return Number.isNaN(ms) ? 0 : ms;
 };

@@ -11,8 +11,8 @@ export function podWorkloadKey(pod: JsonObject): string {
   if (owner === undefined) return "";
   const kind = textAt(owner, "kind");
   const name = textAt(owner, "name");
-  const ofRollout = textAt(pod, "metadata", "labels", rolloutHash);
-  const hash = ofRollout || textAt(pod, "metadata", "labels", "pod-template-hash");
+  const argoHash = textAt(pod, "metadata", "labels", rolloutHash);
+  const hash = argoHash || textAt(pod, "metadata", "labels", "pod-template-hash");
   if (kind !== "ReplicaSet" || hash === "" || !name.endsWith(`-${hash}`)) return `${kind}/${name}`;
-  return `${ofRollout === "" ? "Deployment" : "Rollout"}/${name.slice(0, -hash.length - 1)}`;
+  return `${argoHash === "" ? "Deployment" : "Rollout"}/${name.slice(0, -hash.length - 1)}`;
 }

@@ -54,14 +54,14 @@ export function ownRbacObjects(input: OwnRbacInput): readonly JsonObject[] {
   const name = botObjectName(input.installation);
   const subject = botSubject(input.bot);
   const { accounts } = input.granted;
-  const [wide, narrow] = input.namespaces === null ? [rules.namespaces, []] : [[], rules.namespaces];
+  const [clusterWide, namespaced] = input.namespaces === null ? [rules.namespaces, []] : [[], rules.namespaces];
   return [
     ...(accounts === null ? [] : [namespaceObject(accounts)]),
-    clusterRole(name, mergeRules([...cacheRules(input), ...rules.cluster, ...wide])),
+    clusterRole(name, mergeRules([...cacheRules(input), ...rules.cluster, ...clusterWide])),
     clusterRoleBinding(name, name, subject),
     ...scopedRbacObjects(
       botObjectName(input.installation, "own"),
-      { namespaces: narrow, accounts: rules.accounts, cluster: [] },
+      { namespaces: namespaced, accounts: rules.accounts, cluster: [] },
       { places: { namespaces: input.namespaces, accounts }, subject },
     ),
   ];

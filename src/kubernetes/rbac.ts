@@ -69,7 +69,7 @@ export interface RbacInput {
 
 const authentication = "authentication.k8s.io";
 const onBehalf = "impersonate-on:user-info:";
-const reads: readonly string[] = ["get", "list", "watch"];
+const readVerbs: readonly string[] = ["get", "list", "watch"];
 
 /** Pure: the same input gives the same objects, in the order in which they can be applied. */
 export function rbacObjects(input: RbacInput): readonly JsonObject[] {
@@ -79,16 +79,16 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   const bot = botSubject(input.bot);
   const toBot = { places, subject: bot };
   const named = (part?: string): string => botObjectName(input.installation, part);
-  const shown = catalogueRules(input);
+  const catalogue = catalogueRules(input);
   return [
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
     clusterRole(named(), [...cacheRules(input), reviewRule, ...impersonationRules(input, names)]),
     clusterRoleBinding(named(), named(), bot),
     ...(input.constrained ? scopedRbacObjects(named("acts"), actRules(roles), toBot) : []),
-    ...(shown.length === 0
+    ...(catalogue.length === 0
       ? []
       : [
-          clusterRole(named("catalogue"), shown),
+          clusterRole(named("catalogue"), catalogue),
           clusterRoleBinding(named("catalogue"), named("catalogue"), groupSubject("system:authenticated")),
         ]),
     ...scopedRbacObjects(named("ends"), endRules(input), toBot),
@@ -165,7 +165,7 @@ export function impersonating({
     { apiGroups: [group], resources: ["groups"], verbs: [verb], resourceNames: groups },
   ];
   // The bot may read anything on people's behalf, within their rights. This gives it no reads of its own.
-  if (constrained) rules.push({ apiGroups: ["*"], resources: ["*"], verbs: reads.map((verb) => onBehalf + verb) });
+  if (constrained) rules.push({ apiGroups: ["*"], resources: ["*"], verbs: readVerbs.map((verb) => onBehalf + verb) });
   // To RBAC an empty list of names means every name.
   return rules.filter(({ resourceNames }) => resourceNames === undefined || resourceNames.length > 0);
 }
@@ -196,7 +196,7 @@ export function endRules({ granted }: Pick<RbacInput, "granted">): ScopedRules {
 function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRules {
   const acts = (pick: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
     const called = roles.flatMap(({ rules }) => pick(rules)).filter(({ verbs }) => !verbs.includes("bind"));
-    const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !reads.includes(verb)) }));
+    const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !readVerbs.includes(verb)) }));
     // The API server rejects a rule without a verb.
     return mergeRules(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
       ...rule,
@@ -213,18 +213,18 @@ function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRule
 type PlainRule = Exclude<AccessRule, { granted: true } | { listed: true }>;
 
 export function writeRules(access: readonly AccessRule[], { listed, granted, clusterScoped }: WriteInput): ScopedRules {
-  const bound = access.flatMap((rule) => ("granted" in rule ? rule.verbs : []));
+  const bindVerbs = access.flatMap((rule) => ("granted" in rule ? rule.verbs : []));
   const isEmpty = granted.clusterRoles.length + granted.roles.length + granted.wide.length === 0;
-  if (bound.length > 0 && isEmpty) return { namespaces: [], accounts: [], cluster: [] };
+  if (bindVerbs.length > 0 && isEmpty) return { namespaces: [], accounts: [], cluster: [] };
   const ofListed = access.flatMap((rule) => ("listed" in rule ? listed.map((kind) => kindRule(kind, rule.verbs)) : []));
   const at = (place: PlainRule["in"]): readonly Rule[] =>
     access.flatMap((rule) => ("listed" in rule || "granted" in rule || rule.in !== place ? [] : [plainRule(rule)]));
   return {
-    namespaces: [...mergeRules([...at(undefined), ...ofListed]), ...bindRules(granted, bound)],
+    namespaces: [...mergeRules([...at(undefined), ...ofListed]), ...bindRules(granted, bindVerbs)],
     accounts: granted.accounts === null ? [] : mergeRules(at("accounts")),
     cluster: [
       ...mergeRules([...(clusterScoped ? at("cluster") : []), ...(granted.wide.length === 0 ? [] : at("grants"))]),
-      ...bindRules({ clusterRoles: granted.wide, roles: [] }, bound),
+      ...bindRules({ clusterRoles: granted.wide, roles: [] }, bindVerbs),
     ],
   };
 }
@@ -259,11 +259,11 @@ export function mergeRules(rules: readonly Rule[]): readonly Rule[] {
         const key = `${group} ${resource}`;
         verbsOf.set(key, new Set([...(verbsOf.get(key) ?? []), ...verbs]));
       }
-  const alike = Map.groupBy(
+  const groups = Map.groupBy(
     [...verbsOf].sort(),
     ([key, verbs]) => `${key.split(" ")[0]} ${[...verbs].sort().join(",")}`,
   );
-  const general = [...alike.values()].map((group) => ({
+  const general = [...groups.values()].map((group) => ({
     apiGroups: [group[0]?.[0].split(" ")[0] ?? ""],
     resources: group.map(([key]) => key.split(" ")[1] ?? ""),
     verbs: [...(group[0]?.[1] ?? [])].sort(),

@@ -23,14 +23,14 @@ const staysReadable: ReadonlyMap<string, RegExp> = new Map([
 ]);
 
 /** Maps with user-defined keys, in which `image` has no special meaning. */
-const peoplesMap = /(?:data|annotations|labels|selector|parameters)$/i;
+const userKeyedMap = /(?:data|annotations|labels|selector|parameters)$/i;
 
 /** The kind of map that a value is in, which decides what its key means. */
 type Place = "Kubernetes'" | "people's" | "annotations";
 
 function placeUnder(field: string, place: Place): Place {
   if (place === "annotations" || field === "annotations") return "annotations";
-  return peoplesMap.test(field) ? "people's" : "Kubernetes'";
+  return userKeyedMap.test(field) ? "people's" : "Kubernetes'";
 }
 
 /** `readable` lists further names that stay visible like those of the objects, even if a Secret holds the same text. */
@@ -44,32 +44,32 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
     for (const secret of collectSecretValues(value)) search.add(secret);
   };
 
-  const found = (text: string): readonly Found[] =>
+  const findSecrets = (text: string): readonly Found[] =>
     search.in(text).filter(({ value }) => !names.has(value.toString("utf8")));
 
   const hideText = (text: string): string => {
     if (isTag(text) || names.has(text)) return text;
     let [shown, from] = ["", 0];
-    for (const { start, end, value } of found(text)) {
+    for (const { start, end, value } of findSecrets(text)) {
       shown += text.slice(from, start) + secretTag(key, "", value);
       from = end;
     }
     return from === 0 ? text : shown + text.slice(from);
   };
 
-  const whole = (text: string): string => (isTag(text) ? text : secretTag(key, "", Buffer.from(text, "utf8")));
+  const tagWhole = (text: string): string => (isTag(text) ? text : secretTag(key, "", Buffer.from(text, "utf8")));
 
   /** Hides a whole text if it is a copy, or if it holds a known value in an encoding that can't be masked in place. */
   const hideLayers = (text: string, isCopy: (layer: string) => boolean): string => {
     const layers = decodeLayers(text);
-    if (layers === null || layers.some(isCopy)) return whole(text);
+    if (layers === null || layers.some(isCopy)) return tagWhole(text);
     const shown = hideText(text);
     const others = shown === text ? layers : (decodeLayers(shown) ?? []);
-    return others.slice(1).some((layer) => found(layer).length > 0) ? whole(text) : shown;
+    return others.slice(1).some((layer) => findSecrets(layer).length > 0) ? tagWhole(text) : shown;
   };
 
   /** For a text that may contain a Secret's value and stay readable. It is hidden only if it may be a copy of a Secret. */
-  const hideCopy = (text: string): string => (decodeLayers(text)?.some(isSecretText) === false ? text : whole(text));
+  const hideCopy = (text: string): string => (decodeLayers(text)?.some(isSecretText) === false ? text : tagWhole(text));
 
   const hideIn = (value: Json, place: Place): Json => {
     if (typeof value === "string") return hideLayers(value, place === "annotations" ? isManifestText : isSecretText);
@@ -87,16 +87,16 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   const hideMap = (map: JsonObject, place: Place): JsonObject => {
     const isSecret = isSecretObject(map);
     const entries = Object.entries(map).map(([field, item]): [string, Json] => {
-      if (isSecret && (field === "data" || field === "stringData")) return [field, everyText(item, whole)];
+      if (isSecret && (field === "data" || field === "stringData")) return [field, mapTexts(item, tagWhole)];
       const isReadable = place === "Kubernetes'" && typeof item === "string" && staysReadable.get(field)?.test(item);
       return [field, isReadable === true ? hideCopy(item) : hideIn(item, placeUnder(field, place))];
     });
     // Kubernetes' own fields are words of letters, and stay; people's keys can be anything.
-    const named = entries.map(([field, item]): [string, Json] => [
+    const hidden = entries.map(([field, item]): [string, Json] => [
       /^[A-Za-z]+$/.test(field) ? field : hideText(field),
       item,
     ]);
-    return named.every(([field, item]) => item === map[field]) ? map : Object.fromEntries(named);
+    return hidden.every(([field, item]) => item === map[field]) ? map : Object.fromEntries(hidden);
   };
 
   return {
@@ -108,9 +108,9 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   };
 }
 
-function everyText(value: Json, change: (text: string) => string): Json {
+function mapTexts(value: Json, change: (text: string) => string): Json {
   if (isJsonObject(value)) {
-    const entries = Object.entries(value).map(([field, item]): [string, Json] => [field, everyText(item, change)]);
+    const entries = Object.entries(value).map(([field, item]): [string, Json] => [field, mapTexts(item, change)]);
     return entries.every(([field, item]) => item === value[field]) ? value : Object.fromEntries(entries);
   }
   return value === null ? value : change(typeof value === "string" ? value : JSON.stringify(value));

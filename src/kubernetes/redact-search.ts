@@ -21,25 +21,25 @@ interface Needle {
 }
 
 /** Each command has a search of its own, and most never see a Secret. */
-const noMarks = new Uint8Array(0);
+const emptyFilter = new Uint8Array(0);
 
 /** The values to search for, indexed by the first characters of each encoding. */
 export class SecretSearch {
   readonly #needles = new Map<string, Needle[]>();
   readonly #known = new Set<string>();
   /** A hash filter of the needles' beginnings, so that most positions of a text cost one lookup. */
-  #begins = noMarks;
+  #filter = emptyFilter;
 
   add(value: Buffer): void {
     const id = value.toString("base64");
     if (value.length < minSecretLength || this.#known.has(id)) return;
     this.#known.add(id);
-    if (this.#begins === noMarks) this.#begins = new Uint8Array(1 << 16);
+    if (this.#filter === emptyFilter) this.#filter = new Uint8Array(1 << 16);
     for (const needle of buildNeedles(value)) {
-      const begins = needle.text.slice(0, head);
-      this.#begins[mark(begins, 0)] = 1;
-      const others = this.#needles.get(begins);
-      if (others === undefined) this.#needles.set(begins, [needle]);
+      const prefix = needle.text.slice(0, head);
+      this.#filter[filterIndex(prefix, 0)] = 1;
+      const others = this.#needles.get(prefix);
+      if (others === undefined) this.#needles.set(prefix, [needle]);
       else others.push(needle);
     }
   }
@@ -49,7 +49,7 @@ export class SecretSearch {
     const found: Found[] = [];
     if (this.#needles.size === 0) return found;
     for (let at = 0; at + head <= text.length; at += 1) {
-      if (this.#begins[mark(text, at)] === 0) continue;
+      if (this.#filter[filterIndex(text, at)] === 0) continue;
       const needles = this.#needles.get(text.slice(at, at + head));
       if (needles === undefined) continue;
       const [best] = needles
@@ -63,7 +63,7 @@ export class SecretSearch {
   }
 }
 
-const mark = (text: string, at: number): number =>
+const filterIndex = (text: string, at: number): number =>
   (text.charCodeAt(at) ^ (text.charCodeAt(at + 1) << 5) ^ (text.charCodeAt(at + 2) << 10)) & 0xffff;
 
 /** Returns where the value that begins at `at` ends, or `at` if it does not match. */

@@ -41,17 +41,17 @@ function deploymentStatus(object: JsonObject): RolloutStatus {
   if (hasTimedOut(object)) {
     return { kind: "failed", ...counts, message: `deployment ${name} exceeded its progress deadline` };
   }
-  const waits = `Waiting for deployment ${name} rollout to finish:`;
+  const prefix = `Waiting for deployment ${name} rollout to finish:`;
   if (updated < desired) {
-    const message = `${waits} ${updated} out of ${desired} new replicas have been updated...`;
+    const message = `${prefix} ${updated} out of ${desired} new replicas have been updated...`;
     return { kind: "progressing", ...counts, message };
   }
   if (replicas > updated) {
-    const message = `${waits} ${replicas - updated} old replicas are pending termination...`;
+    const message = `${prefix} ${replicas - updated} old replicas are pending termination...`;
     return { kind: "progressing", ...counts, message };
   }
   if (available < updated) {
-    const message = `${waits} ${available} of ${updated} updated replicas are available...`;
+    const message = `${prefix} ${available} of ${updated} updated replicas are available...`;
     return { kind: "progressing", ...counts, message };
   }
   return { kind: "done", ...counts, message: `deployment ${name} successfully rolled out` };
@@ -70,23 +70,23 @@ function daemonSetStatus(object: JsonObject): RolloutStatus {
   const updated = status(object, "updatedNumberScheduled");
   const available = status(object, "numberAvailable");
   const counts = { done: Math.min(available, updated), total: desired };
-  if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
+  if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return unsupported(counts);
   if (generation(object) > status(object, "observedGeneration")) {
     return { kind: "progressing", ...counts, message: "Waiting for daemon set spec update to be observed..." };
   }
-  const waits = `Waiting for daemon set ${name} rollout to finish:`;
+  const prefix = `Waiting for daemon set ${name} rollout to finish:`;
   if (updated < desired) {
     return {
       kind: "progressing",
       ...counts,
-      message: `${waits} ${updated} out of ${desired} new pods have been updated...`,
+      message: `${prefix} ${updated} out of ${desired} new pods have been updated...`,
     };
   }
   if (available < desired) {
     return {
       kind: "progressing",
       ...counts,
-      message: `${waits} ${available} of ${desired} updated pods are available...`,
+      message: `${prefix} ${available} of ${desired} updated pods are available...`,
     };
   }
   return { kind: "done", ...counts, message: `daemon set ${name} successfully rolled out` };
@@ -97,7 +97,7 @@ function statefulSetStatus(object: JsonObject): RolloutStatus {
   const ready = status(object, "readyReplicas");
   const updated = status(object, "updatedReplicas");
   const counts = { done: ready, total: desired };
-  if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return onlyRolling(counts);
+  if (textAt(object, "spec", "updateStrategy", "type") !== "RollingUpdate") return unsupported(counts);
   const observed = status(object, "observedGeneration");
   if (observed === 0 || generation(object) > observed) {
     return { kind: "progressing", ...counts, message: "Waiting for statefulset spec update to be observed..." };
@@ -135,7 +135,7 @@ function partitioned(object: JsonObject, desired: number, updated: number): Roll
   };
 }
 
-function onlyRolling(counts: { readonly done: number; readonly total: number }): RolloutStatus {
+function unsupported(counts: { readonly done: number; readonly total: number }): RolloutStatus {
   return {
     kind: "unsupported",
     ...counts,

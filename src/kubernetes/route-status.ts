@@ -57,8 +57,8 @@ function reportsOn(route: JsonObject, parent: Json): readonly Json[] {
   const onParent = listAt(route, "status", "parents").filter(
     (item) => identity(mapAt(item, "parentRef")) === identity(parent),
   );
-  const where = (fits: (reported: Json | undefined, named: Json | undefined) => boolean) =>
+  const matching = (fits: (reported: Json | undefined, given: Json | undefined) => boolean) =>
     onParent.filter((item) => ["sectionName", "port"].every((key) => fits(mapAt(item, "parentRef")[key], wanted[key])));
-  const exact = where((reported, named) => reported === named);
-  return exact.length > 0 ? exact : where((reported, named) => reported === named || !reported || !named);
+  const exact = matching((reported, given) => reported === given);
+  return exact.length > 0 ? exact : matching((reported, given) => reported === given || !reported || !given);
 }

@@ -84,6 +84,6 @@ export function splitText(split: Json): string {
 
 /** Returns the name of the Service that a host refers to, or null if it is not in this namespace. */
 export function serviceOfHost(host: string, namespace: string): string | null {
-  const [name = "", its = namespace, svc = "svc"] = host.split(".");
-  return its === namespace && svc === "svc" && /^[a-z0-9-]+$/.test(name) ? name : null;
+  const [name = "", hostNamespace = namespace, svc = "svc"] = host.split(".");
+  return hostNamespace === namespace && svc === "svc" && /^[a-z0-9-]+$/.test(name) ? name : null;
 }

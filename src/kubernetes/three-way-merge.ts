@@ -20,11 +20,11 @@ export function mergeValue(live: Json | undefined, old: Json | undefined, next: 
       }),
     );
   if (!Array.isArray(live) || !Array.isArray(next)) return next;
-  const [ofLive, ofNext] = [itemNames(listAt(live)), itemNames(listAt(next))];
-  if (ofLive === null || ofNext === null) return next;
-  const named = (list: Json | undefined, name: string) => listAt(list).find((item) => textAt(item, "name") === name);
-  return [...new Set([...ofLive, ...ofNext])].flatMap((name) => {
-    const item = mergeValue(named(live, name), named(old, name), named(next, name));
+  const [liveNames, nextNames] = [itemNames(listAt(live)), itemNames(listAt(next))];
+  if (liveNames === null || nextNames === null) return next;
+  const findItem = (list: Json | undefined, name: string) => listAt(list).find((item) => textAt(item, "name") === name);
+  return [...new Set([...liveNames, ...nextNames])].flatMap((name) => {
+    const item = mergeValue(findItem(live, name), findItem(old, name), findItem(next, name));
     return item === undefined ? [] : [item];
   });
 }

@@ -44,11 +44,11 @@ export function runningVersions(cluster: string, name: string, workload: KubeObj
 }
 
 /** "v1.31.2 (3), v1.32.0 (1)" for nodes. */
-function versionText(versions: readonly RunningVersion[], shown = shortImage): string {
-  const each = [...Map.groupBy(versions, ({ version }) => shown(version))].map(([version, all]) =>
+function versionText(versions: readonly RunningVersion[], format = shortImage): string {
+  const texts = [...Map.groupBy(versions, ({ version }) => format(version))].map(([version, all]) =>
     all[0]?.what === allNodes ? `${version} (${all.length})` : version,
   );
-  return `${each.sort().join(", ")}${versions.some(({ isRolling }) => isRolling) ? " (rollout not finished)" : ""}`;
+  return `${texts.sort().join(", ")}${versions.some(({ isRolling }) => isRolling) ? " (rollout not finished)" : ""}`;
 }
 
 export interface ComparedVersions {
@@ -73,14 +73,17 @@ export function compareVersions(running: readonly RunningVersion[]): readonly Co
   const rank = ({ differs, what }: ComparedVersions): number => (differs ? 0 : 2) + (what.includes("/") ? 1 : 0);
   return [...Map.groupBy(running, ({ what }) => what)]
     .map(([what, all]) => {
-      const alike = Map.groupBy(
+      const byVersion = Map.groupBy(
         Map.groupBy(all, ({ cluster }) => cluster),
         ([, rows]) => versionText(rows),
       );
       return {
         what,
         differs: !isOneVersion(all.map(({ version }) => version)) || all.some((row) => row.isRolling || lags(row)),
-        where: [...alike].map(([version, rows]) => ({ version, clusters: rows.map(([cluster]) => cluster).sort() })),
+        where: [...byVersion].map(([version, rows]) => ({
+          version,
+          clusters: rows.map(([cluster]) => cluster).sort(),
+        })),
       };
     })
     .sort((a, b) => rank(a) - rank(b) || a.what.localeCompare(b.what));
@@ -92,8 +95,8 @@ export function movedVersions(before: VersionsRead, after: VersionsRead): readon
   const [old, now] = [byName(before), byName(after)];
   return [...new Set([...old.keys(), ...now.keys()])].sort().flatMap((name) => {
     if ((!old.has(name) && before.gaps.length > 0) || (!now.has(name) && after.gaps.length > 0)) return [];
-    const texts = [shortImage, String].map((shown) =>
-      [old, now].map((side) => versionText(side.get(name) ?? [], shown) || "none"),
+    const texts = [shortImage, String].map((format) =>
+      [old, now].map((side) => versionText(side.get(name) ?? [], format) || "none"),
     );
     const moved = texts.find(([from, to]) => from !== to);
     return moved === undefined ? [] : [[name, ...moved]];

@@ -9,7 +9,7 @@ import { normalizeObject } from "./normalise.ts";
 const revisionAnnotation = "deployment.kubernetes.io/revision";
 
 /** Controllers write these during a rollout. */
-const byControllers: ReadonlySet<string> = new Set([
+const controllerAnnotations: ReadonlySet<string> = new Set([
   revisionAnnotation,
   "deprecated.daemonset.template.generation",
   "field.cattle.io/publicEndpoints",
@@ -19,7 +19,7 @@ export function workloadStateOf(workload: KubeObject): WorkloadState {
   const object = normalizeObject(workload);
   const { replicas: _, ...spec } = mapAt(object, "spec");
   const annotations = Object.entries(mapAt(object, "metadata", "annotations")).filter(
-    ([key]) => !byControllers.has(key),
+    ([key]) => !controllerAnnotations.has(key),
   );
   return {
     digest: digestOf({

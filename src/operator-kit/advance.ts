@@ -33,7 +33,7 @@ export async function advance(context: ServeContext, stored: StoredResource): Pr
 
 async function start(context: ServeContext, snapshot: StoredResource): Promise<void> {
   const now = context.clock.now();
-  const held = await changeRun(context, snapshot, (stored) => {
+  const claimed = await changeRun(context, snapshot, (stored) => {
     const { handle, heldUntil, attempts, startedAt } = stored.start;
     if (handle !== null || heldUntil > now) return null;
     if (attempts >= maxAttempts) return markGivenUp(stored);
@@ -42,20 +42,20 @@ async function start(context: ServeContext, snapshot: StoredResource): Promise<v
       start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + heldMs },
     };
   });
-  if (held === null || !needsWork(held)) return;
-  const isRepeat = held.start.attempts > 1;
+  if (claimed === null || !needsWork(claimed)) return;
+  const isRepeat = claimed.start.attempts > 1;
   // A process that stalled here may have lost the run to another one.
-  if (context.clock.now() + callMs > held.start.heldUntil) return;
-  const result = await callOperator(context, held, (resource, call) =>
+  if (context.clock.now() + callMs > claimed.start.heldUntil) return;
+  const result = await callOperator(context, claimed, (resource, call) =>
     context.operator.apply(resource, { ...call, isRepeat }),
   );
-  const after = await changeRun(context, held, (stored) => {
+  const updated = await changeRun(context, claimed, (stored) => {
     if (result.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: result.handle } };
     // A refused retry does not show whether the attempt before it started.
     if (result.kind !== "refused" || isRepeat) return { ...stored, doubt: shortText(result.says) };
     return withRun(stored, { runtime: "failed", says: `It did not start: ${shortText(result.says)}` });
   });
-  if (after !== null && result.kind === "started") await observe(context, after, result.handle);
+  if (updated !== null && result.kind === "started") await observe(context, updated, result.handle);
 }
 
 async function observe(

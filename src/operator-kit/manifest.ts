@@ -26,10 +26,10 @@ export interface OperatorDescription {
 /** Throws an error that says which name is wrong. */
 export function checkNames({ name, operators }: OperatorDescription): void {
   const types = operators.map(({ type }) => type);
-  const wrong = [name, ...types].find((candidate): boolean => !isName(candidate));
-  if (wrong !== undefined)
+  const invalidName = [name, ...types].find((candidate): boolean => !isName(candidate));
+  if (invalidName !== undefined)
     throw new Error(
-      `“${wrong}” can't name an operator or a type. Use up to 48 lower-case letters, digits and hyphens.`,
+      `“${invalidName}” can't name an operator or a type. Use up to 48 lower-case letters, digits and hyphens.`,
     );
   if (types.length === 0 || new Set(types).size < types.length)
     throw new Error(`The operator ${name} needs at least one type, and each type only once.`);

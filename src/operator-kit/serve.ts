@@ -38,8 +38,8 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
   const { command, query } = natsApiOf(name, "*");
   const prepare = () => broker.makeBucket(bucketOf(name)).then(() => broker.makeStream(command, limits));
   await prepare();
-  const ending = new AbortController();
-  const { signal } = ending;
+  const stopping = new AbortController();
+  const { signal } = stopping;
   const warn = (message: string) => (error: unknown) => log.warn(message, { operator: name, says: formatError(error) });
   const steps = new Map<string, Promise<void>>();
   const types = new Map(
@@ -49,7 +49,7 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
     }),
   );
 
-  async function take(text: string): Promise<void> {
+  async function handleCommand(text: string): Promise<void> {
     const read = parseCommand(text);
     const type = read?.operator === name ? types.get(read.type) : undefined;
     if (read === null || type === undefined) return log.warn("a command was not understood", { operator: name });
@@ -83,13 +83,13 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
   const loops = [
     repeat("queries are not heard", reconnectMs, () => broker.respond(query.subject, answer, signal)),
     repeat("commands are not heard", reconnectMs, () =>
-      prepare().then(() => broker.consume(command.stream, take, signal)),
+      prepare().then(() => broker.consume(command.stream, handleCommand, signal)),
     ),
     repeat("runs were not looked at", pollEveryMs, pollRuns),
   ];
   return {
     async stop() {
-      ending.abort();
+      stopping.abort();
       await Promise.all(loops);
       await Promise.all(steps.values());
     },

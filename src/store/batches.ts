@@ -14,7 +14,7 @@ interface Member {
 
 export class Batches {
   readonly #worker: WorkerClient;
-  readonly #failed: () => void;
+  readonly #onFailure: () => void;
   #members: Member[] = [];
   #running: Promise<void> | null = null;
   #generation = 0;
@@ -22,7 +22,7 @@ export class Batches {
   /** `failed` is called when a batch was not committed, before any of its members hears of it. */
   constructor(worker: WorkerClient, failed: () => void) {
     this.#worker = worker;
-    this.#failed = failed;
+    this.#onFailure = failed;
   }
 
   /** Changes when a batch fails: whatever was computed on top of it is void. */
@@ -82,7 +82,7 @@ export class Batches {
   #fail(members: readonly Member[], error: Error): void {
     this.#members = [];
     this.#generation += 1;
-    this.#failed();
+    this.#onFailure();
     for (const { reject } of members) reject(error);
   }
 }

@@ -9,6 +9,6 @@ export function countChange(transaction: Transaction, counter: keyof ChangeCount
 
 export async function readChanges(database: Database): Promise<ChangeCounters> {
   const rows = await database.selectFrom("counters").selectAll().where("name", "in", ["links", "settings"]).execute();
-  const counted = (name: keyof ChangeCounters): number => rows.find((row) => row.name === name)?.value ?? 0;
-  return { links: counted("links"), settings: counted("settings") };
+  const counterValue = (name: keyof ChangeCounters): number => rows.find((row) => row.name === name)?.value ?? 0;
+  return { links: counterValue("links"), settings: counterValue("settings") };
 }

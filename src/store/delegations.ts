@@ -45,7 +45,7 @@ const cacheMs = 1_000;
 /** Caches briefly, since every lookup of a person reads delegations. A failed query is not cached. */
 export function cachedDelegations(database: Database): CachedDelegations {
   let cached: { readonly answer: Promise<readonly Delegation[]>; readonly at: number } | null = null;
-  const ask = (at: number): Promise<readonly Delegation[]> => {
+  const load = (at: number): Promise<readonly Delegation[]> => {
     const entry = { answer: readActive(database, at), at };
     cached = entry;
     entry.answer.catch(() => {
@@ -57,7 +57,7 @@ export function cachedDelegations(database: Database): CachedDelegations {
     async inForce(now) {
       // The age counts from the query. A query for an earlier time than the cached one is run again.
       const isFresh = cached !== null && now >= cached.at && now - cached.at < cacheMs;
-      const all = await (cached !== null && isFresh ? cached.answer : ask(now));
+      const all = await (cached !== null && isFresh ? cached.answer : load(now));
       return all.filter((entry) => entry.madeAt <= now && entry.until > now);
     },
     forget() {

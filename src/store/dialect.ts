@@ -29,7 +29,7 @@ const sqlite: DialectParts = {
 
 /** Returns a Kysely that runs every query through `run`. The writer manages transactions, not Kysely. */
 export function databaseOn(run: RunStatement, dialectParts: DialectParts = sqlite): Database {
-  return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => driverOn(run) } });
+  return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => createDriver(run) } });
 }
 
 export function toStatement(query: CompiledQuery, mustChange?: number): Statement {
@@ -44,7 +44,7 @@ export function padded<T>(values: readonly T[]): readonly T[] {
   return Array.from({ length: 2 ** Math.ceil(Math.log2(values.length)) }, (_, index) => values[index] ?? first);
 }
 
-function driverOn(run: RunStatement): Driver {
+function createDriver(run: RunStatement): Driver {
   const connection: DatabaseConnection = {
     async executeQuery<R>(query: CompiledQuery): Promise<QueryResult<R>> {
       const { rows, changes } = await run(toStatement(query));

@@ -12,12 +12,12 @@ export async function readDigestsIn(
   userIds: readonly string[],
 ): Promise<readonly SentDigest[]> {
   const { rows } = transaction;
-  const unknown = userIds.filter((userId) => rows.get("digests", userId) === undefined);
-  if (unknown.length > 0) {
-    const { places, params } = paddedList(unknown);
+  const uncached = userIds.filter((userId) => rows.get("digests", userId) === undefined);
+  if (uncached.length > 0) {
+    const { places, params } = paddedList(uncached);
     const answer = await transaction.ask({ sql: `SELECT * FROM digests WHERE user_id IN ${places}`, params });
     const found = new Map(answer.rows.map((row) => [row.user_id, row]));
-    for (const userId of unknown) rows.read("digests", userId, found.get(userId) ?? null);
+    for (const userId of uncached) rows.read("digests", userId, found.get(userId) ?? null);
   }
   return userIds.flatMap((userId) => (rows.get("digests", userId) as DigestRow | null) ?? []).map(toSentDigest);
 }

@@ -40,12 +40,13 @@ export interface Encryptor {
 export function encryptRequest(request: Request, encryptor: Encryptor): EncryptedRequest {
   if (!request.plan.sensitive) return { body: request, secret: null };
   const isErased = isOver(request) && !awaitsFollowUp(request);
-  if (request.isUnreadable === true) return { body: readable(request), secret: isErased ? null : "as-stored" };
+  if (request.isUnreadable === true)
+    return { body: withoutUnreadableFlag(request), secret: isErased ? null : "as-stored" };
   const secrets: Secrets = {
     invocation: request.invocation,
     undo: request.plan.undo,
     followUp: request.plan.followUp,
-    changes: request.plan.changes.map(valuesIn),
+    changes: request.plan.changes.map(secretValues),
   };
   const plan = withoutValues(request.plan, isErased ? isSecret : () => true);
   const body = { ...request, invocation: withoutArgs(request.invocation), plan };
@@ -66,10 +67,10 @@ export function decryptRequest(body: Request, secret: string | null, key: Uint8A
   return { ...body, invocation: secrets.invocation, plan: { ...body.plan, undo, followUp, changes } };
 }
 
-function valuesIn(change: PlannedChange): Secrets["changes"][number] {
+function secretValues(change: PlannedChange): Secrets["changes"][number] {
   switch (change.kind) {
     case "object":
-      return { body: change.call.body, before: change.before, after: change.after, ...shownIn(change) };
+      return { body: change.call.body, before: change.before, after: change.after, ...pickShown(change) };
     case "effect":
       return { input: change.input, before: change.before, ...(change.unshown && { unshown: change.unshown }) };
     case "release":
@@ -84,10 +85,10 @@ function withValues(change: PlannedChange, values: ObjectSecrets | EffectSecrets
   if (change.kind === "effect" && "input" in values) return { ...change, ...values };
   if (change.kind !== "object" || !("body" in values)) return change;
   const { body, before, after } = values;
-  return { ...change, call: { ...change.call, body }, before, after, ...shownIn(values) };
+  return { ...change, call: { ...change.call, body }, before, after, ...pickShown(values) };
 }
 
-function readable({ isUnreadable: _, ...request }: Request): Request {
+function withoutUnreadableFlag({ isUnreadable: _, ...request }: Request): Request {
   return request;
 }
 
@@ -95,7 +96,7 @@ function withoutArgs(invocation: Invocation): Invocation {
   return { ...invocation, args: {} };
 }
 
-function shownIn({ shown }: { readonly shown?: Shown }): { readonly shown?: Shown } {
+function pickShown({ shown }: { readonly shown?: Shown }): { readonly shown?: Shown } {
   return shown === undefined ? {} : { shown };
 }
 
@@ -104,7 +105,7 @@ function isSecret(change: PreviewedChange): boolean {
   return kind === "Secret" && group === "";
 }
 
-function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) => boolean): Request["plan"] {
+function withoutValues(plan: Request["plan"], shouldHide: (change: PreviewedChange) => boolean): Request["plan"] {
   const undo =
     plan.undo.kind === "command" ? { ...plan.undo, invocation: withoutArgs(plan.undo.invocation) } : plan.undo;
   const changes = plan.changes.map((change): PlannedChange => {
@@ -112,7 +113,7 @@ function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) =
     if (change.kind !== "object") return change;
     // Only what people could see may stay unencrypted.
     const { shown, ...rest } = change;
-    const kept = hides(change) ? { before: null, after: null } : shown;
+    const kept = shouldHide(change) ? { before: null, after: null } : shown;
     return { ...rest, call: { ...change.call, body: null }, ...kept };
   });
   const followUp = plan.followUp === null ? null : withoutArgs(plan.followUp);

@@ -15,19 +15,19 @@ interface Batch<K, V> {
 
 /** Nothing is cached: the query starts after the last of its keys was asked for, so it sees every earlier commit. */
 export function gatherReads<K, V>(read: ReadMany<K, V>): (key: K) => Promise<V | null> {
-  let open: Batch<K, V> | null = null;
-  const begin = (): Batch<K, V> => {
+  let openBatch: Batch<K, V> | null = null;
+  const startBatch = (): Batch<K, V> => {
     const keys = new Set<K>();
     const found = new Promise((resolve) => setImmediate(resolve)).then(() => {
-      if (open?.keys === keys) open = null;
+      if (openBatch?.keys === keys) openBatch = null;
       return read([...keys]);
     });
     return { keys, found };
   };
   return async (key) => {
-    if (open === null || (open.keys.size === maxKeys && !open.keys.has(key))) open = begin();
-    open.keys.add(key);
-    return (await open.found).get(key) ?? null;
+    if (openBatch === null || (openBatch.keys.size === maxKeys && !openBatch.keys.has(key))) openBatch = startBatch();
+    openBatch.keys.add(key);
+    return (await openBatch.found).get(key) ?? null;
   };
 }
 

@@ -19,7 +19,7 @@ export function grantTokenReads(database: Database): GrantTokenReads {
   };
 }
 
-export function grantTokensIn(transaction: Transaction, sealer: Encryptor): GrantTokenReads & GrantTokenWrites {
+export function grantTokensIn(transaction: Transaction, encryptor: Encryptor): GrantTokenReads & GrantTokenWrites {
   return {
     expiresAt: (request) => grantTokenReads(transaction.database).expiresAt(request),
     async put(request, issued) {
@@ -27,7 +27,7 @@ export function grantTokensIn(transaction: Transaction, sealer: Encryptor): Gran
       const row = {
         request,
         expires_at: issued.expiresAt,
-        sealed: encryptHex(tokenContext(request), JSON.stringify(issued), sealer),
+        sealed: encryptHex(tokenContext(request), JSON.stringify(issued), encryptor),
       };
       transaction.later(
         toStatement(database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
@@ -41,7 +41,7 @@ export function grantTokensIn(transaction: Transaction, sealer: Encryptor): Gran
         .where("request", "=", request)
         .executeTakeFirst();
       if (found === undefined) return null;
-      const issued = decryptHex(tokenContext(request), found.sealed, sealer.key);
+      const issued = decryptHex(tokenContext(request), found.sealed, encryptor.key);
       if (issued === null) return null;
       erase(transaction, request);
       return JSON.parse(issued) as IssuedToken;

@@ -45,8 +45,12 @@ export async function renewJobs(
     .where("id", "in", ids)
     .where("claimed_by", "=", claim.by);
   transaction.later(toStatement(change.compile()));
-  const mine = database.selectFrom("jobs").select("id").where("id", "in", ids).where("claimed_by", "=", claim.by);
-  return (await mine.execute()).map(({ id }) => id);
+  const claimedQuery = database
+    .selectFrom("jobs")
+    .select("id")
+    .where("id", "in", ids)
+    .where("claimed_by", "=", claim.by);
+  return (await claimedQuery.execute()).map(({ id }) => id);
 }
 
 export function endJobs(transaction: Transaction, ids: readonly string[], by: string): void {
@@ -114,8 +118,8 @@ export function jobReads(database: Database): JobReads {
     },
     async claimed(ids, { by, until }) {
       if (ids.length === 0) return [];
-      const mine = database.selectFrom("jobs").selectAll().where("id", "in", ids).where("claimed_by", "=", by);
-      return (await mine.where("claimed_until", "=", until).execute()).map(toQueuedJob);
+      const claimedQuery = database.selectFrom("jobs").selectAll().where("id", "in", ids).where("claimed_by", "=", by);
+      return (await claimedQuery.where("claimed_until", "=", until).execute()).map(toQueuedJob);
     },
     async next() {
       const row = await database
@@ -125,10 +129,10 @@ export function jobReads(database: Database): JobReads {
       return row.next;
     },
     async counts(now) {
-      const counting = database.selectFrom("jobs").select(({ fn }) => fn.countAll<number>().as("count"));
+      const countQuery = database.selectFrom("jobs").select(({ fn }) => fn.countAll<number>().as("count"));
       const [all, due] = [
-        await counting.executeTakeFirstOrThrow(),
-        await counting
+        await countQuery.executeTakeFirstOrThrow(),
+        await countQuery
           .where("due_at", "<=", now)
           .where(({ eb, or }) => or([eb("claimed_by", "is", null), eb("claimed_until", "<=", now)]))
           .executeTakeFirstOrThrow(),

@@ -29,13 +29,13 @@ const pageSize = 100;
  * only once the key decrypts all waiting values, so that the right key can still be restored. Throws if the key differs
  * or is lost, unless a person accepted a new one.
  */
-export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Array> {
-  const { directory, random, log } = place;
+export async function keyOfStore(send: Send, context: KeyContext): Promise<Uint8Array> {
+  const { directory, random, log } = context;
   const stored = await readFingerprint(send);
-  if (stored !== null) mustHaveKeys(place, ["requests.key"]);
+  if (stored !== null) mustHaveKeys(context, ["requests.key"]);
   const key = requestsKey(directory, random);
-  const mine = fingerprintOf(key);
-  if (stored === mine) return key;
+  const fingerprint = fingerprintOf(key);
+  if (stored === fingerprint) return key;
   const isAccepted = acceptedKeys(directory).includes("requests.key");
   if (stored === null && !isAccepted && (await tryDecrypting(send, key)).has(false)) {
     log.warn("requests.key can't decrypt some waiting requests: they were encrypted with another key", {
@@ -46,10 +46,12 @@ export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Ar
   // If replicas initialize a database together, the first one's key wins.
   const onConflict = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
   const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${onConflict}`;
-  await send([{ sql, params: [mine] }]);
-  if ((await readFingerprint(send)) === mine) return key;
+  await send([{ sql, params: [fingerprint] }]);
+  if ((await readFingerprint(send)) === fingerprint) return key;
   const hasTwoKeys = (await tryDecrypting(send, key)).has(true);
-  throw new Error(`${anotherKeyText(place)} ${hasTwoKeys ? twoKeysText(place) : putBackText(place, ["requests.key"])}`);
+  throw new Error(
+    `${anotherKeyText(context)} ${hasTwoKeys ? twoKeysText(context) : putBackText(context, ["requests.key"])}`,
+  );
 }
 
 function twoKeysText(location: KeyLocation): string {

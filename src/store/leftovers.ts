@@ -53,7 +53,7 @@ export async function pruneLeftovers(transaction: Transaction, before: number, l
   return (
     delegations +
     (await pruneIncidents(transaction, before, limit)) +
-    (await emptyLinks(transaction, before, limit)) +
+    (await clearLinkClaims(transaction, before, limit)) +
     (await dropDigests(transaction, before, limit)) +
     (await remove(sql`DELETE FROM outbox WHERE id IN (SELECT id FROM outbox WHERE ${unsent(before)} LIMIT ${limit})`)) +
     (await remove(
@@ -63,15 +63,15 @@ export async function pruneLeftovers(transaction: Transaction, before: number, l
 }
 
 /** Deletes the provider's claims and groups. The link between account and subject is kept forever. */
-async function emptyLinks(transaction: Transaction, before: number, limit: number): Promise<number> {
+async function clearLinkClaims(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
   const { rows } = await sql<{ body: string }>`
     SELECT body FROM links WHERE ${endedLinks(before)} LIMIT ${limit}`.execute(database);
   for (const { body } of rows) {
     const link = JSON.parse(body) as AccountLink;
     const revision = link.revision + 1;
-    const left = { ...link, link: { ...link.link, claims: {}, groups: [] }, revision } satisfies AccountLink;
-    const columns = { body: JSON.stringify(left), revision, pruned: 1 };
+    const prunedLink = { ...link, link: { ...link.link, claims: {}, groups: [] }, revision } satisfies AccountLink;
+    const columns = { body: JSON.stringify(prunedLink), revision, pruned: 1 };
     const change = database.updateTable("links").set(columns).where("id", "=", link.id);
     transaction.later(toStatement(change.where("revision", "=", link.revision).compile(), 1));
   }

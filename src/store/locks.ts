@@ -34,10 +34,10 @@ export async function takeLocks(
   const held = await transaction.database.selectFrom("locks").selectAll().execute();
   const holder = findHolder(keys, owner, held);
   if (holder !== null) return holder as RequestId;
-  const mine = new Set(held.map(({ key }) => key));
-  const wanted = [...new Set(keys)].filter((key) => !mine.has(key)).sort();
-  if (wanted.length === 0) return null;
-  const insert = transaction.database.insertInto("locks").values(wanted.map((key) => ({ key, owner })));
+  const heldKeys = new Set(held.map(({ key }) => key));
+  const newKeys = [...new Set(keys)].filter((key) => !heldKeys.has(key)).sort();
+  if (newKeys.length === 0) return null;
+  const insert = transaction.database.insertInto("locks").values(newKeys.map((key) => ({ key, owner })));
   transaction.later(toStatement(insert.compile()));
   return null;
 }

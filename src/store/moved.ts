@@ -29,14 +29,14 @@ export function movedFile(directory: string): string | null {
  */
 export function markMoved(directory: string, where: string): string | null {
   readOrCreateFile(join(directory, markName), { mode: 0o600, make: () => `${where}\n` });
-  const aside = hasStore(directory) ? setAside(directory) : null;
+  const newName = hasStore(directory) ? setAside(directory) : null;
   const folder = openSync(directory, "r");
   try {
     fsyncSync(folder);
   } finally {
     closeSync(folder);
   }
-  return aside;
+  return newName;
 }
 
 /**
@@ -46,10 +46,10 @@ function setAside(directory: string): string {
   const file = join(directory, "store.db");
   const name = storedHead(directory) === null ? "store.db.empty" : "store.db.moved";
   const last = findLastMoved(directory, name);
-  const aside = last === null ? name : `${name}-${last.number + 1}`;
+  const newName = last === null ? name : `${name}-${last.number + 1}`;
   if (existsSync(`${file}-wal`)) checkpointWal(file);
-  renameSync(file, join(directory, aside));
-  return aside;
+  renameSync(file, join(directory, newName));
+  return newName;
 }
 
 /** Merges a WAL left by a killed process. Otherwise the file would lose it, and the next store.db would adopt it. */

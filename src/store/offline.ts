@@ -12,7 +12,7 @@ import type { Row } from "./worker-messages.ts";
 export function isInUse(directory: string): boolean {
   const file = join(directory, "store.lock");
   if (!existsSync(file)) return false;
-  mustBeReadable(file);
+  requireReadable(file);
   const lock = new DatabaseSync(file, { readOnly: true, timeout: 0 });
   try {
     lock.prepare("SELECT COUNT(*) FROM sqlite_schema").get();
@@ -44,7 +44,7 @@ function canAccess(path: string, mode: number): boolean {
   }
 }
 
-function mustBeReadable(file: string): void {
+function requireReadable(file: string): void {
   if (!canAccess(file, constants.R_OK))
     throw new Error(`No permission to read ${file}: run this command as the bot's user, or make the file readable.`);
 }
@@ -55,7 +55,7 @@ function mustBeReadable(file: string): void {
  */
 export function openOffline(directory: string): DatabaseSync {
   const file = join(directory, "store.db");
-  mustBeReadable(file);
+  requireReadable(file);
   if (!isSnapshot(directory)) return new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
   const url = pathToFileURL(file);
   url.search = "?mode=ro&vfs=unix-none";
@@ -140,12 +140,13 @@ export function storedTables(directory: string): {
 }
 
 export function readTables(database: DatabaseSync): readonly StoredTable[] {
-  const named = database.prepare(
+  const namesQuery = database.prepare(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%' AND name <> 'migrations' ORDER BY name",
   );
-  const names = named.all().map(({ name }) => String(name));
-  const refers = (name: string): boolean => database.prepare(`PRAGMA foreign_key_list(${name})`).all().length > 0;
-  const ordered = [...names.filter((name) => !refers(name)), ...names.filter(refers)];
+  const names = namesQuery.all().map(({ name }) => String(name));
+  const hasForeignKey = (name: string): boolean =>
+    database.prepare(`PRAGMA foreign_key_list(${name})`).all().length > 0;
+  const ordered = [...names.filter((name) => !hasForeignKey(name)), ...names.filter(hasForeignKey)];
   return ordered.map((name) => readTable(database, name));
 }
 

@@ -53,7 +53,7 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
     await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
     const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
     const sealer = { key: await keyOfStore(send, { ...options, isShared: false }), random: options.random };
-    const database = databaseOn((statement) => readOn(worker, statement));
+    const database = databaseOn((statement) => runRead(worker, statement));
     const writer = new Writer(worker);
     const overwrite = (): Promise<void> => writer.overwrite();
     return storeOn({ writer, database, sealer, exclusive: true, overwrite, close: () => worker.close() }, options);
@@ -63,7 +63,7 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   }
 }
 
-async function readOn(worker: WorkerClient, statement: Statement): Promise<StatementResult> {
+async function runRead(worker: WorkerClient, statement: Statement): Promise<StatementResult> {
   const [result] = await worker.send({ to: "reader", begin: false, end: "none", statements: [statement] });
   if (result === undefined) throw new Error("the database gave no result");
   return result;

@@ -7,7 +7,7 @@ import type { OutboxMessage } from "../core/records/outbox.ts";
 
 export function outboxBody(row: OutboxMessage): string {
   const { parts } = row.message;
-  if (!parts.some(isNewer)) return JSON.stringify(row);
+  if (!parts.some(isNewerPart)) return JSON.stringify(row);
   const older = parts.flatMap((part): readonly Part[] =>
     part.kind === "list" ? [{ ...part, rows: part.rows.map(olderPieces) }] : olderPieces([part]),
   );
@@ -19,8 +19,8 @@ export function readOutboxBody(body: string): OutboxMessage {
   return parts === undefined ? row : { ...row, message: { ...row.message, parts } };
 }
 
-function isNewer(part: Part): boolean {
-  if (part.kind === "list") return part.rows.some((row) => row.some(isNewer));
+function isNewerPart(part: Part): boolean {
+  if (part.kind === "list") return part.rows.some((row) => row.some(isNewerPart));
   return part.kind === "details" || part.kind === "steps" || (part.kind === "buttons" && part.more !== undefined);
 }
 

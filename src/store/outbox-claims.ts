@@ -12,11 +12,11 @@ interface Claim {
 }
 
 export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxReads["claim"] {
-  let open: { readonly wanted: Claim[]; readonly answers: Promise<readonly OutboxClaim[]> } | null = null;
-  const begin = (): NonNullable<typeof open> => {
+  let openBatch: { readonly wanted: Claim[]; readonly answers: Promise<readonly OutboxClaim[]> } | null = null;
+  const begin = (): NonNullable<typeof openBatch> => {
     const wanted: Claim[] = [];
     const close = (): void => {
-      if (open?.wanted === wanted) open = null;
+      if (openBatch?.wanted === wanted) openBatch = null;
     };
     const claimAll = async (transaction: Transaction): Promise<readonly OutboxClaim[]> => {
       close();
@@ -25,15 +25,15 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
       for (const claim of wanted) answers.push(await claimRows(transaction, claim, options));
       return answers;
     };
-    // The work is deferred, so that `open` is set before the writer runs it.
+    // The work is deferred, so that `openBatch` is set before the writer runs it.
     const answers = Promise.resolve().then(() => writer.transact(claimAll));
     return { wanted, answers: answers.finally(close) };
   };
   return async (ids, until) => {
     if (ids.length === 0) return "claimed";
-    open ??= begin();
-    const index = open.wanted.push({ ids: [...new Set(ids)], until }) - 1;
-    return (await open.answers)[index] ?? "refused";
+    openBatch ??= begin();
+    const index = openBatch.wanted.push({ ids: [...new Set(ids)], until }) - 1;
+    return (await openBatch.answers)[index] ?? "refused";
   };
 }
 
@@ -63,10 +63,10 @@ async function claimRows(
     .execute();
   const free = rows.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
   if (free.length !== ids.length) return "refused";
-  const take = transaction.database
+  const update = transaction.database
     .updateTable("outbox")
     .set({ claimed_by: holder, claimed_until: until })
     .where("id", "in", padded(ids));
-  transaction.later(toStatement(take.compile(), ids.length));
+  transaction.later(toStatement(update.compile(), ids.length));
   return free.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
 }

@@ -15,21 +15,21 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
   return {
     markSent: (ids, sent, { living, again }) =>
       write((transaction) => {
-        const gone = ids.filter((id) => id !== again?.row);
+        const sentIds = ids.filter((id) => id !== again?.row);
         transaction.later(rememberSent(ids, sent));
-        if (gone.length > 0) transaction.later(deleteSent(gone));
+        if (sentIds.length > 0) transaction.later(deleteSent(sentIds));
         if (living && !options.exclusive) transaction.later(releaseNewer(ids, sent.key, options.holder));
         if (again === undefined) return;
-        // It is posted in Slack, so from now on the row is a later update.
-        const once = { due_at: again.at, created_at: again.at, attempts: 0, claimed_until: 0, doubt_until: again.at };
-        const doubted = database
+        // The message is in Slack, so the row is kept only to send it once more as an update.
+        const resend = { due_at: again.at, created_at: again.at, attempts: 0, claimed_until: 0, doubt_until: again.at };
+        const markNewer = database
           .updateTable("outbox")
           .set({ doubt_until: again.at })
           .where("key", "=", sent.key)
           .where("living", "=", 1)
           .where("id", ">", again.row);
-        const kept = database.updateTable("outbox").set(once).where("id", "=", again.row);
-        transaction.later(toStatement(kept.compile()), toStatement(doubted.compile()));
+        const reschedule = database.updateTable("outbox").set(resend).where("id", "=", again.row);
+        transaction.later(toStatement(reschedule.compile()), toStatement(markNewer.compile()));
       }),
     markLater: ({ id, key, living }, { dueAt, doubtUntil }) =>
       write((transaction) => {
@@ -58,11 +58,11 @@ const formatIds = (ids: readonly number[]): string => padded(ids.map(() => "?"))
 /** Batched lines share one Slack message, each under its own key, so that any of them can start a thread. */
 function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: SentMessage): Statement {
   const others = ids.length > 1 ? ids : [];
-  const ofOthers = others.length === 0 ? "" : `UNION SELECT key FROM outbox WHERE id IN (${formatIds(others)})`;
+  const otherKeysSql = others.length === 0 ? "" : `UNION SELECT key FROM outbox WHERE id IN (${formatIds(others)})`;
   return {
     // Without a WHERE, SQLite would take ON for the start of a join's condition.
     sql: `INSERT INTO sent (key, channel, ts, sent_at)
-      SELECT key, CAST(? AS TEXT), CAST(? AS TEXT), CAST(? AS BIGINT) FROM (SELECT CAST(? AS TEXT) AS key ${ofOthers}) sharing WHERE true
+      SELECT key, CAST(? AS TEXT), CAST(? AS TEXT), CAST(? AS BIGINT) FROM (SELECT CAST(? AS TEXT) AS key ${otherKeysSql}) sharing WHERE true
       ON CONFLICT (key) DO UPDATE SET channel = excluded.channel, ts = excluded.ts, sent_at = excluded.sent_at`,
     params: [channelId, ts, sentAt, key, ...padded(others)],
     writes: "sent",

@@ -22,10 +22,10 @@ const rowsPerStatement = 16;
 export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const rows = newestVersions(messages);
   for (let first = 0; first < rows.length; first += rowsPerStatement)
-    putSome(transaction, rows.slice(first, first + rowsPerStatement), now);
+    insertMessages(transaction, rows.slice(first, first + rowsPerStatement), now);
 }
 
-function putSome(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
+function insertMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const { length } = messages;
   const row = `SELECT value + CAST(? AS BIGINT), value + CAST(? AS BIGINT), CAST(? AS TEXT), CAST(? AS INTEGER),
       CAST(? AS BIGINT), CAST(? AS BIGINT), 0, NULL, CAST(? AS TEXT), CAST(? AS TEXT), NULL, 0
@@ -55,8 +55,8 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], n
 
 /** Keeps only the last version of each living message, at the position of its first. */
 function newestVersions(messages: readonly OutboxMessage[]): readonly OutboxMessage[] {
-  const lines = Map.groupBy(messages.entries(), ([index, { key, living }]) => (living ? key : index));
-  return [...lines.values()].flatMap((versions) => versions.at(-1)?.[1] ?? []);
+  const byMessage = Map.groupBy(messages.entries(), ([index, { key, living }]) => (living ? key : index));
+  return [...byMessage.values()].flatMap((versions) => versions.at(-1)?.[1] ?? []);
 }
 
 export function dropEdits(transaction: Transaction): void {
@@ -79,8 +79,8 @@ export function sentReader(database: Database, byKey: ReadByKey): OutboxReads["s
 export function outboxOn(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
   const { now } = options;
   return {
-    async due(now, perChannel, leftOut = []) {
-      const { rows } = await firstOfEachChannel(now, perChannel, leftOut).execute(database);
+    async due(now, perChannel, skippedChannels = []) {
+      const { rows } = await firstOfEachChannel(now, perChannel, skippedChannels).execute(database);
       return rows.map(toOutboxRow);
     },
     async after(id, limit) {
@@ -124,8 +124,13 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
 }
 
 /** Finds the channels by skipping through the index, so a backlog of thousands costs no more than its first rows. */
-function firstOfEachChannel(now: number, perChannel: number, leftOut: readonly string[]): RawBuilder<OutboxTableRow> {
-  const others = leftOut.length === 0 ? sql`` : sql`AND channels.channel NOT IN (${sql.join(padded(leftOut))})`;
+function firstOfEachChannel(
+  now: number,
+  perChannel: number,
+  skippedChannels: readonly string[],
+): RawBuilder<OutboxTableRow> {
+  const channelFilter =
+    skippedChannels.length === 0 ? sql`` : sql`AND channels.channel NOT IN (${sql.join(padded(skippedChannels))})`;
   return sql<OutboxTableRow>`
     WITH RECURSIVE channels (channel) AS (
       SELECT MIN(channel) FROM outbox WHERE dropped IS NULL
@@ -139,7 +144,7 @@ function firstOfEachChannel(now: number, perChannel: number, leftOut: readonly s
         WHERE last.channel = channels.channel AND last.dropped IS NULL AND last.due_at <= ${now}
         ORDER BY last.position LIMIT 1 OFFSET ${perChannel - 1}
       ) AS last
-      FROM channels WHERE channels.channel IS NOT NULL ${others}
+      FROM channels WHERE channels.channel IS NOT NULL ${channelFilter}
     ) lines JOIN outbox ON outbox.channel = lines.channel AND outbox.position <= COALESCE(lines.last, ${Number.MAX_SAFE_INTEGER})
     WHERE outbox.dropped IS NULL AND outbox.due_at <= ${now}
     ORDER BY outbox.position`;

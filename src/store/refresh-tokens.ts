@@ -5,16 +5,20 @@ import type { Transaction } from "./backend.ts";
 import { toStatement } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
-export function refreshTokensIn(transaction: Transaction, sealer: Encryptor): RefreshTokens {
+export function refreshTokensIn(transaction: Transaction, encryptor: Encryptor): RefreshTokens {
   return {
     async get(link) {
       const found = transaction.database.selectFrom("refresh_tokens").selectAll().where("link", "=", link.id);
       const row = await found.executeTakeFirst();
-      const token = row === undefined ? null : decryptHex(tokenOwner(link), row.sealed, sealer.key);
+      const token = row === undefined ? null : decryptHex(associatedData(link), row.sealed, encryptor.key);
       return row === undefined || token === null ? null : { token, claimedUntil: row.claimed_until };
     },
     async put(link, { token, claimedUntil }) {
-      const row = { link: link.id, sealed: encryptHex(tokenOwner(link), token, sealer), claimed_until: claimedUntil };
+      const row = {
+        link: link.id,
+        sealed: encryptHex(associatedData(link), token, encryptor),
+        claimed_until: claimedUntil,
+      };
       eraseRefreshToken(transaction, link.id);
       transaction.later(toStatement(transaction.database.insertInto("refresh_tokens").values(row).compile()));
     },
@@ -26,6 +30,6 @@ export function eraseRefreshToken(transaction: Transaction, link: string): void 
 }
 
 /** The ciphertext's associated data: it opens for no other person, issuer or sign-in. */
-function tokenOwner({ id, account, link }: AccountLink): string {
+function associatedData({ id, account, link }: AccountLink): string {
   return JSON.stringify(["refresh token", id, account.teamId, account.userId, link.issuer, link.subject, link.seenAt]);
 }

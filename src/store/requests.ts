@@ -41,7 +41,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
   return {
     ...prunedRequestReads(database),
     async list(filter) {
-      const rows = await newest(database, filter)
+      const rows = await newestMatching(database, filter)
         .select(["body", "secret"])
         .orderBy("created_at", "desc")
         .orderBy("id", "desc")
@@ -56,14 +56,14 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
       return Number(row.count);
     },
     async unplaced({ after, limit }) {
-      const rows = await unplaced(database, after).select(["body", "secret"]).limit(limit).execute();
+      const rows = await withoutPostedCard(database, after).select(["body", "secret"]).limit(limit).execute();
       return rows.map((row) => toRequest(row, key));
     },
   };
 }
 
 /** Open requests whose card is not known to be posted. Nearly all cards are, and those requests are not read. */
-function unplaced(database: Database, after: Pick<Request, "createdAt" | "id"> | null) {
+function withoutPostedCard(database: Database, after: Pick<Request, "createdAt" | "id"> | null) {
   const open = database
     .selectFrom("requests")
     .where("state", "in", openStates)
@@ -132,12 +132,12 @@ function indexObjects(transaction: Transaction, request: Request): void {
 
 function objectNames(request: Request): string[] {
   const names = changedObjects(request.plan.changes).map(fullName);
-  const outside = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
+  const effectKeys = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
   const { proposed, requester } = request;
-  const ofAgent =
+  const agentKeys =
     proposed === undefined ? [] : [proposalsKey(requester.userId), ...proposed.keys.map(({ name }) => name)];
-  const ofCaller = findStatementChange(request.plan)?.system ?? [];
-  return [...new Set([names, outside, ofAgent, ofCaller].flat())];
+  const callerKeys = findStatementChange(request.plan)?.system ?? [];
+  return [...new Set([names, effectKeys, agentKeys, callerKeys].flat())];
 }
 
 function toRow(request: Request, sealer: Encryptor): NextRequestRow {
@@ -168,10 +168,10 @@ function toRequest(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): R
  * With several states, takes the newest of each from the index, then the newest of those. One query for all states
  * would read and sort thousands of rows to show fifty.
  */
-function newest(database: Database, filter: RequestFilter) {
+function newestMatching(database: Database, filter: RequestFilter) {
   const [first, ...others] = new Set(filter.states);
   if (first === undefined || others.length === 0) return matching(database, filter);
-  const ofState = (state: RequestState) =>
+  const newestInState = (state: RequestState) =>
     database
       .selectFrom(
         matching(database, { ...filter, states: [state] })
@@ -182,7 +182,7 @@ function newest(database: Database, filter: RequestFilter) {
           .as("newest"),
       )
       .select("newest.id");
-  const ids = others.reduce((all, state) => all.unionAll(ofState(state)), ofState(first));
+  const ids = others.reduce((all, state) => all.unionAll(newestInState(state)), newestInState(first));
   return database.selectFrom("requests").where("id", "in", ids);
 }
 

@@ -7,7 +7,7 @@ type Cached = Row | null | undefined;
 
 /** The characters that are kept between transactions. A request can hold a manifest of megabytes. */
 const maxChars = 2_000_000;
-const charsOfEntry = 200;
+const entryOverheadChars = 200;
 
 /** The rows of finished transactions. Its owner discards it when it gives up the write lock, or when a commit fails. */
 export class RowCache {
@@ -21,7 +21,7 @@ export class RowCache {
   add(rows: ReadonlyMap<string, Row | null>): void {
     for (const [key, row] of rows) {
       this.#rows.set(key, row);
-      this.#chars += charsOfEntry;
+      this.#chars += entryOverheadChars;
       for (const value of Object.values(row ?? {})) if (typeof value === "string") this.#chars += value.length;
     }
     if (this.#chars > maxChars) this.clear();

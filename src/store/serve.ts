@@ -81,8 +81,8 @@ function runMessage(
   settings: WorkerSettings,
 ): readonly StatementResult[] {
   if (workerMessage.begin) {
-    const lack = checkFreeSpace(statfsSync(settings.directory), settings);
-    if (lack !== null) throw new NoSpace(lack);
+    const spaceProblem = checkFreeSpace(statfsSync(settings.directory), settings);
+    if (spaceProblem !== null) throw new NoSpace(spaceProblem);
     connection.db.exec("BEGIN IMMEDIATE");
   }
   const results = workerMessage.statements.map((statement) => run(connection, statement));
@@ -100,7 +100,7 @@ function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function failureKindHere(error: unknown): ReturnType<typeof classifyFailure> {
+function classifyWorkerError(error: unknown): ReturnType<typeof classifyFailure> {
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
   return error instanceof Stale ? "stale" : classifyFailure(error);
@@ -129,7 +129,7 @@ function open(port: Port, settings: WorkerSettings): void {
       const results = runMessage(connection, workerMessage, settings);
       port.postMessage({ kind: "done", id: workerMessage.id, results } satisfies WorkerReply);
     } catch (error) {
-      const why = failureKindHere(error);
+      const why = classifyWorkerError(error);
       let message = errorMessage(error);
       try {
         if (workerMessage.to === "writer") rollBack(writer);

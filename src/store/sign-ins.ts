@@ -55,8 +55,8 @@ export function insertSignIn(
 }
 
 export function eraseExpiredSecrets(transaction: Transaction, now: number): void {
-  const erasing = transaction.database.updateTable("sign_ins").set({ secret: null });
-  transaction.later(toStatement(erasing.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
+  const clearSecret = transaction.database.updateTable("sign_ins").set({ secret: null });
+  transaction.later(toStatement(clearSecret.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
 }
 
 export function removeSignIns(transaction: Transaction): void {
@@ -85,20 +85,20 @@ interface Columns {
   readonly secret: string | null;
 }
 
-function toColumns({ half, ...clear }: SignIn, sealer: Encryptor): Columns {
-  const body = JSON.stringify(clear);
+function toColumns({ half, ...plainFields }: SignIn, sealer: Encryptor): Columns {
+  const body = JSON.stringify(plainFields);
   return {
     body,
-    secret: half === null ? null : encryptHex(encryptionPurpose(clear.id, body), JSON.stringify(half), sealer),
+    secret: half === null ? null : encryptHex(encryptionPurpose(plainFields.id, body), JSON.stringify(half), sealer),
   };
 }
 
 /** Returns null if its secrets can't be decrypted, so the person starts again. */
 function toSignIn({ body, secret }: Columns, key: Uint8Array): SignIn | null {
-  const clear = JSON.parse(body) as Omit<SignIn, "half">;
-  if (secret === null) return { ...clear, half: null };
-  const half = decryptHex(encryptionPurpose(clear.id, body), secret, key);
-  return half === null ? null : { ...clear, half: JSON.parse(half) as SignInProgress };
+  const plainFields = JSON.parse(body) as Omit<SignIn, "half">;
+  if (secret === null) return { ...plainFields, half: null };
+  const half = decryptHex(encryptionPurpose(plainFields.id, body), secret, key);
+  return half === null ? null : { ...plainFields, half: JSON.parse(half) as SignInProgress };
 }
 
 /**

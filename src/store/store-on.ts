@@ -36,7 +36,7 @@ import { markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
 
-interface Wrote {
+interface CommittedWrites {
   readonly audit: number;
   readonly jobs: number;
   readonly outbox: number;
@@ -50,7 +50,7 @@ export interface StoreOptions {
   /** `hashRecord` of `audit/chain.ts`. It is passed in because the two folders do not import each other. */
   readonly seal: HashRecord;
   /** Called after each commit that wrote any of these, so that nobody needs to poll. Must not throw. */
-  readonly committed?: (wrote: Wrote) => void;
+  readonly committed?: (wrote: CommittedWrites) => void;
   /** Called before anything is written to an audit log that lost records which this process saw. Must not throw. */
   readonly wentBack?: (loss: AuditLoss) => void;
 }
@@ -99,7 +99,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
       const value = await writer
         .transact(async (transaction) => {
           wrote = transaction.wrote;
-          const value = await work(txOn(transaction, options, { ...sealer, holder, put, messages }));
+          const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages }));
           putMessages(transaction, messages, options.clock.now());
           return value;
         }, reads?.request)
@@ -143,21 +143,21 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
   };
 }
 
-function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: TxContext): Tx {
+function createTx(transaction: Transaction, { clock, seal }: StoreOptions, context: TxContext): Tx {
   const read = new Map<RequestId, Request>();
-  const reads = lazyReads(transaction, sealer.key);
+  const reads = lazyReads(transaction, context.key);
   return {
     requests: {
       ...reads,
       async get(id) {
-        const found = await readRequestIn(transaction, id, sealer.key);
+        const found = await readRequestIn(transaction, id, context.key);
         if (found !== null) read.set(id, found);
         return found;
       },
-      insert: (request) => insertRequest(transaction, request, sealer),
+      insert: (request) => insertRequest(transaction, request, context),
       replace: (next, expectedRevision) =>
-        replaceRequest(transaction, { next, before: read.get(next.id), expectedRevision, sealer }),
-      prune: async (left) => pruneRequest(transaction, left),
+        replaceRequest(transaction, { next, before: read.get(next.id), expectedRevision, sealer: context }),
+      prune: async (stub) => pruneRequest(transaction, stub),
     },
     audit: {
       append: (event) => append(transaction, event, { seal, now: clock.now() }),
@@ -169,7 +169,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     },
     leftovers: { prune: (before, limit) => pruneLeftovers(transaction, before, limit) },
     outbox: {
-      put: async (message) => void sealer.messages.push(message),
+      put: async (message) => void context.messages.push(message),
       sent: (key) => sentReader(transaction.database, readEach)(key),
       dropEdits: async () => dropEdits(transaction),
     },
@@ -181,7 +181,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       claimed: (ids, claim) => jobReads(transaction.database).claimed(ids, claim),
       put: async (job) => {
         putJob(transaction, job);
-        sealer.put.push(job);
+        context.put.push(job);
       },
       claim: async (ids, claim) => claimJobs(transaction, ids, claim),
       renew: (ids, claim) => renewJobs(transaction, ids, claim),
@@ -201,7 +201,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       insert: async (grant) => insertGrant(transaction, grant),
       replace: (next, expectedRevision) => replaceGrant(transaction, { next, expectedRevision }),
     },
-    grantTokens: grantTokensIn(transaction, sealer),
+    grantTokens: grantTokensIn(transaction, context),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),
@@ -236,14 +236,14 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       insert: (link) => insertLink(transaction, link),
       replace: (next, expectedRevision) => replaceLink(transaction, next, expectedRevision),
     },
-    refreshTokens: refreshTokensIn(transaction, sealer),
+    refreshTokens: refreshTokensIn(transaction, context),
     signIns: {
       eraseExpired: async () => eraseExpiredSecrets(transaction, clock.now()),
       removeAll: async () => removeSignIns(transaction),
-      byLink: (hash) => signInReads(transaction.database, sealer.key).byLink(hash),
-      byBrowser: (hash) => signInReads(transaction.database, sealer.key).byBrowser(hash),
-      insert: async (signIn) => insertSignIn(transaction, { signIn, now: clock.now(), sealer }),
-      replace: (next, expected) => replaceSignIn(transaction, { next, expected, sealer }),
+      byLink: (hash) => signInReads(transaction.database, context.key).byLink(hash),
+      byBrowser: (hash) => signInReads(transaction.database, context.key).byBrowser(hash),
+      insert: async (signIn) => insertSignIn(transaction, { signIn, now: clock.now(), sealer: context }),
+      replace: (next, expected) => replaceSignIn(transaction, { next, expected, sealer: context }),
     },
     delegations: {
       insert: async (delegation) => insertDelegation(transaction, delegation),
@@ -254,8 +254,8 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       put: (next) => putDigest(transaction, next),
     },
     leases: {
-      take: (name, until) => takeLease(transaction, { name, holder: sealer.holder, until, now: clock.now() }),
-      free: async (name) => freeLease(transaction, name, sealer.holder),
+      take: (name, until) => takeLease(transaction, { name, holder: context.holder, until, now: clock.now() }),
+      free: async (name) => freeLease(transaction, name, context.holder),
     },
     locks: {
       take: (keys, owner) => takeLocks(transaction, keys, owner),

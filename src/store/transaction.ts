@@ -18,7 +18,7 @@ export class Transaction {
   readonly #generation: number;
   #buffered: Statement[] = [];
   #open = false;
-  #over = false;
+  #hasEnded = false;
   #broken = false;
   #head: AuditHead | null;
   #firstHead: AuditHead | null = null;
@@ -50,7 +50,7 @@ export class Transaction {
 
   /** Queues writes whose results nobody needs. A statement's `mustChange` is still checked. */
   later(...statements: readonly Statement[]): void {
-    this.#mustBeUnderWay();
+    this.#requireActive();
     this.#buffered.push(...statements);
   }
 
@@ -72,15 +72,15 @@ export class Transaction {
 
   /** Ends a transaction that the database never began, and returns the statements to write. */
   close(): { readonly statements: readonly Statement[]; readonly generation: number } {
-    this.#mustBeUnderWay();
-    this.#over = true;
+    this.#requireActive();
+    this.#hasEnded = true;
     return { statements: this.#lastWrites(), generation: this.#generation };
   }
 
   /** Durable when it resolves. */
   async commit(): Promise<null> {
-    this.#mustBeUnderWay();
-    this.#over = true;
+    this.#requireActive();
+    this.#hasEnded = true;
     await this.#worker.send({ to: "writer", begin: false, end: "commit", statements: this.#lastWrites() });
     this.#open = false;
     return null;
@@ -88,15 +88,15 @@ export class Transaction {
 
   /** Never throws. If the rollback fails, the worker rolls back when it answers again. */
   async rollBack(): Promise<void> {
-    this.#over = true;
+    this.#hasEnded = true;
     if (!this.#open || this.#epoch !== this.#worker.epoch) return;
     await this.#worker.send({ to: "writer", begin: false, end: "rollback", statements: [] }).catch(() => undefined);
   }
 
   async ask(statement: Statement): Promise<StatementResult> {
-    this.#mustBeUnderWay();
+    this.#requireActive();
     if (!this.#open) await this.#batches.settle();
-    this.#mustBeUnderWay();
+    this.#requireActive();
     const begin = !this.#open;
     const statements = [...this.#buffered, statement];
     this.#buffered = [];
@@ -117,8 +117,8 @@ export class Transaction {
     return [...this.#buffered, ...moveHeadStatements(this.#firstHead, this.#head)];
   }
 
-  #mustBeUnderWay(): void {
-    if (this.#over) throw new Error("the transaction is over");
+  #requireActive(): void {
+    if (this.#hasEnded) throw new Error("the transaction is over");
     if (this.#broken) throw new Error("the transaction was rolled back after a failed statement");
     if (this.#epoch !== this.#worker.epoch || this.#generation !== this.#batches.generation) {
       throw new StoreUnavailable("the transaction was given up: what came before it could not be written");

@@ -18,7 +18,7 @@ export interface WorkerClientOptions extends Omit<WorkerSettings, "shared"> {
 /** Opening may have to recover the journal of a killed process. */
 const openWithinMs = 15_000;
 
-interface Waiting {
+interface PendingMessage {
   readonly resolve: (results: readonly StatementResult[]) => void;
   readonly reject: (error: Error) => void;
   readonly timer: NodeJS.Timeout;
@@ -32,10 +32,10 @@ export class WorkerClient {
   readonly #worker: Worker;
   readonly #shared: Int32Array;
   readonly #options: WorkerClientOptions;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingMessage>();
   #lastId = 0;
   #epoch = 0;
-  #down: string | null = null;
+  #downReason: string | null = null;
   #closing = false;
   readonly #exited: Promise<void>;
 
@@ -87,7 +87,7 @@ export class WorkerClient {
 
   /** Throws `StoreUnavailable`, or a plain Error for a bug. */
   send(workerMessage: WorkerMessage): Promise<readonly StatementResult[]> {
-    if (this.#down !== null) return Promise.reject(new StoreUnavailable(this.#down));
+    if (this.#downReason !== null) return Promise.reject(new StoreUnavailable(this.#downReason));
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
@@ -118,7 +118,7 @@ export class WorkerClient {
     if (reply.kind !== "done" && reply.kind !== "failed") return;
     const waiting = this.#waiting.get(reply.id);
     if (waiting === undefined) {
-      this.#down = null;
+      this.#downReason = null;
       return;
     }
     this.#waiting.delete(reply.id);
@@ -135,7 +135,7 @@ export class WorkerClient {
 
   #fail(why: string): void {
     if (!this.#closing) this.#options.log.error("database does not answer", { why });
-    this.#down = why;
+    this.#downReason = why;
     this.#epoch += 1;
     Atomics.store(this.#shared, 0, this.#epoch);
     for (const { reject, timer } of this.#waiting.values()) {

@@ -8,14 +8,14 @@ import { Transaction } from "./transaction.ts";
 import type { WorkerClient } from "./worker-client.ts";
 
 /**
- * Transactions are serialised. One whose statements need no answer never goes to the disk by itself: its statements join
- * those of its neighbours, and all are committed together while the next ones gather. Whoever awaits `transact` waits for
+ * Transactions run one at a time. A transaction that needs no query result is not committed alone: its statements are
+ * batched with those of its neighbours and committed together, while the next batch collects. `transact` resolves after
  * that commit.
  */
 export class Writer {
   readonly #worker: WorkerClient;
   readonly #batches: Batches;
-  readonly #inside = new AsyncLocalStorage<{ over: boolean }>();
+  readonly #currentTransaction = new AsyncLocalStorage<{ over: boolean }>();
   #last: Promise<void> = Promise.resolve();
   /** The log's head as the last transaction leaves it, once its batch is committed; null when it must be read. */
   #head: AuditHead | null = null;
@@ -24,29 +24,30 @@ export class Writer {
 
   constructor(worker: WorkerClient) {
     this.#worker = worker;
-    this.#batches = new Batches(worker, () => this.#forget());
+    this.#batches = new Batches(worker, () => this.#clearCaches());
   }
 
   async transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
-    if (this.#inside.getStore()?.over === false) throw new Error("a transaction was asked for inside a transaction");
-    const leave = await this.#enter();
+    if (this.#currentTransaction.getStore()?.over === false)
+      throw new Error("a transaction was asked for inside a transaction");
+    const release = await this.#acquire();
     let committed: Promise<void> | null = null;
     let value: T;
     const mark = { over: false };
     const transaction = new Transaction(this.#worker, this.#batches, this.#head, this.#rows);
     try {
-      value = await this.#inside.run(mark, () => work(transaction));
+      value = await this.#currentTransaction.run(mark, () => work(transaction));
       mark.over = true;
       committed = transaction.isOpen ? await transaction.commit() : this.#batches.add(transaction.close());
       this.#head = transaction.head;
       transaction.rows.share();
     } catch (error) {
       await transaction.rollBack();
-      if (error instanceof StoreUnavailable || transaction.isOpen) this.#forget();
+      if (error instanceof StoreUnavailable || transaction.isOpen) this.#clearCaches();
       throw error;
     } finally {
       mark.over = true;
-      leave();
+      release();
     }
     await committed;
     return value;
@@ -54,14 +55,14 @@ export class Writer {
 
   /** Resolves when what was begun before is committed or has failed. */
   async settle(): Promise<void> {
-    const leave = await this.#enter();
-    leave();
+    const release = await this.#acquire();
+    release();
     await this.#batches.settle();
   }
 
   /** Checkpoints the WAL into the database and truncates it. Throws if another reader is active. */
   async overwrite(): Promise<void> {
-    const leave = await this.#enter();
+    const release = await this.#acquire();
     try {
       await this.#batches.settle();
       const checkpoint = { sql: "PRAGMA wal_checkpoint(TRUNCATE)", params: [] };
@@ -69,22 +70,22 @@ export class Writer {
       if (done?.rows[0]?.busy !== 0)
         throw new Error("the journal could not be emptied: something else reads the database");
     } finally {
-      leave();
+      release();
     }
   }
 
-  #forget(): void {
+  #clearCaches(): void {
     this.#head = null;
     this.#rows.clear();
   }
 
-  async #enter(): Promise<() => void> {
+  async #acquire(): Promise<() => void> {
     const before = this.#last;
-    let leave: () => void = () => undefined;
+    let release: () => void = () => undefined;
     this.#last = new Promise((resolve) => {
-      leave = resolve;
+      release = resolve;
     });
     await before;
-    return leave;
+    return release;
   }
 }

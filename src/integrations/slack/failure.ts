@@ -9,7 +9,7 @@ export type Failure =
   /** No answer could be understood, so the call may have taken effect. */
   | { readonly kind: "unknown"; readonly message: string };
 
-const unclear = new Set([
+const unclearCodes = new Set([
   "internal_error",
   "fatal_error",
   "service_unavailable",
@@ -18,7 +18,7 @@ const unclear = new Set([
 ]);
 
 /** Whether this error code leaves it open if the call took effect. */
-export const isUnclear = (code: string): boolean => unclear.has(code);
+export const isUnclear = (code: string): boolean => unclearCodes.has(code);
 
 /** Slack's codes match this pattern. A truncated JSON body that was read as a code does not. */
 const codePattern = /^[a-z][a-z0-9_]{1,80}$/;

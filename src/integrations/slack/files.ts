@@ -148,7 +148,7 @@ export async function toUpload(
 
 /** Uploads one file and shares it in a thread or channel. Not idempotent: the caller must check first. */
 export async function shareFile(api: Api, file: Upload, place: FileDestination): Promise<void> {
-  await complete(api, { id: await upload(api, file), title: file.title }, place);
+  await completeUpload(api, { id: await upload(api, file), title: file.title }, place);
 }
 
 /** Like `shareFile`, but retries each step and shares only once. Throws the last failure when the retries end. */
@@ -161,7 +161,7 @@ export async function shareFileOnce(
   const id = await retrySlackCall(waitLimit, () => upload(api, file));
   await retrySlackCall(waitLimit, async (mayHaveArrived) => {
     if (mayHaveArrived && (await isSharedIn(api, id, place.channelId))) return;
-    await complete(api, { id, title: file.title }, place);
+    await completeUpload(api, { id, title: file.title }, place);
   });
 }
 
@@ -180,7 +180,7 @@ export async function upload(api: Api, { name, bytes }: Upload): Promise<string>
   return textAt(ticket, "file_id");
 }
 
-async function complete(
+async function completeUpload(
   api: Api,
   file: { readonly id: string; readonly title: string },
   { channelId, threadTs }: FileDestination,

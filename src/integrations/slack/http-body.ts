@@ -9,15 +9,15 @@ const maxBodyBytes = 4 * 2 ** 20;
 
 /** The reader resolves to null if it has already sent an error response. */
 export function slackBodyReader(): (request: IncomingMessage, response: ServerResponse) => Promise<Buffer | null> {
-  const bodyOf = bodyBudget(maxBodyBytes);
+  const openBody = bodyBudget(maxBodyBytes);
   return async (request, response) => {
     const refuse = (status: number, problem: string): null => {
       response.writeHead(status, { "content-type": "text/plain" }).end(`${problem}\n`);
       return null;
     };
-    const sent = bodyOf(request);
-    response.on("close", sent.release);
-    const raw = await sent.read();
+    const body = openBody(request);
+    response.on("close", body.release);
+    const raw = await body.read();
     if (raw === "too-large") return refuse(413, `the body is larger than ${maxBodyBytes} bytes`);
     if (raw === "busy") return refuse(503, "other large requests are being read: try again");
     const text = raw.toString();

@@ -74,8 +74,8 @@ function boltReceiver({ signingSecret, clock, log }: HttpSettings): HTTPReceiver
 function guardListener(bolt: RequestListener, settings: HttpSettings): RequestListener {
   const readBody = slackBodyReader();
   return (request, response) => {
-    const isSlacks = request.url?.startsWith(slackPath) === true;
-    if (!isSlacks && settings.beside?.(request, response) === true) return;
+    const isSlackPath = request.url?.startsWith(slackPath) === true;
+    if (!isSlackPath && settings.beside?.(request, response) === true) return;
     const answerEmpty = (status: number): void => {
       response.writeHead(status).end();
       request.resume();

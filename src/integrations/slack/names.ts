@@ -5,7 +5,7 @@ import { bold, type Message, type Span } from "../../core/messages/message.ts";
 export interface NameContext {
   /** Never rejects: it gives the id if the name is unknown. */
   nameOf(userId: string): Promise<string>;
-  /** Nothing that is posted there is a mention. */
+  /** A channel in which the bot's posts mention nobody. */
   readonly quietChannel: string | null;
 }
 
@@ -15,7 +15,7 @@ export const namingByIds: NameContext = { nameOf: async (userId) => userId, quie
 /** "marked" covers only the people whom the message does not ask to act. */
 type NameScope = "everybody" | "marked";
 
-function idIn(span: Span, scope: NameScope): string | null {
+function userIdToName(span: Span, scope: NameScope): string | null {
   if (typeof span === "string" || span.kind !== "person") return null;
   return scope === "everybody" || span.isQuiet === true ? span.userId : null;
 }
@@ -23,7 +23,7 @@ function idIn(span: Span, scope: NameScope): string | null {
 export function peopleToName(message: Message, scope: NameScope): readonly string[] {
   const found = new Set<string>();
   mapSpans(message, (span) => {
-    const userId = idIn(span, scope);
+    const userId = userIdToName(span, scope);
     if (userId !== null) found.add(userId);
     return span;
   });
@@ -36,7 +36,7 @@ export async function withNames(message: Message, { nameOf }: NameContext, scope
   if (userIds.length === 0) return message;
   const names = new Map(await Promise.all(userIds.map(async (userId) => [userId, await nameOf(userId)] as const)));
   return mapSpans(message, (span) => {
-    const userId = idIn(span, scope);
+    const userId = userIdToName(span, scope);
     return userId === null ? span : bold(names.get(userId) ?? userId);
   });
 }

@@ -54,7 +54,7 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
   }
 
   /** A version was replaced when the one before it in the list was written. */
-  const recent = (versions: readonly Version[]): readonly Version[] =>
+  const recentVersions = (versions: readonly Version[]): readonly Version[] =>
     versions.filter((_, index) => index < versionsKept || clock.now() - (versions[index - 1]?.at ?? 0) < lateEventMs);
 
   return {
@@ -62,7 +62,7 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
       const [key, at] = [`${channelId}/${ts}`, clock.now()];
       const before = trustedPost(key);
       posts.setNewest(key, {
-        versions: recent([{ digests: digestsOf(blocks), at }, ...(before?.versions ?? [])]),
+        versions: recentVersions([{ digests: digestsOf(blocks), at }, ...(before?.versions ?? [])]),
         term: kind === "final" ? kind : heldSince(),
         completeAt: before?.completeAt ?? (kind === "updated" ? at + lateEventMs : 0),
         ownFrom: before?.ownFrom ?? Number.POSITIVE_INFINITY,
@@ -73,7 +73,7 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
       const post = trustedPost(key);
       if (post === undefined) return null;
       const digest = digestOf(letters);
-      if (!recent(post.versions).some(({ digests }) => digests.includes(digest)))
+      if (!recentVersions(post.versions).some(({ digests }) => digests.includes(digest)))
         return clock.now() >= post.completeAt || editedAt > post.ownFrom ? false : null;
       if (editedAt > 0 && editedAt < post.ownFrom) posts.set(key, { ...post, ownFrom: editedAt });
       return true;
@@ -90,7 +90,7 @@ function digestsOf(blocks: readonly KnownBlock[]): readonly string[] {
   return forms.map((form) => digestOf(leafLetters({ blocks: JSON.parse(JSON.stringify(form)) as Json })));
 }
 
-/** A card is some kilobytes, and thousands are remembered. */
+/** Only a digest is kept, because a card has some kilobytes and thousands are remembered. */
 function digestOf(letters: string): string {
   return createHash("sha256").update(letters).digest("base64url");
 }

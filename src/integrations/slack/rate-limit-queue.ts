@@ -20,7 +20,7 @@ interface WaitingCall extends QueuedCall {
 }
 
 /** Single calls first, then by deadline: a call that is being retried has waited longest. */
-const inOrder = (a: QueuedCall, b: QueuedCall): number => Number(a.isBulk) - Number(b.isBulk) || a.until - b.until;
+const compareCalls = (a: QueuedCall, b: QueuedCall): number => Number(a.isBulk) - Number(b.isBulk) || a.until - b.until;
 
 /** Slack allows bursts, so calls are paced only for this long after it has asked for a wait. */
 const pacedForMs = 60_000;
@@ -63,7 +63,7 @@ export function makeRateLimitQueue(clock: Clock, everyMs: number): RateLimitQueu
     async take(queued) {
       if (clock.now() >= pacedUntil) return;
       const turn = Promise.withResolvers<void>();
-      waiting = [...waiting, { ...queued, turn }].sort(inOrder);
+      waiting = [...waiting, { ...queued, turn }].sort(compareCalls);
       refuseLate();
       void serve();
       return turn.promise;

@@ -36,11 +36,11 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
     const isUnknown = code !== invalidBlocks && (response.status >= 500 || (code !== null && isUnclear(code)));
     return { outcome: isUnknown ? "unknown" : "refused", why: code ?? `HTTP ${response.status}` };
   } catch (error) {
-    const unsent = findProxyError(error);
+    const proxyError = findProxyError(error);
     log.warn("response_url did not answer", {
-      why: unsent?.message ?? (error instanceof Error ? error.name : "unknown"),
+      why: proxyError?.message ?? (error instanceof Error ? error.name : "unknown"),
     });
-    return { outcome: unsent === null ? "unknown" : "refused", why: "" };
+    return { outcome: proxyError === null ? "unknown" : "refused", why: "" };
   }
 }
 

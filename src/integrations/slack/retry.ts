@@ -21,21 +21,21 @@ export interface SlackRetryOptions {
  * `mayHaveArrived` is true if an earlier attempt got no answer, and so may have taken effect.
  */
 export async function retrySlackCall<T>(
-  waitLimit: SlackRetryOptions,
+  options: SlackRetryOptions,
   call: (mayHaveArrived: boolean) => Promise<T>,
 ): Promise<T> {
-  const { clock, forMs, unclearTries = Number.POSITIVE_INFINITY, hurry, waits } = waitLimit;
+  const { clock, forMs, unclearTries = Number.POSITIVE_INFINITY, hurry, waits } = options;
   const until = clock.now() + forMs;
-  let unclear = 0;
+  let unclearCount = 0;
   for (let failures = 0; ; failures += 1) {
     const isLast = hurry?.aborted === true;
     try {
-      return await call(unclear > 0);
+      return await call(unclearCount > 0);
     } catch (error) {
       const failure = toFailure(error);
-      if (failure.kind === "unknown") unclear += 1;
-      const inMs = waitAfter(failure, failures);
-      if (inMs === null || isLast || unclear > unclearTries || clock.now() + inMs > until) throw error;
+      if (failure.kind === "unknown") unclearCount += 1;
+      const inMs = retryDelayMs(failure, failures);
+      if (inMs === null || isLast || unclearCount > unclearTries || clock.now() + inMs > until) throw error;
       waits?.(failure, inMs);
       await clock.wait(inMs, hurry);
     }
@@ -46,7 +46,7 @@ const firstWaitMs = 250;
 const maxWaitMs = 15_000;
 
 /** Null if a retry can't help. */
-function waitAfter(failure: Failure, failures: number): number | null {
+function retryDelayMs(failure: Failure, failures: number): number | null {
   if (failure.kind === "refused") return null;
   return failure.kind === "rate-limited"
     ? failure.afterMs

@@ -8,21 +8,21 @@ export interface Seen {
 
 /** Keeps at most `maxKeys` keys, each for `forMs`. When full, it drops the oldest. */
 export function makeSeen(maxKeys: number, forMs: number): Seen {
-  const ends = new Map<string, number>();
+  const expiries = new Map<string, number>();
   return {
     first: (key, now, until = now + forMs) => {
-      const expiresAt = ends.get(key);
+      const expiresAt = expiries.get(key);
       if (expiresAt !== undefined && expiresAt > now) return false;
-      ends.delete(key);
-      ends.set(copyString(key), until);
-      for (const [oldest, end] of ends) {
-        if (end > now && ends.size <= maxKeys) break;
-        ends.delete(oldest);
+      expiries.delete(key);
+      expiries.set(copyString(key), until);
+      for (const [oldest, end] of expiries) {
+        if (end > now && expiries.size <= maxKeys) break;
+        expiries.delete(oldest);
       }
       return true;
     },
     get size() {
-      return ends.size;
+      return expiries.size;
     },
   };
 }

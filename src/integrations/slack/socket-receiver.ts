@@ -14,9 +14,9 @@ export interface SocketSettings extends SlackSocketSettings {
 }
 
 /** Slack sends each payload to any one of them. An app may have ten in all: docs.slack.dev/apis/events-api/using-socket-mode */
-const socketsEach = 2;
+const socketsPerProcess = 2;
 /** Slack renews a socket some hours after it was opened, so two that were opened together would close together. */
-const apartMs = 60_000;
+const minGapMs = 60_000;
 /** Slack closes a socket about ten seconds after announcing it. */
 const lingerMs = 30_000;
 const maxBackoffMs = 15_000;
@@ -31,11 +31,11 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   const { signal } = stopping;
   const { clock, log } = settings;
   let app: App | null = null;
-  let keeping: Promise<unknown> = Promise.resolve();
-  let turn: Promise<unknown> = Promise.resolve();
+  let keepingOpen: Promise<unknown> = Promise.resolve();
+  let lastOpening: Promise<unknown> = Promise.resolve();
   const open = new Map<SlackSocket, number>();
   /** Sockets that Slack is about to close. */
-  const leaving = new Set<SlackSocket>();
+  const closingSockets = new Set<SlackSocket>();
   const reportSockets = (): void => {
     const byAge = [...open].sort(([, a], [, b]) => a - b);
     settings.onSockets?.(
@@ -47,15 +47,15 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   function register(socket: SlackSocket): SlackSocket {
     open.set(socket, clock.now());
     reportSockets();
-    socket.leaving.then(() => leaving.add(socket));
+    socket.leaving.then(() => closingSockets.add(socket));
     socket.lost.then(() => {
-      leaving.delete(socket);
+      closingSockets.delete(socket);
       if (open.delete(socket)) reportSockets();
     });
     return socket;
   }
 
-  async function untilOpen(): Promise<SlackSocket | null> {
+  async function openWithRetries(): Promise<SlackSocket | null> {
     for (let failures = 0; !signal.aborted; failures += 1) {
       const attempt = await openSlackSocket(settings, app);
       if (signal.aborted && attempt.kind === "open") closeSlackSocket(attempt.line, log);
@@ -67,23 +67,23 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     return null;
   }
 
-  /** Resolves once no remaining socket is younger than `apartMs`; at once if there is none. */
+  /** Resolves once no remaining socket is younger than `minGapMs`; at once if there is none. */
   async function waitForGap(): Promise<void> {
     while (!signal.aborted) {
-      const others = [...open].filter(([socket]) => !leaving.has(socket));
-      const waitMs = Math.max(0, ...others.map(([, at]) => at + apartMs - clock.now()));
+      const others = [...open].filter(([socket]) => !closingSockets.has(socket));
+      const waitMs = Math.max(0, ...others.map(([, at]) => at + minGapMs - clock.now()));
       if (waitMs === 0) return;
-      const over = new AbortController();
+      const waitEnded = new AbortController();
       const gone = others.flatMap(([socket]) => [socket.lost, socket.leaving]);
-      await Promise.race([...gone, clock.wait(waitMs, AbortSignal.any([signal, over.signal]))]);
-      over.abort();
+      await Promise.race([...gone, clock.wait(waitMs, AbortSignal.any([signal, waitEnded.signal]))]);
+      waitEnded.abort();
     }
   }
 
   /** Opens sockets one after the other, so that two that were lost together do not come back together. */
   function openNext(): Promise<SlackSocket | null> {
-    const opening = turn.then(waitForGap).then(untilOpen);
-    turn = opening.catch(() => undefined);
+    const opening = lastOpening.then(waitForGap).then(openWithRetries);
+    lastOpening = opening.catch(() => undefined);
     return opening;
   }
 
@@ -103,12 +103,12 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   }
 
   return {
-    init: (given) => {
-      app = given;
+    init: (boltApp) => {
+      app = boltApp;
     },
     start: async () => {
-      const slots = [await openNext(), ...Array.from({ length: socketsEach - 1 }, () => null)];
-      keeping = Promise.all(slots.map(keepOpen)).catch((error: unknown) => {
+      const slots = [await openNext(), ...Array.from({ length: socketsPerProcess - 1 }, () => null)];
+      keepingOpen = Promise.all(slots.map(keepOpen)).catch((error: unknown) => {
         log.error("all Slack sockets ended for good", { error: error instanceof Error ? error : null });
         settings.onEnd(error instanceof TokenRefused ? error.code : "socket_fault");
       });
@@ -116,7 +116,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     stop: async () => {
       stopping.abort();
       for (const socket of open.keys()) closeSlackSocket(socket, log);
-      await withTimeout(clock, 500, keeping, () => undefined);
+      await withTimeout(clock, 500, keepingOpen, () => undefined);
     },
   };
 }

@@ -59,15 +59,15 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   const socket = watch(receiver.client, log);
   // The SDK destroys the connection to a silent peer only if it made the dispatcher itself.
   void socket.lost.then(() => ended.abort());
-  let goodbye: string | null = null;
+  let closeReason: string | null = null;
   void socket.leaving.then((reason) => {
-    goodbye = reason;
+    closeReason = reason;
   });
   const opening = receiver.start().then(
     (): Opened => ({ kind: "open", line: socket }),
     (error: unknown): Opened => {
       const failure = toFailure(error);
-      const why = proxyError ?? (error === undefined ? (goodbye ?? "closed before hello") : failureText(failure));
+      const why = proxyError ?? (error === undefined ? (closeReason ?? "closed before hello") : failureText(failure));
       log.warn("Slack socket closed or refused", { why });
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return { kind: "end", code: failure.code };
       return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };
@@ -87,7 +87,7 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
   const leaving = Promise.withResolvers<string>();
   client.on("disconnected", () => lost.resolve());
   client.once("connected", () => client.websocket && ignoreStalls(client.websocket));
-  const own = client.listeners("ws_message");
+  const sdkListeners = client.listeners("ws_message");
   client.removeAllListeners("ws_message");
   let appSockets: number | null = null;
   client.on("ws_message", (data: unknown, isBinary: unknown) => {
@@ -96,7 +96,7 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
     const notice = typeof data === "string" && data.length < 4_096 ? parseSocketNotice(data) : null;
     if (notice?.kind === "goodbye") return leaving.resolve(notice.reason);
     if (notice?.kind === "hello") appSockets = notice.count;
-    for (const listener of own) listener.call(client, data, isBinary);
+    for (const listener of sdkListeners) listener.call(client, data, isBinary);
   });
   return { client, lost: lost.promise, leaving: leaving.promise, appSockets: () => appSockets };
 }

@@ -10,7 +10,7 @@ export interface TokenWatch {
 }
 
 /** About the interval of the health checks. Slack allows some hundred auth.test calls a minute. */
-const knownForMs = 10_000;
+const cacheMs = 10_000;
 
 export function watchToken({ clock, log }: { readonly clock: Clock; readonly log: Log }): TokenWatch {
   let code: string | null = null;
@@ -27,7 +27,7 @@ export function watchToken({ clock, log }: { readonly clock: Clock; readonly log
     refusedWith: async (api) => {
       const ageMs = clock.now() - answeredAt;
       // The client reports the result through `heard`. Without a response, the last known state stays.
-      if (!(ageMs >= 0 && ageMs < knownForMs)) await api.call("auth.test", {}).catch(() => undefined);
+      if (!(ageMs >= 0 && ageMs < cacheMs)) await api.call("auth.test", {}).catch(() => undefined);
       return code;
     },
   };

@@ -37,36 +37,36 @@ export function makeUserGroups(settings: {
   readonly maxAgeMs: () => number;
 }): UserGroups {
   const { api, clock, maxAgeMs } = settings;
-  const answers = makeCache<ReadonlyMap<string, readonly string[]>>({
+  const cache = makeCache<ReadonlyMap<string, readonly string[]>>({
     clock,
     maxAgeMs,
     max: 1,
-    ask: async () => byName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups")),
+    ask: async () => indexByName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups")),
   });
   return {
     members: async (group) => {
       const name = groupName(group);
-      const kept = await answers.get(all);
+      const groups = await cache.get(cacheKey);
       // If the refresh fails, the cached "no such group" is kept.
-      const found = kept.get(name) ?? (await answers.get(all, askAgainMs).catch(() => kept)).get(name);
+      const found = groups.get(name) ?? (await cache.get(cacheKey, askAgainMs).catch(() => groups)).get(name);
       if (found === undefined) throw new NoSuchUserGroup(`Slack has no user group ${group}`);
       return found;
     },
-    peek: (group) => answers.peek(all)?.get(groupName(group)) ?? null,
-    forget: (olderThanMs) => answers.forget(all, olderThanMs),
+    peek: (group) => cache.peek(cacheKey)?.get(groupName(group)) ?? null,
+    forget: (olderThanMs) => cache.forget(cacheKey, olderThanMs),
     renew: async () => {
       const aheadMs = Math.min(maxAgeMs() / 2, maxPauseMs + listingMs);
       // Groups that would expire between two renewals are read when they are needed.
-      if (maxAgeMs() > minPauseMs) await answers.get(all, maxAgeMs() - aheadMs);
+      if (maxAgeMs() > minPauseMs) await cache.get(cacheKey, maxAgeMs() - aheadMs);
     },
   };
 }
 
-const all = "all";
+const cacheKey = "all";
 const groupName = (group: string): string => group.replace(/^@/, "");
 
 /** Indexes each group by its id and its handle. Ids are in capitals, and handles never are. */
-function byName(groups: readonly Json[]): ReadonlyMap<string, readonly string[]> {
+function indexByName(groups: readonly Json[]): ReadonlyMap<string, readonly string[]> {
   return new Map(
     groups.flatMap((group) => {
       const users = listAt(group, "users").filter((user): user is string => typeof user === "string");

@@ -43,17 +43,17 @@ export async function tryUpload(api: Api): Promise<UploadTrial> {
   } catch (error) {
     return { kind: "fails", failure: toFailure(error) };
   }
-  const unfinished = await findFailure(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
-  if (unfinished?.kind === "refused") return { kind: "fails", failure: unfinished };
+  const completeFailure = await findFailure(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
+  if (completeFailure?.kind === "refused") return { kind: "fails", failure: completeFailure };
   // If Slack did not answer, the file may exist too.
   const deleteFailure = await findFailure(api.call("files.delete", { file: id }));
-  if (unfinished !== null) return { kind: "fails", failure: unfinished };
+  if (completeFailure !== null) return { kind: "fails", failure: completeFailure };
   return deleteFailure === null ? { kind: "works" } : { kind: "left", file: id, failure: deleteFailure };
 }
 
 /** Slack's code if the workspace's plan has no user groups, else null. */
 export function userGroupsRefusal(api: Api): Promise<string | null> {
-  return refusalAmong(
+  return findRefusalCode(
     ["plan_upgrade_required", "paid_teams_only"],
     api.call("usergroups.list", { include_users: true }),
   );
@@ -61,10 +61,10 @@ export function userGroupsRefusal(api: Api): Promise<string | null> {
 
 /** Slack's code if canvases are off. No method asks just that, so this reads a canvas that does not exist. */
 export function canvasesRefusal(api: Api): Promise<string | null> {
-  return refusalAmong(["canvas_disabled_user_team"], api.call("canvases.getContent", { canvas_id: "F0000000000" }));
+  return findRefusalCode(["canvas_disabled_user_team"], api.call("canvases.getContent", { canvas_id: "F0000000000" }));
 }
 
-async function refusalAmong(codes: readonly string[], call: Promise<unknown>): Promise<string | null> {
+async function findRefusalCode(codes: readonly string[], call: Promise<unknown>): Promise<string | null> {
   const failure = await findFailure(call);
   return failure?.kind === "refused" && codes.includes(failure.code) ? failure.code : null;
 }

@@ -19,17 +19,17 @@ export interface SyslogConnection {
   close(): Promise<void>;
 }
 
-const withinMs = 10_000;
+const timeoutMs = 10_000;
 
 /** Throws when nobody answers there, or when the certificate is not the host's. */
 export async function connectSyslog({ host, port, isTls, ca }: SyslogSettings): Promise<SyslogConnection> {
   const socket: Socket = isTls
     ? connectTls({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...(ca === null ? {} : { ca }) })
     : connectPlain({ host, port });
-  socket.setTimeout(withinMs, () => socket.destroy(new Error(`${host}:${port} did not answer`)));
-  let broken: Error | null = null;
+  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`${host}:${port} did not answer`)));
+  let failure: Error | null = null;
   socket.on("error", (error) => {
-    broken = error;
+    failure = error;
   });
   await new Promise<void>((resolve, reject) => {
     socket.once(isTls ? "secureConnect" : "connect", () => resolve());
@@ -37,20 +37,20 @@ export async function connectSyslog({ host, port, isTls, ca }: SyslogSettings): 
   });
   // If the server closes early, later writes must fail.
   socket.once("close", () => {
-    broken ??= new Error(`${host}:${port} closed the connection`);
+    failure ??= new Error(`${host}:${port} closed the connection`);
   });
   socket.resume();
   return {
     write: (text) =>
       new Promise((resolve, reject) => {
-        if (broken !== null) return reject(broken);
+        if (failure !== null) return reject(failure);
         socket.write(text, (error) => (error === undefined || error === null ? resolve() : reject(error)));
       }),
     async close() {
       if (socket.closed) return;
       const closed = new Promise<void>((resolve) => socket.once("close", () => resolve()));
       socket.end();
-      const timer = setTimeout(() => socket.destroy(), withinMs);
+      const timer = setTimeout(() => socket.destroy(), timeoutMs);
       await closed;
       clearTimeout(timer);
     },

@@ -10,21 +10,21 @@ const severities = { ok: 5, refused: 4, failed: 3 } as const;
 const dataId = "countersign@32473";
 
 /** For a record whose content was pruned before it was sent. Its line only identifies it. */
-export function prunedMessage(seq: number, line: string, from: { readonly host: string }): string {
-  return `<${facility * 8 + severities.ok}>1 - ${syslogHostname(from)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
+export function prunedMessage(seq: number, line: string, sender: { readonly host: string }): string {
+  return `<${facility * 8 + severities.ok}>1 - ${syslogHostname(sender)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
 }
 
-export function syslogMessage(record: AuditRecord, line: string, from: { readonly host: string }): string {
+export function syslogMessage(record: AuditRecord, line: string, sender: { readonly host: string }): string {
   const { seq, at, code, outcome, request } = record;
   const priority = facility * 8 + severities[outcome];
-  const given: readonly (readonly [string, string])[] = [
+  const params: readonly (readonly [string, string])[] = [
     ["seq", String(seq)],
     ["outcome", outcome],
     ...(request === null ? [] : [["request", request] as const]),
   ];
-  const data = given.map(([name, value]) => `${name}="${value.replace(/["\\\]]/g, "\\$&")}"`).join(" ");
+  const data = params.map(([name, value]) => `${name}="${value.replace(/["\\\]]/g, "\\$&")}"`).join(" ");
   // The byte-order mark declares that the rest is UTF-8 (6.4).
-  return `<${priority}>1 ${new Date(at).toISOString()} ${syslogHostname(from)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
+  return `<${priority}>1 ${new Date(at).toISOString()} ${syslogHostname(sender)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
 }
 
 function syslogHostname({ host }: { readonly host: string }): string {

@@ -4,32 +4,32 @@ import type { Pages } from "../../core/ports/pages.ts";
 import type { Signals } from "../../core/ports/signals.ts";
 import type { AnySystem } from "./define.ts";
 
-interface ByCluster {
+interface ClusterPorts {
   readonly gauge: Gauge | null;
   readonly signals: Signals | null;
   readonly pages: Pages | null;
 }
 
-/** `portIn(null)` is the port for all clusters of the server. */
+/** `portForCluster(null)` is the port for all clusters of the server. */
 export function portsByCluster(
-  { gauge, signals, pages }: Pick<AnySystem, keyof ByCluster>,
-  portIn: (cluster: string | null) => unknown,
-): ByCluster {
+  { gauge, signals, pages }: Pick<AnySystem, keyof ClusterPorts>,
+  portForCluster: (cluster: string | null) => unknown,
+): ClusterPorts {
   return {
     gauge:
       gauge === undefined
         ? null
         : {
-            values: (query, atMs) => gauge(portIn(null)).values(query, atMs),
-            served: (workload, range) => gauge(portIn(workload.cluster)).served(workload, range),
-            traffic: (workload, query) => gauge(portIn(workload.cluster)).traffic(workload, query),
-            neighbours: (workload, times) => gauge(portIn(workload.cluster)).neighbours(workload, times),
-            errorPlot: (workload, range) => gauge(portIn(workload.cluster)).errorPlot(workload, range),
+            values: (query, atMs) => gauge(portForCluster(null)).values(query, atMs),
+            served: (workload, range) => gauge(portForCluster(workload.cluster)).served(workload, range),
+            traffic: (workload, query) => gauge(portForCluster(workload.cluster)).traffic(workload, query),
+            neighbours: (workload, times) => gauge(portForCluster(workload.cluster)).neighbours(workload, times),
+            errorPlot: (workload, range) => gauge(portForCluster(workload.cluster)).errorPlot(workload, range),
           },
     signals:
       signals === undefined
         ? null
-        : { ...signals(portIn(null)), about: (place) => signals(portIn(place.cluster)).about(place) },
-    pages: pages === undefined ? null : { about: (place) => pages(portIn(place.cluster)).about(place) },
+        : { ...signals(portForCluster(null)), about: (place) => signals(portForCluster(place.cluster)).about(place) },
+    pages: pages === undefined ? null : { about: (place) => pages(portForCluster(place.cluster)).about(place) },
   };
 }

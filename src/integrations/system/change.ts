@@ -76,16 +76,16 @@ export function defineChangeVerb<Port, P extends Params, F>(
       const result = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext);
       return isRefusal(result) ? result : { ...result, text: `${result.text} --instance ${on.name}` };
     },
-    decide: ({ facts, on, priced, isOnly }, args, commandContext): Draft | Refusal => {
+    decide: ({ facts, on, priced, isOnly: isOnlyServer }, args, commandContext): Draft | Refusal => {
       const result = decide(facts, args as ArgsOf<P>, commandContext, priced);
-      return isRefusal(result) ? result : decidedOn(buildDraft(result, on, isOnly), on, args as Chosen);
+      return isRefusal(result) ? result : addServerArgs(buildDraft(result, on, isOnlyServer), on, args as Chosen);
     },
   });
   return { ...(action as unknown as AnyAction), system: system.name };
 }
 
 /** Rules about `--instance` and `--cluster` also hold for a verb that spells out its arguments itself. */
-function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }: Chosen): Draft {
+function addServerArgs(draft: Draft, { name: instance }: SystemInstance, { cluster }: Chosen): Draft {
   const withServer = ({ verb, args }: Invocation) => ({
     verb,
     args: { ...args, instance, ...(cluster && { cluster }) },
@@ -99,10 +99,14 @@ function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }
 }
 
 /** The undo names the same server, wherever it is typed. */
-function buildDraft({ title, notes, undo, plan, ...change }: SystemDraft, on: SystemInstance, isOnly: boolean): Draft {
-  const instance = isOnly ? {} : { instance: on.name };
+function buildDraft(
+  { title, notes, undo, plan, ...change }: SystemDraft,
+  on: SystemInstance,
+  isOnlyServer: boolean,
+): Draft {
+  const instance = isOnlyServer ? {} : { instance: on.name };
   return {
-    title: isOnly ? title : `${title} on ${on.title}`,
+    title: isOnlyServer ? title : `${title} on ${on.title}`,
     notes,
     changes: [{ kind: "effect", system: on.key, ...change }],
     goals: [{ kind: "effect", change: 0 }],

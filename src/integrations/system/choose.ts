@@ -23,7 +23,7 @@ export function instanceParams(title: string): Readonly<Record<"cluster" | "inst
   };
 }
 
-const clusterMeant = ({ cluster, target }: Chosen): string | undefined =>
+const impliedCluster = ({ cluster, target }: Chosen): string | undefined =>
   (target === undefined ? null : targetCluster(target)) ?? cluster;
 
 export interface NamedSystem<Port> {
@@ -33,19 +33,19 @@ export interface NamedSystem<Port> {
 }
 
 /** The server's port, narrowed to the cluster of the command. */
-export function portFor<Port>({ inView }: NamedSystem<Port>, on: SystemInstance, chosen: Chosen): Port {
+export function portFor<Port>({ inView }: NamedSystem<Port>, server: SystemInstance, choice: Chosen): Port {
   // The port is the value that this system's own `open` returned.
-  const port = on.port as Port;
-  return inView?.(port, narrowToCluster(on.clusterScope, clusterMeant(chosen) ?? null)) ?? port;
+  const port = server.port as Port;
+  return inView?.(port, narrowToCluster(server.clusterScope, impliedCluster(choice) ?? null)) ?? port;
 }
 
 export function chooseInstance(
   { name: system, title }: { readonly name: string; readonly title: string },
   systems: Systems,
-  chosen: Chosen,
+  choice: Chosen,
 ): SystemInstance | Refusal {
-  const { instance } = chosen;
-  const cluster = clusterMeant(chosen);
+  const { instance } = choice;
+  const cluster = impliedCluster(choice);
   const all = systems.instances(system);
   if (all.length === 0)
     return refuse(
@@ -57,9 +57,9 @@ export function chooseInstance(
   if (instance !== undefined)
     return all.find(({ name }) => name === instance) ?? unknownInstance(title, instance, names);
   const coversCluster = (server: SystemInstance): boolean => cluster !== undefined && server.clusters.includes(cluster);
-  const ofCluster = all.filter(coversCluster);
-  const fitting = ofCluster.length > 0 ? ofCluster : all.filter(({ clusters }) => clusters.length === 0);
-  const [first] = fitting;
+  const clusterServers = all.filter(coversCluster);
+  const candidates = clusterServers.length > 0 ? clusterServers : all.filter(({ clusters }) => clusters.length === 0);
+  const [first] = candidates;
   if (first === undefined) {
     const clusters = [...new Set(all.flatMap((server) => server.clusters))];
     return withFixes(
@@ -71,11 +71,11 @@ export function chooseInstance(
       ),
     );
   }
-  if (fitting.length === 1) return first;
-  const choices = fitting.map(({ name }) => `--instance ${name}`).join(" or ");
+  if (candidates.length === 1) return first;
+  const choices = candidates.map(({ name }) => `--instance ${name}`).join(" or ");
   return withFixes(
-    fitting.map(({ name }) => ({ instance: name })),
-    refuse("ambiguous-target", `${fitting.length} servers of ${title} could be meant.`, `Add ${choices}.`),
+    candidates.map(({ name }) => ({ instance: name })),
+    refuse("ambiguous-target", `${candidates.length} servers of ${title} could be meant.`, `Add ${choices}.`),
   );
 }
 
@@ -85,11 +85,11 @@ export function placesOfInstance(system: string, { clusters }: SystemInstance): 
   return scopes.map((cluster) => ({ kind: "system", system, cluster }));
 }
 
-function unknownInstance(title: string, named: string, names: readonly string[]): Refusal {
-  const near = nearest(named, names);
+function unknownInstance(title: string, typedName: string, names: readonly string[]): Refusal {
+  const near = nearest(typedName, names);
   const hint = `Add --instance ${(near.length > 0 ? near : names).join(" or ")}.`;
   return withFixes(
     (near.length > 0 ? near : names).map((instance) => ({ instance })),
-    refuse("no-such-system", `There is no ${title} “${named}”.`, hint),
+    refuse("no-such-system", `There is no ${title} “${typedName}”.`, hint),
   );
 }

@@ -8,17 +8,17 @@ import { type OwnSecrets, unlessOwn } from "../../core/secrets/own-secrets.ts";
 import { CredentialError } from "../cloud/index.ts";
 import type { ClientCertificate } from "../https/get.ts";
 
-export function readCertificates(file: string, called: string): string {
+export function readCertificates(file: string, serverName: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {
-    throw new Error(`${file}, the caFile of the ${called}, cannot be read.`, { cause });
+    throw new Error(`${file}, the caFile of the ${serverName}, cannot be read.`, { cause });
   }
 }
 
 /** Throws `CredentialError` or `OwnSecretError`. */
-export function readToken(file: string, own: OwnSecrets): string {
-  const token = readCredentialFile(file, "tokenFile", own).trim();
+export function readToken(file: string, ownSecrets: OwnSecrets): string {
+  const token = readCredentialFile(file, "tokenFile", ownSecrets).trim();
   // The token must not be able to start another header.
   if (!/^[!-~]+$/.test(token)) throw new CredentialError(`its tokenFile ${file} is empty, or has more than a token`);
   return token;
@@ -27,11 +27,11 @@ export function readToken(file: string, own: OwnSecrets): string {
 /** Throws `CredentialError`, also during a rotation when only one of the two files is new. */
 export function readClientCertificate(
   { certFile, keyFile }: NonNullable<AuthConfig["clientCertificate"]>,
-  own: OwnSecrets,
+  ownSecrets: OwnSecrets,
 ): ClientCertificate {
   const pair = {
-    cert: readCredentialFile(certFile, "certFile", own),
-    key: readCredentialFile(keyFile, "keyFile", own),
+    cert: readCredentialFile(certFile, "certFile", ownSecrets),
+    key: readCredentialFile(keyFile, "keyFile", ownSecrets),
   };
   try {
     // Node treats an empty text as no certificate.
@@ -44,8 +44,8 @@ export function readClientCertificate(
   );
 }
 
-function readCredentialFile(file: string, key: string, own: OwnSecrets): string {
-  return unlessOwn(own, { value: readText(file, key) }, `its ${key} ${file}`);
+function readCredentialFile(file: string, key: string, ownSecrets: OwnSecrets): string {
+  return unlessOwn(ownSecrets, { value: readText(file, key) }, `its ${key} ${file}`);
 }
 
 function readText(file: string, key: string): string {

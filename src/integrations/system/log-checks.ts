@@ -39,13 +39,13 @@ export async function checkedLines(
 ): Promise<LogSearchResult<readonly LogLine[]> | Refusal> {
   const read = await linesThatFit(system, search, maxLines);
   if (isRefusal(read)) return read;
-  const own = soughtLines(search.query, read.found);
-  if (own.length === read.found.length) return read;
-  const isCrowded = read.found.length >= maxLines && maxLines < retryLines;
-  const more = isCrowded ? await linesThatFit(system, search, retryLines) : read;
+  const inScope = soughtLines(search.query, read.found);
+  if (inScope.length === read.found.length) return read;
+  const isCrowdedOut = read.found.length >= maxLines && maxLines < retryLines;
+  const more = isCrowdedOut ? await linesThatFit(system, search, retryLines) : read;
   return {
     ...read,
-    found: isRefusal(more) ? own : soughtLines(search.query, more.found).slice(0, maxLines),
+    found: isRefusal(more) ? inScope : soughtLines(search.query, more.found).slice(0, maxLines),
     warnings: [...read.warnings, leftOutWarning(system.title, search.query)],
   };
 }
@@ -66,11 +66,11 @@ export async function checkedCounts(
   const read = await queryEachLayout(layouts, (layout) => system.perMinute(query, layout));
   if (isRefusal(read)) return read;
   const groups = read.found.filter(({ counts }) => counts.length > 0);
-  const own = groups.filter(
+  const inScope = groups.filter(
     ({ origins }) => origins.length > 0 && origins.every((origin) => isSoughtOrigin(query, origin)),
   );
-  const leftOut = own.length === groups.length ? [] : [leftOutWarning(system.title, query)];
-  const counts = own.flatMap((group) => group.counts);
+  const leftOut = inScope.length === groups.length ? [] : [leftOutWarning(system.title, query)];
+  const counts = inScope.flatMap((group) => group.counts);
   return { ...read, found: byMinute(query, counts), warnings: [...read.warnings, ...leftOut] };
 }
 
@@ -87,15 +87,15 @@ export async function checkedPatterns(
   });
   if (!isKnown) return null;
   if (isRefusal(read)) return read;
-  const own = read.found.filter((pattern) => isSoughtOrigin(query, pattern));
-  const leftOut = own.length === read.found.length ? [] : [leftOutWarning(system.title, query)];
+  const inScope = read.found.filter((pattern) => isSoughtOrigin(query, pattern));
+  const leftOut = inScope.length === read.found.length ? [] : [leftOutWarning(system.title, query)];
   // One pattern comes once for each layout and each value of the cluster label.
-  const found = [...Map.groupBy(own, ({ text }) => text)].map(([text, same]) => ({
+  const found = [...Map.groupBy(inScope, ({ text }) => text)].map(([text, patterns]) => ({
     text,
-    count: same.reduce((sum, { count }) => sum + count, 0),
+    count: patterns.reduce((sum, { count }) => sum + count, 0),
   }));
-  const most = found.toSorted((a, b) => b.count - a.count).slice(0, maxPatterns);
-  return { found: most, warnings: [...read.warnings, ...leftOut] };
+  const topPatterns = found.toSorted((a, b) => b.count - a.count).slice(0, maxPatterns);
+  return { found: topPatterns, warnings: [...read.warnings, ...leftOut] };
 }
 
 /** Sums timestamped counts into one bucket per minute from `fromMs`. */

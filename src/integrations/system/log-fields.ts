@@ -54,15 +54,15 @@ const plainFields = [
   ["namespace", "pod"],
 ] as const;
 
-const usual = [...shipperFields, ...plainFields];
+const usualFields = [...shipperFields, ...plainFields];
 const usualLevels = [
   ...["detected_level", "level", "log.level", "levelname", "lvl", "loglevel", "log_level"],
   ...["severity", "severity_text", "severity.text", "severityText", "SeverityText"],
 ];
 
 /** All candidate field names, for servers that must be asked about each one. */
-export function candidateFields(named: NamedFields): readonly string[] {
-  return [...new Set([...usual.flat(), ...usualLevels, ...Object.values(named)])];
+export function candidateFields(configured: NamedFields): readonly string[] {
+  return [...new Set([...usualFields.flat(), ...usualLevels, ...Object.values(configured)])];
 }
 
 /**
@@ -72,22 +72,27 @@ export function candidateFields(named: NamedFields): readonly string[] {
 export function layoutsAmong(
   title: string,
   { known, are }: { readonly known: ReadonlySet<string>; readonly are: "labels" | "keys" },
-  named: NamedFields,
+  configured: NamedFields,
 ): readonly Fields[] | Refusal {
-  const missing = Object.entries(named).find(([, field]) => !known.has(field));
-  if (missing !== undefined) return noField(title, `no field “${missing[1]}”`, missing[0]);
+  const missing = Object.entries(configured).find(([, field]) => !known.has(field));
+  if (missing !== undefined) return missingFieldRefusal(title, `no field “${missing[1]}”`, missing[0]);
   const present = (pairs: readonly (readonly [string, string])[]) => pairs.filter(([field]) => known.has(field));
-  const ofKeys = present(shipperFields).length > 0 ? present(shipperFields) : present(plainFields).slice(0, 1);
-  const found = named.namespace !== undefined ? [[named.namespace, ""]] : are === "labels" ? present(usual) : ofKeys;
-  if (found.length === 0) return noField(title, "no field that says a line's namespace", "namespace");
-  const anyPod = usual.map(([, pod]) => pod).find((pod) => known.has(pod));
-  const fallback = named.pod ?? anyPod;
-  if (fallback === undefined) return noField(title, "no field that says a line's pod", "pod");
+  const keyPairs = present(shipperFields).length > 0 ? present(shipperFields) : present(plainFields).slice(0, 1);
+  const found =
+    configured.namespace !== undefined
+      ? [[configured.namespace, ""]]
+      : are === "labels"
+        ? present(usualFields)
+        : keyPairs;
+  if (found.length === 0) return missingFieldRefusal(title, "no field that says a line's namespace", "namespace");
+  const anyPod = usualFields.map(([, pod]) => pod).find((pod) => known.has(pod));
+  const fallback = configured.pod ?? anyPod;
+  if (fallback === undefined) return missingFieldRefusal(title, "no field that says a line's pod", "pod");
   return found.map(([namespace = "", pod = ""], index) => ({
     namespace,
-    pod: named.pod === undefined && known.has(pod) ? pod : fallback,
-    levels: levelsAmong(known, named),
-    cluster: named.cluster ?? null,
+    pod: configured.pod === undefined && known.has(pod) ? pod : fallback,
+    levels: levelsAmong(known, configured),
+    cluster: configured.cluster ?? null,
     earlier: found.length === 1 ? null : found.slice(0, index).map(([field = ""]) => field),
   }));
 }
@@ -95,7 +100,7 @@ export function layoutsAmong(
 export const levelsAmong = (known: ReadonlySet<string>, { level }: NamedFields): readonly string[] =>
   level === undefined ? usualLevels.filter((field) => known.has(field)) : [level];
 
-function noField(title: string, lacks: string, setting: string): Refusal {
+function missingFieldRefusal(title: string, lacks: string, setting: string): Refusal {
   const key = setting === "cluster" ? "clusterLabel" : `fields.${setting}`;
   const hint = `The admin of the bot names the right one in the configuration, as ${key}.`;
   return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);

@@ -18,9 +18,9 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
     async lines(query, max) {
       const result = await logs.lines(query, max);
       if (isRefusal(result)) return result;
-      const isClear = await clearPods(logs, query, result.found);
+      const isFromCleanPod = await findPodsWithoutResults(logs, query, result.found);
       const isHidden = (line: LogLine) =>
-        isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isClear(line));
+        isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isFromCleanPod(line));
       return { ...result, found: result.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
     },
     async patterns(query, max) {
@@ -36,22 +36,22 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
 const lineKey = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
 
 /** Returns a test for pods that printed no validation result. Only pods with a document fragment are checked. */
-async function clearPods(logs: LogSearch, query: LogSearchQuery, lines: readonly LogLine[]) {
+async function findPodsWithoutResults(logs: LogSearch, query: LogSearchQuery, lines: readonly LogLine[]) {
   const pieces = lines.filter(({ text }) => isJsonDocumentLine(text));
   if (pieces.length === 0 || (await hasNoResult(logs, query))) return () => true;
   const pods = [...new Map(pieces.map((line) => [lineKey(line), line]))].slice(0, maxPods);
-  const clear = new Set<string>();
+  const cleanPods = new Set<string>();
   await Promise.all(
     pods.map(async ([key, { namespace, pod }]) => {
-      if (plainName.test(pod) && (await hasNoResult(logs, { ...query, namespace, pods: pod }))) clear.add(key);
+      if (plainName.test(pod) && (await hasNoResult(logs, { ...query, namespace, pods: pod }))) cleanPods.add(key);
     }),
   );
-  return (line: LogLine) => clear.has(lineKey(line));
+  return (line: LogLine) => cleanPods.has(lineKey(line));
 }
 
 /** False if the server gives no clear answer. */
 async function hasNoResult(logs: LogSearch, { fromMs, untilMs, ...place }: LogSearchQuery): Promise<boolean> {
-  const around = { ...place, level: null, fromMs: fromMs - marginMs, untilMs: untilMs + marginMs };
-  const found = await Promise.all(marks.map((text) => logs.lines({ ...around, text }, 1)));
+  const widerQuery = { ...place, level: null, fromMs: fromMs - marginMs, untilMs: untilMs + marginMs };
+  const found = await Promise.all(marks.map((text) => logs.lines({ ...widerQuery, text }, 1)));
   return found.every((result) => !isRefusal(result) && result.found.length === 0 && result.warnings.length === 0);
 }

@@ -7,7 +7,7 @@ import type { Origin } from "./log-origin.ts";
 import { searchWithoutRows } from "./log-rows.ts";
 import type { LogSystem } from "./log-system.ts";
 
-/** Only `searchIn` can make one, so no system goes without its checks. */
+/** Only `createCheckedLogs` can make a `Logs`, so no system goes without its checks. */
 const checked: unique symbol = Symbol("checked");
 
 export interface Logs extends LogSearch {
@@ -24,15 +24,15 @@ type SampledLine = Origin & Pick<LogLine, "pod">;
 
 const sampledLines = 200;
 
-export function searchIn<Layout extends Fields>(system: LogSystem<Layout>, named: NamedFields): Logs {
-  const whole = createLogSearch(system, named);
-  return { ...whole, ...searchWithoutRows(whole) };
+export function searchIn<Layout extends Fields>(system: LogSystem<Layout>, fields: NamedFields): Logs {
+  const unfiltered = createLogSearch(system, fields);
+  return { ...unfiltered, ...searchWithoutRows(unfiltered) };
 }
 
-function createLogSearch(system: LogSystem, named: NamedFields): Logs {
+function createLogSearch(system: LogSystem, fields: NamedFields): Logs {
   const cache = new Map<string | undefined, { readonly atMs: number; readonly found: Promise<Layouts | Refusal> }>();
-  const ask = async (label: string | undefined): Promise<Layouts | Refusal> => {
-    const found = await system.layouts(label === undefined ? named : { ...named, cluster: label });
+  const fetchLayouts = async (label: string | undefined): Promise<Layouts | Refusal> => {
+    const found = await system.layouts(label === undefined ? fields : { ...fields, cluster: label });
     if (isRefusal(found)) cache.delete(label);
     return found;
   };
@@ -40,13 +40,13 @@ function createLogSearch(system: LogSystem, named: NamedFields): Logs {
   const layoutsAt = (atMs: number, label?: string): Promise<Layouts | Refusal> => {
     const cached = cache.get(label);
     if (cached !== undefined && Math.abs(atMs - cached.atMs) <= system.layoutsLastMs) return cached.found;
-    const found = ask(label);
+    const found = fetchLayouts(label);
     cache.set(label, { atMs, found });
     return found;
   };
-  async function within<Answer extends LogSearchResult<unknown> | Refusal | null>(
+  async function withLayouts<Answer extends LogSearchResult<unknown> | Refusal | null>(
     query: LogSearchQuery,
-    search: (asked: { readonly query: LogSearchQuery; readonly layouts: readonly Fields[] }) => Promise<Answer>,
+    search: (request: { readonly query: LogSearchQuery; readonly layouts: readonly Fields[] }) => Promise<Answer>,
     label = query.cluster?.label,
   ): Promise<Answer | Refusal> {
     const layouts = checkQuery(query) ?? (await layoutsAt(query.untilMs, label));
@@ -59,21 +59,25 @@ function createLogSearch(system: LogSystem, named: NamedFields): Logs {
     [checked]: true,
     async examine() {
       const cached = system.layoutsLastMs > 0 ? cache.get(undefined) : undefined;
-      const layouts = await (cached?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : ask(undefined)));
+      const layouts = await (cached?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : fetchLayouts(undefined)));
       if (cached === undefined || isRefusal(layouts)) return isRefusal(layouts) ? layouts : null;
       const result = await linesThatFit(system, { query: emptyLogQuery, layouts: layouts.found }, 1);
       return isRefusal(result) ? result : null;
     },
     async sample(range, label) {
       const query = { ...emptyLogQuery, ...range };
-      const read = await within(query, (asked) => linesThatFit(system, asked, sampledLines), label ?? undefined);
+      const read = await withLayouts(
+        query,
+        (request) => linesThatFit(system, request, sampledLines),
+        label ?? undefined,
+      );
       if (isRefusal(read)) return read;
       const found = read.found.map(({ namespace, cluster, pod }) => ({ namespace, cluster, pod }));
       return { found, warnings: read.warnings };
     },
-    lines: (query, max) => within(query, (asked) => checkedLines(system, asked, max)),
-    perMinute: (query) => within(query, (asked) => checkedCounts(system, asked)),
-    patterns: (query, max) => within(query, (asked) => checkedPatterns(system, asked, max)),
+    lines: (query, max) => withLayouts(query, (request) => checkedLines(system, request, max)),
+    perMinute: (query) => withLayouts(query, (request) => checkedCounts(system, request)),
+    patterns: (query, max) => withLayouts(query, (request) => checkedPatterns(system, request, max)),
   };
 }
 

@@ -18,7 +18,7 @@ export interface LogSystem<Layout extends Fields = Fields> {
   /** The display name. */
   readonly title: string;
   /** The layouts of recent lines, each of which is searched. Warns of lines that fit none. */
-  layouts(named: NamedFields): Promise<Answer<Layout>>;
+  layouts(configured: NamedFields): Promise<Answer<Layout>>;
   /** How long the layouts may be cached. */
   readonly layoutsLastMs: number;
   lines(query: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;

@@ -14,7 +14,7 @@ export interface OAuthClient extends NonNullable<AuthConfig["oauth2"]> {
 
 const renewEarlyMs = 60_000;
 /** For a server that does not say how long its token lasts. */
-const usualSeconds = 300;
+const defaultLifetimeSeconds = 300;
 
 /** Only these codes from the token endpoint are shown, because its descriptions may quote the request. */
 const errorCodes =
@@ -38,7 +38,7 @@ async function requestToken(client: OAuthClient, askedAt: number): Promise<Expir
     ...(scopes.length > 0 && { scope: scopes.join(" ") }),
     ...(isInBody && { client_id: clientId, client_secret: secret }),
   };
-  const called = await call(new URL(tokenUrl), {
+  const response = await call(new URL(tokenUrl), {
     method: "POST",
     maxBytes: 100_000,
     timeoutMs: 7_000,
@@ -51,14 +51,15 @@ async function requestToken(client: OAuthClient, askedAt: number): Promise<Expir
     },
     body: new URLSearchParams(form).toString(),
   });
-  if (called.kind !== "answer") throw new CredentialError(`its token endpoint gave no token, because ${called.why}`);
-  const body = tryJson(called.text);
+  if (response.kind !== "answer")
+    throw new CredentialError(`its token endpoint gave no token, because ${response.why}`);
+  const body = tryJson(response.text);
   const code = errorCodes.test(textAt(body, "error")) ? ` (${textAt(body, "error")})` : "";
-  if (called.status !== 200) throw new CredentialError(`its token endpoint answered ${called.status}${code}`);
+  if (response.status !== 200) throw new CredentialError(`its token endpoint answered ${response.status}${code}`);
   const value = textAt(body, "access_token");
   if (!/^[!-~]+$/.test(value) || !/^(bearer)?$/i.test(textAt(body, "token_type")))
     throw new CredentialError(`its token endpoint answered without a bearer token${code}`);
   const seconds = Number(at(body, "expires_in"));
   // A tenth of the token's lifetime is left for calls in progress.
-  return { value, expiresAt: askedAt + (seconds > 0 ? seconds : usualSeconds) * 900 };
+  return { value, expiresAt: askedAt + (seconds > 0 ? seconds : defaultLifetimeSeconds) * 900 };
 }

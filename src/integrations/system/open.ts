@@ -64,11 +64,13 @@ export type SecretLookup = (name: string, use?: "incoming") => string | undefine
 export function openSystems(
   systems: readonly ListedSystem[],
   config: Config,
-  named: SecretLookup = () => undefined,
+  lookUpSecret: SecretLookup = () => undefined,
   openBroker: OpenBroker = openNats,
 ): OpenedSystems {
   const all = systems.flatMap((system) =>
-    configuredServers(system, config, named).map((configured) => openInstance(system, configured, named, openBroker)),
+    configuredServers(system, config, lookUpSecret).map((configured) =>
+      openInstance(system, configured, lookUpSecret, openBroker),
+    ),
   );
   const effects = new Map(all.flatMap(({ key, effects }) => (effects === null ? [] : [[key, effects]])));
   return {
@@ -94,22 +96,23 @@ export async function closeSystems({ all }: OpenedSystems): Promise<void> {
 export function configuredServers(
   system: ListedSystem,
   config: Config,
-  named?: SecretLookup,
+  lookUpSecret?: SecretLookup,
 ): readonly ConfiguredServer<unknown>[] {
-  const ownSecrets = createOwnSecrets(config, named);
+  const ownSecrets = createOwnSecrets(config, lookUpSecret);
   return (system.configured?.(config) ?? readServers(system, config)).map((item) => ({ ...item, ownSecrets }));
 }
 
 export function openInstance(
   system: ListedSystem,
   configured: ConfiguredServer<unknown>,
-  named: SecretLookup,
+  lookUpSecret: SecretLookup,
   openBroker: OpenBroker = openNats,
 ): OpenedInstance {
   const { name, title, called, clusters, url } = configured;
-  const { port, ...closing } = openPort(system, configured, { named, openBroker });
+  const { port, ...closing } = openPort(system, configured, { named: lookUpSecret, openBroker });
   const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
-  const portIn = (cluster: string | null) => system.inView?.(port, narrowToCluster(clusterScope, cluster)) ?? port;
+  const portForCluster = (cluster: string | null) =>
+    system.inView?.(port, narrowToCluster(clusterScope, cluster)) ?? port;
   const key = name === system.name ? name : `${system.name}/${name}`;
   return {
     system: system.name,
@@ -128,7 +131,7 @@ export function openInstance(
     members: system.members?.(port) ?? null,
     logs: system.logs?.(port) ?? null,
     traces: system.traces?.(port) ?? null,
-    ...portsByCluster(system, portIn),
+    ...portsByCluster(system, portForCluster),
     marks: system.marks?.(port) ?? null,
     ...(system.pipelines && { pipelines: system.pipelines(port) }),
     ...(system.engine && { engine: system.engine(port) }),
@@ -147,7 +150,7 @@ export function openInstance(
 function openPort(
   system: ListedSystem,
   configured: ConfiguredServer<unknown>,
-  { named, openBroker }: { readonly named: SecretLookup; readonly openBroker: OpenBroker },
+  { named: lookUpSecret, openBroker }: { readonly named: SecretLookup; readonly openBroker: OpenBroker },
 ): Pick<OpenedInstance, "port" | "close" | "withheld"> {
   const { title, called, settings } = configured;
   const open = (api: () => JsonApi, address: () => BrokerAddress, lookup: SecretLookup) => {
@@ -157,9 +160,9 @@ function openPort(
   };
   try {
     return open(
-      () => createApi(system as AnySystem, configured, named),
-      () => brokerAddress(configured, named),
-      exceptOwn(configured, named),
+      () => createApi(system as AnySystem, configured, lookUpSecret),
+      () => brokerAddress(configured, lookUpSecret),
+      withoutOwnSecrets(configured, lookUpSecret),
     );
   } catch (error) {
     if (!(error instanceof OwnSecretError)) throw error;
@@ -169,23 +172,26 @@ function openPort(
     const authenticator = { secrets: () => [], credentialFor: async () => ({ why: error.message }) };
     const api = () =>
       new JsonApi({ system: title, base: url, privateAddresses: false, authenticator, secrets: [], headers: {} });
-    const address = () => brokerAddress({ ...configured, url, tokenEnv: null }, named);
-    return { ...open(api, address, named), withheld: `The ${called} is not asked: ${error.message}.` };
+    const address = () => brokerAddress({ ...configured, url, tokenEnv: null }, lookUpSecret);
+    return { ...open(api, address, lookUpSecret), withheld: `The ${called} is not asked: ${error.message}.` };
   }
 }
 
 /** Every variable of a server is read through this, also those that a system reads itself. */
-function exceptOwn({ ownSecrets = usualOwnSecrets }: ConfiguredServer<unknown>, named: SecretLookup): SecretLookup {
+function withoutOwnSecrets(
+  { ownSecrets = usualOwnSecrets }: ConfiguredServer<unknown>,
+  lookUpSecret: SecretLookup,
+): SecretLookup {
   return (variable, use) => {
-    const value = named(variable);
+    const value = lookUpSecret(variable);
     if (use !== "incoming") unlessOwn(ownSecrets, { variable, value: value ?? "" });
     return value;
   };
 }
 
-function brokerAddress(configured: ConfiguredServer<unknown>, named: SecretLookup): BrokerAddress {
+function brokerAddress(configured: ConfiguredServer<unknown>, lookUpSecret: SecretLookup): BrokerAddress {
   const { called, user, caFile, privateAddresses } = configured;
-  const { base, token } = resolveVariables(configured, named);
+  const { base, token } = resolveVariables(configured, lookUpSecret);
   return {
     url: base,
     privateAddresses,
@@ -201,12 +207,12 @@ export type Credentials = Pick<AnySystem, "headers" | "authorization" | "hasSecr
 export function createApi(
   { headers = { accept: "application/json" }, authorization = (token) => `Bearer ${token}`, ...more }: Credentials,
   configured: ConfiguredServer<unknown>,
-  named: SecretLookup,
+  lookUpSecret: SecretLookup,
   // Servers judge tokens and signatures by the real time, whichever clock the bot runs on.
   clock: Pick<Clock, "now"> = Date,
 ): JsonApi {
   const { title, called, caFile, privateAddresses, auth, ownSecrets: own = usualOwnSecrets } = configured;
-  const { base, token, secrets, secretIn } = resolveVariables(configured, named);
+  const { base, token, secrets, secretIn } = resolveVariables(configured, lookUpSecret);
   const authenticator = auth && openAuth(auth, { called, privateAddresses, own, secretIn, authorization, clock });
   const credential = token === null ? null : authorization(token);
   // Some systems take the token encoded, and may echo that form.
@@ -226,11 +232,11 @@ export function createApi(
 }
 
 /** Returns the URL and the token, and all values that came from the environment as secrets. */
-function resolveVariables(configured: ConfiguredServer<unknown>, named: SecretLookup) {
+function resolveVariables(configured: ConfiguredServer<unknown>, lookUpSecret: SecretLookup) {
   const { called, url, tokenEnv } = configured;
   const secrets: string[] = [];
   const secretIn = (variable: string): string => {
-    const value = exceptOwn(configured, named)(variable) ?? "";
+    const value = withoutOwnSecrets(configured, lookUpSecret)(variable) ?? "";
     if (value === "") throw new Error(`${variable} is not set: the ${called} needs it.`);
     secrets.push(value);
     return value;

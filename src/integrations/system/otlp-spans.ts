@@ -33,12 +33,12 @@ function parseSpan(span: Json): Omit<StoredSpan, "service" | "attribute"> {
     name: textAt(span, "name"),
     startMs: toMs(start),
     tookMs: toMs(end > start ? end - start : 0n),
-    hasFailed: failed.includes(at(span, "status", "code") ?? null),
+    hasFailed: errorStatuses.includes(at(span, "status", "code") ?? null),
   };
 }
 
 /** The error status, by its number or by its name as Tempo writes it. */
-const failed: readonly Json[] = [2, "STATUS_CODE_ERROR"];
+const errorStatuses: readonly Json[] = [2, "STATUS_CODE_ERROR"];
 
 /** Times come as text, because nanoseconds exceed 2^53. */
 function nanosecondsAt(span: Json, key: string): bigint {

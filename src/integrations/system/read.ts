@@ -27,11 +27,11 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
 
 export function defineReadVerb<Port, P extends Params, F>(
   system: NamedSystem<Port>,
-  { params, observe, answer, ...described }: SystemRead<Port, P, F>,
+  { params, observe, answer, ...traits }: SystemRead<Port, P, F>,
 ): AnyAction {
   const choose = (systems: Systems, args: Chosen) => chooseInstance(system, systems, args);
   const action = defineRead({
-    ...described,
+    ...traits,
     params: { ...params, ...instanceParams(system.title) },
     needs: ["systems"],
     looksAt: async ({ systems }, args) => {

@@ -33,8 +33,8 @@ const common = {
     default: false,
   }),
 };
-const overHttp = { ...common, auth };
-const server = s.object("One server.", ["url"], overHttp);
+const httpKeys = { ...common, auth };
+const server = s.object("One server.", ["url"], httpKeys);
 
 const natsAddress = s.kind<string>({ type: "string", pattern: "^(tls|nats)://[^ @?#/]{1,300}$" });
 const natsServer = s.object("One NATS server.", ["url"], {
@@ -54,14 +54,14 @@ type SystemWithSection = Pick<
   "name" | "title" | "settings" | "logs" | "traces" | "gauge" | "signals" | "pages" | "repositories"
 >;
 
-const withLabel = s.object("One server.", ["url"], { ...overHttp, ...clusterLabelKeys });
-const withField = s.object("One server.", ["url"], { ...overHttp, ...clusterFieldKeys });
+const serverWithLabel = s.object("One server.", ["url"], { ...httpKeys, ...clusterLabelKeys });
+const serverWithField = s.object("One server.", ["url"], { ...httpKeys, ...clusterFieldKeys });
 
 /** Every system that holds data about places in clusters gets the cluster label. */
 function serverSetting(system: SystemWithSection) {
   if (isOverNats(system)) return natsServer;
-  if ((system.logs ?? system.traces) !== undefined) return withField;
-  return (system.gauge ?? system.signals ?? system.pages) === undefined ? server : withLabel;
+  if ((system.logs ?? system.traces) !== undefined) return serverWithField;
+  return (system.gauge ?? system.signals ?? system.pages) === undefined ? server : serverWithLabel;
 }
 
 export const takesClusterLabel = (system: SystemWithSection): boolean =>
@@ -70,10 +70,10 @@ export const takesClusterLabel = (system: SystemWithSection): boolean =>
 export function buildSection(system: SystemWithSection): s.Section {
   const { name: key, title, settings } = system;
   const base = serverSetting(system);
-  const own = settings?.properties ?? {};
+  const systemProperties = settings?.properties ?? {};
   const required = ["url", ...(settings?.required ?? [])];
   const check: s.Check = (written) => [...(settings?.[s.check]?.(written) ?? []), ...checkAuth(written)];
-  const serverSchema = { ...base, [s.check]: check, required, properties: { ...base.properties, ...own } };
+  const serverSchema = { ...base, [s.check]: check, required, properties: { ...base.properties, ...systemProperties } };
   const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, serverSchema, {
     check: (written) => [
       ...duplicateNames(written, key, title),
@@ -102,8 +102,8 @@ export function readServers(
       read,
       clusters.map((cluster) => cluster.name),
     );
-    const named = [...read.clusters, ...Object.values(clusterScope.aliases)];
-    const unknown = named.find((cluster) => !clusterScope.known.includes(cluster));
+    const clusterNames = [...read.clusters, ...Object.values(clusterScope.aliases)];
+    const unknown = clusterNames.find((cluster) => !clusterScope.known.includes(cluster));
     if (unknown !== undefined) throw new Error(`${title} is about the cluster “${unknown}”, which is not configured.`);
     const settings = system.settings === undefined ? undefined : s.readSetting(system.settings, written);
     return {

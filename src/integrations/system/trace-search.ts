@@ -73,43 +73,47 @@ export function createTraceSearch(system: TraceSystem): Traces {
       const { service, operation, namespace } = given;
       if (namespace !== null && !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace))
         return refuse("bad-argument", `“${namespace}” is not the name of a namespace.`, "Write it as -n NAMESPACE.");
-      const named = (name: string): string => system.named?.(name) ?? name;
-      const sought = { ...given, service: named(service), operation: operation === null ? null : named(operation) };
+      const toSystemName = (name: string): string => system.named?.(name) ?? name;
+      const sought = {
+        ...given,
+        service: toSystemName(service),
+        operation: operation === null ? null : toSystemName(operation),
+      };
       const [failed, slow] = await Promise.all([
         read(system, { ...sought, minMs: 0, isFailed: true }),
         findSlowest(system, sought, max),
       ]);
       if (isRefusal(failed)) return failed;
       if (isRefusal(slow)) return slow;
-      return searchSorted(system, sought, { failed, slow, max });
+      return buildFoundTraces(system, sought, { failed, slow, max });
     },
   };
 }
 
-async function searchSorted(
+async function buildFoundTraces(
   system: TraceSystem,
   query: TraceSearchQuery,
   { failed, slow, max }: { readonly failed: SearchResult; readonly slow: SearchResult; readonly max: number },
 ): Promise<FoundTraces> {
   const all = [...new Map([...slow.found, ...failed.found].map((trace) => [trace.id, trace])).values()];
   const newest = all.toSorted((a, b) => b.span.startMs - a.span.startMs);
-  const thatFailed = newest.filter(({ span }) => span.hasFailed);
+  const failedTraces = newest.filter(({ span }) => span.hasFailed);
   const others = newest.filter(({ span }) => !span.hasFailed).toSorted((a, b) => b.span.tookMs - a.span.tookMs);
   const warnings = new Set([...failed.warnings, ...slow.warnings]);
-  const shown = async (trace: Trace): Promise<readonly FoundTrace[]> => {
+  const loadWholeTrace = async (trace: Trace): Promise<readonly FoundTrace[]> => {
     const whole = (await system.whole?.(trace.id)) ?? { found: [], warnings: [] };
     for (const message of isRefusal(whole) ? [whole.message] : whole.warnings) warnings.add(message);
-    const isGiven = !isRefusal(whole) && whole.found.length > 0;
-    const traces = isGiven ? groupIntoTraces(whole.found, query) : [trace];
+    const hasWholeTrace = !isRefusal(whole) && whole.found.length > 0;
+    const traces = hasWholeTrace ? groupIntoTraces(whole.found, query) : [trace];
     if (traces.length === 0) warnings.add(leftOutWarning(system, query));
     return traces.map((found) => ({ ...found, page: system.page(found) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
-    (await Promise.all(traces.slice(0, max).map(shown))).flat();
-  const [failedFirst, slowFirst] = await Promise.all([first(thatFailed), first(others)]);
+    (await Promise.all(traces.slice(0, max).map(loadWholeTrace))).flat();
+  const [failedFirst, slowFirst] = await Promise.all([first(failedTraces), first(others)]);
   return {
     failed: failedFirst,
-    failedCount: thatFailed.length,
+    failedCount: failedTraces.length,
     slow: slowFirst,
     hasMoreFailed: !failed.isAll,
     hasSlower: !slow.isAll,
@@ -143,8 +147,10 @@ type Search = Omit<WantedTraces, "max" | "attributes">;
 async function read(system: TraceSystem, search: Search): Promise<SearchResult | Refusal> {
   const { namespace, cluster } = search;
   const inNamespace = namespace === null ? {} : { [namespaceKey]: namespace };
-  const each = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
-  const answers = await Promise.all(each.map((attributes) => readEnough(system, { ...search, attributes })));
+  const attributeSets = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
+  const answers = await Promise.all(
+    attributeSets.map((attributes) => readWithUnfilteredFallback(system, { ...search, attributes })),
+  );
   const reads = answers.flatMap((answer) => (isRefusal(answer) ? [] : [answer]));
   return (
     answers.find((answer) => isRefusal(answer)) ?? {
@@ -156,8 +162,11 @@ async function read(system: TraceSystem, search: Search): Promise<SearchResult |
 }
 
 /** Jaeger before 2.19 ignores the attributes of a search, and so sends the newest traces, failed or not. */
-async function readEnough(system: TraceSystem, query: Omit<WantedTraces, "max">): Promise<SearchResult | Refusal> {
-  const first = await readWhatFits(system, query);
+async function readWithUnfilteredFallback(
+  system: TraceSystem,
+  query: Omit<WantedTraces, "max">,
+): Promise<SearchResult | Refusal> {
+  const first = await readWithinSizeLimit(system, query);
   if (isRefusal(first) || first.isAll || !query.isFailed || first.isUnfiltered !== true) return first;
   let read = first;
   for (const max of maxUnfiltered) {
@@ -171,7 +180,10 @@ async function readEnough(system: TraceSystem, query: Omit<WantedTraces, "max">)
 }
 
 /** If the response is too large, retries with fewer traces, down to the newest alone. */
-async function readWhatFits(system: TraceSystem, query: Omit<WantedTraces, "max">): Promise<SearchResult | Refusal> {
+async function readWithinSizeLimit(
+  system: TraceSystem,
+  query: Omit<WantedTraces, "max">,
+): Promise<SearchResult | Refusal> {
   for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
     const read = await readOnce(system, { ...query, max });
     if (max <= 1 || !isRefusal(read) || !read.message.includes(tooLarge)) return read;
@@ -183,12 +195,12 @@ async function readOnce(system: TraceSystem, query: WantedTraces): Promise<Searc
   if (isRefusal(answer)) return answer;
   const count = (fits: (span: StoredSpan) => boolean): number =>
     new Set(answer.found.filter(fits).map(({ traceId }) => traceId)).size;
-  const [given, own] = [count(() => true), count((span) => isReadable(span, query))];
+  const [given, readableCount] = [count(() => true), count((span) => isReadable(span, query))];
   return {
     found: groupIntoTraces(answer.found, query),
-    warnings: [...answer.warnings, ...(own < given ? [leftOutWarning(system, query)] : [])],
+    warnings: [...answer.warnings, ...(readableCount < given ? [leftOutWarning(system, query)] : [])],
     isAll: given < query.max,
-    isUnfiltered: own < given || (query.isFailed && count(({ hasFailed }) => hasFailed) < given),
+    isUnfiltered: readableCount < given || (query.isFailed && count(({ hasFailed }) => hasFailed) < given),
   };
 }
 

@@ -27,14 +27,14 @@ export function groupIntoTraces(spans: readonly StoredSpan[], filter: TraceFilte
   const { service, operation } = filter;
   const readable = spans.filter((span) => isReadable(span, filter));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
-    const own = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
-    const span = longestSpan(own.filter(({ hasFailed }) => hasFailed)) ?? longestSpan(own);
+    const serviceSpans = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
+    const span = longestSpan(serviceSpans.filter(({ hasFailed }) => hasFailed)) ?? longestSpan(serviceSpans);
     return span === undefined ? [] : [{ id, span, cause: findCauseSpan(span, all) }];
   });
 }
 
 function findCauseSpan(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
-  const below = Map.groupBy(all, ({ parentId }) => parentId);
+  const childrenById = Map.groupBy(all, ({ parentId }) => parentId);
   // A span that is its own ancestor is bad data, and must not cause an endless loop.
   const seen = new Set<StoredSpan>();
   let cause = span;
@@ -42,8 +42,10 @@ function findCauseSpan(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan
     cause = next;
     seen.add(cause);
     const { id, hasFailed, tookMs } = cause;
-    const fitting = (below.get(id) ?? []).filter((child) => (hasFailed ? child.hasFailed : child.tookMs > tookMs / 2));
-    next = longestSpan(fitting);
+    const candidates = (childrenById.get(id) ?? []).filter((child) =>
+      hasFailed ? child.hasFailed : child.tookMs > tookMs / 2,
+    );
+    next = longestSpan(candidates);
   }
   return cause;
 }

@@ -31,7 +31,7 @@ export const system = defineSystem<Traces, Settings>({
   name: "tempo",
   title: "Tempo",
   settings,
-  open: (api, given) => createTraceSearch(createTraceSystem(api, given)),
+  open: (api, options) => createTraceSearch(createTraceSystem(api, options)),
   examine: async (port) => {
     const services = await port.services();
     return isRefusal(services) ? services : null;
@@ -67,16 +67,16 @@ function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings)
         return api.unreachable("its answer is not understood");
       const traces = listAt(answer, "traces");
       const found = traces.flatMap((trace) => matchedSpans(trace, search));
-      return { found, warnings: traces.length < max ? leftOut(answer, api.system) : [] };
+      return { found, warnings: traces.length < max ? incompleteWarnings(answer, api.system) : [] };
     },
     async whole(id) {
       const answer = await api.read(`/api/v2/traces/${encodeURIComponent(id)}`, { headers });
       if (isRefusal(answer)) return answer;
-      const isPart = answer !== null && textAt(answer, "status") === "PARTIAL";
+      const isPartial = answer !== null && textAt(answer, "status") === "PARTIAL";
       return {
         // This API encodes the ids differently.
         found: parseSpans(listAt(answer ?? {}, "trace", "resourceSpans")).map((span) => ({ ...span, traceId: id })),
-        warnings: isPart ? [`${api.system} gave only a part of the trace ${id}.`] : [],
+        warnings: isPartial ? [`${api.system} gave only a part of the trace ${id}.`] : [],
       };
     },
     page: (trace) => (page === undefined ? null : api.page(exploreUrl(trace, datasource), page)),
@@ -89,7 +89,7 @@ function rangeParams({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs
 }
 
 /** Warns of an incomplete search. Call it only if Tempo did not stop at the limit, where it skips the rest on purpose. */
-function leftOut(answer: Json, title: string): readonly string[] {
+function incompleteWarnings(answer: Json, title: string): readonly string[] {
   const [done, total] = [numberAt(answer, 0, "metrics", "completedJobs"), numberAt(answer, 0, "metrics", "totalJobs")];
   return done < total ? [`${title} searched only ${done} of ${total} parts, so traces may be missing.`] : [];
 }

@@ -28,7 +28,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "victorialogs",
   title: "VictoriaLogs",
   settings,
-  open: (api, { fields: named, tenant }) => searchIn(createLogSystem(api, tenant), named),
+  open: (api, { fields: configured, tenant }) => searchIn(createLogSystem(api, tenant), configured),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -43,9 +43,9 @@ interface Layout extends Fields {
 
 const shipperField = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
 
-function detectLayouts(title: string, names: readonly string[], named: NamedFields) {
-  const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, named);
-  const hasKeys = names.some((name) => !shipperField.test(name) && !candidateFields(named).includes(name));
+function detectLayouts(title: string, names: readonly string[], configured: NamedFields) {
+  const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, configured);
+  const hasKeys = names.some((name) => !shipperField.test(name) && !candidateFields(configured).includes(name));
   return isRefusal(found) ? found : completeResult(found.map((fields): Layout => ({ ...fields, hasKeys })));
 }
 
@@ -68,13 +68,13 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
   return {
     title: api.system,
     layoutsLastMs: 10 * minuteMs,
-    async layouts(named) {
+    async layouts(configured) {
       // The last hour is quick to read. The longer range is for the case that all logs have stopped.
       for (const start of ["1h", "7d"]) {
         const rows = await read("field_names", { query: "*", start, timeout });
         if (isRefusal(rows)) return rows;
         const names = rows.flatMap((row) => listAt(row, "values").map((entry) => textAt(entry, "value")));
-        if (names.length > 0) return detectLayouts(api.system, names, named);
+        if (names.length > 0) return detectLayouts(api.system, names, configured);
       }
       return noLines(api.system);
     },
@@ -171,12 +171,12 @@ export function buildFilter({ text, level, pods }: LogSearchQuery, fields: Field
 }
 
 function levelFilter(level: LogLevel, fields: readonly string[]): string {
-  const among = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);
+  const inFilters = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);
   const byText = [
-    ...among(lowerLevelValues(level)).map((filter) => `not ${filter}`),
+    ...inFilters(lowerLevelValues(level)).map((filter) => `not ${filter}`),
     `_msg:~${quoted(levelPattern(level))}`,
   ];
-  return `(${[...among(levelValues(level)), byText.join(" ")].join(" or ")})`;
+  return `(${[...inFilters(levelValues(level)), byText.join(" ")].join(" or ")})`;
 }
 
 /** The server adds this to whatever the query is. */

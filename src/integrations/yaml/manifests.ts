@@ -13,23 +13,23 @@ export interface OpenManifests extends Manifests {
 }
 
 /** The worker starts with the first text and is reused. If it was too slow or died, the next text starts a new one. */
-export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifests {
-  const limits = { ...defaultLimits, ...given };
+export function openManifests(overrides: Partial<ManifestLimits> = {}): OpenManifests {
+  const limits = { ...defaultLimits, ...overrides };
   let worker: Worker | null = null;
-  let last: Promise<unknown> = Promise.resolve();
+  let lastJob: Promise<unknown> = Promise.resolve();
 
   const runJob = async <T>(job: Job): Promise<T | Refusal> => {
     worker ??= startWorker();
     const answer = await sendJob<T>(worker, job);
     if (answer.kind === "answer") return answer.answer;
-    const lost = worker;
+    const lostWorker = worker;
     worker = null;
-    await lost.terminate();
+    await lostWorker.terminate();
     return answer.refusal;
   };
   const enqueue = <T>(job: Job): Promise<T | Refusal> => {
-    const answer = last.then(() => runJob<T>(job));
-    last = answer.catch(() => undefined);
+    const answer = lastJob.then(() => runJob<T>(job));
+    lastJob = answer.catch(() => undefined);
     return answer;
   };
 

@@ -70,8 +70,8 @@ function reinterpretedValues({ kind }: JsonObject, { read, path }: Part): readon
 }
 
 function checkComplete(value: JsonObject, part: Part): Refusal | null {
-  const needed: readonly (readonly string[])[] = [["apiVersion"], ["kind"], ["metadata", "name"]];
-  for (const path of needed) {
+  const requiredPaths: readonly (readonly string[])[] = [["apiVersion"], ["kind"], ["metadata", "name"]];
+  for (const path of requiredPaths) {
     const found = at(value, ...path);
     const name = path.join(".");
     if (found === undefined || found === null || found === "")
@@ -81,7 +81,7 @@ function checkComplete(value: JsonObject, part: Part): Refusal | null {
         missingHint(value, name),
       );
   }
-  for (const path of [...needed, ["metadata", "namespace"]]) {
+  for (const path of [...requiredPaths, ["metadata", "namespace"]]) {
     const refusal = checkName(at(value, ...path) ?? "", path, part);
     if (refusal !== null) return refusal;
   }
@@ -92,15 +92,17 @@ function checkComplete(value: JsonObject, part: Part): Refusal | null {
 function misspelledKeyHint(value: JsonObject, path: readonly string[]): string {
   const expected = (path.at(-1) ?? "").toLowerCase();
   const map = path.length === 1 ? value : at(value, ...path.slice(0, -1));
-  const alike = isJsonObject(map) ? Object.keys(map).find((key) => key.toLowerCase().includes(expected)) : undefined;
-  return alike === undefined || alike.toLowerCase() === "generatename" ? "" : `; it has “${alike}”`;
+  const similarKey = isJsonObject(map)
+    ? Object.keys(map).find((key) => key.toLowerCase().includes(expected))
+    : undefined;
+  return similarKey === undefined || similarKey.toLowerCase() === "generatename" ? "" : `; it has “${similarKey}”`;
 }
 
-function checkName(found: Json, path: readonly string[], { read, path: above, where }: Part): Refusal | null {
+function checkName(found: Json, path: readonly string[], { read, path: parentPath, where }: Part): Refusal | null {
   const name = path.join(".");
   if (typeof found !== "string") {
     // Quote what was typed, because `0123` is read as 83.
-    const typed = read.typedAt([...above, ...path]) ?? String(found);
+    const typed = read.typedAt([...parentPath, ...path]) ?? String(found);
     const hint = typeof found === "object" ? "Give one name." : `Quote it: "${typed}".`;
     return refuse("incomplete-object", `${where}: ${name} is ${JSON.stringify(found)}, not a text.`, hint);
   }

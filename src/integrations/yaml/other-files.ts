@@ -12,17 +12,17 @@ const otherFiles: readonly OtherFile[] = [
   {
     is: (document) =>
       textAt(document, "apiVersion").startsWith("kustomize.config.k8s.io/") ||
-      (isBare(document) && [...listAt(document, "resources"), ...listAt(document, "bases")].length > 0),
+      (hasNoKind(document) && [...listAt(document, "resources"), ...listAt(document, "bases")].length > 0),
     message: "is a kustomization.yaml, not a manifest",
     hint: "Use its output: kubectl kustomize DIR | countersign risk -f -",
   },
   {
-    is: (document) => /^v[12]$/.test(textAt(document, "apiVersion")) && isBare(document) && "version" in document,
+    is: (document) => /^v[12]$/.test(textAt(document, "apiVersion")) && hasNoKind(document) && "version" in document,
     message: "is the Chart.yaml of a Helm chart, not a manifest",
     hint: "Use the chart's output: helm template NAME CHART | countersign risk -f -",
   },
   {
-    is: (document) => isBare(document) && Object.values<Json>(mapAt(document, "services")).some(isComposeService),
+    is: (document) => hasNoKind(document) && Object.values<Json>(mapAt(document, "services")).some(isComposeService),
     message: "is a Docker Compose file, not a manifest",
     hint: "Use its output: kompose convert --stdout -f FILE | countersign risk -f -",
   },
@@ -33,7 +33,7 @@ const otherFiles: readonly OtherFile[] = [
   },
 ];
 
-const isBare = (document: JsonObject): boolean => at(document, "kind") === undefined;
+const hasNoKind = (document: JsonObject): boolean => at(document, "kind") === undefined;
 
 function isComposeService(service: Json): boolean {
   return isJsonObject(service) && ("image" in service || "build" in service);

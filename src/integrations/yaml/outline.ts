@@ -49,18 +49,18 @@ function toContentNode(node: ParsedNode, range: Pick<YamlNode, "start" | "end">,
   if (isScalar(node)) return toScalarNode(node, context);
   const isFlow = "flow" in node && node.flow === true;
   // A block ends with its last value, before the comments that follow.
-  const ending = (last: YamlNode | undefined) =>
+  const blockRange = (last: YamlNode | undefined) =>
     isFlow || last === undefined ? range : { ...range, end: ("block" in last ? last.block?.end : null) ?? last.end };
   if (isSeq<ParsedNode>(node)) {
     const items = node.items.map((item) => toNode(item, node.range[0], context));
-    return { kind: "list", isFlow, items, ...ending(items.at(-1)) };
+    return { kind: "list", isFlow, items, ...blockRange(items.at(-1)) };
   }
   const entries = (isMap<ParsedNode, ParsedNode | null>(node) ? node.items : []).map(({ key, value }) => ({
     key: isScalar(key) ? (key.source ?? "") : "",
     keyStart: key.range[0] + context.shift,
     value: toNode(value, key.range[1], context),
   }));
-  return { kind: "map", isFlow, entries, ...ending(entries.at(-1)?.value) };
+  return { kind: "map", isFlow, entries, ...blockRange(entries.at(-1)?.value) };
 }
 
 function toScalarNode(node: Scalar.Parsed, context: OutlineContext): YamlNode {
@@ -87,10 +87,10 @@ function toScalarNode(node: Scalar.Parsed, context: OutlineContext): YamlNode {
   const first = text.indexOf("\n", start) + 1;
   const body = first === 0 ? "" : text.slice(first, end).trimEnd();
   const inner = { ...context, text: body, shift: shift + first, anchors: new Map<string, YamlNode>() };
-  const [held, ...others] = (node.type === "BLOCK_LITERAL" ? outlineDocuments(inner) : null) ?? [];
+  const [embedded, ...others] = (node.type === "BLOCK_LITERAL" ? outlineDocuments(inner) : null) ?? [];
   const last = body === "" ? start : first + body.length;
-  if (held !== undefined && held.kind !== "scalar" && others.length === 0)
-    return { ...held, block: { value: node.source, end: last + shift } };
+  if (embedded !== undefined && embedded.kind !== "scalar" && others.length === 0)
+    return { ...embedded, block: { value: node.source, end: last + shift } };
   if (body === "" || body.trimStart() !== node.source) return at("fixed", node.source, start, last);
   return at("block", node.source, last - node.source.length, last);
 }

@@ -8,7 +8,7 @@ import { type Piece, splitManifest } from "./split.ts";
 import { checkForTemplate } from "./templates.ts";
 import { type ParsedDocument, toJson } from "./to-json.ts";
 
-/** Empty documents are left out. Throws Unreadable. */
+/** Empty documents are left out. Throws UnreadableManifest. */
 export function* readDocuments(text: string, limits: ManifestLimits): Iterable<ParsedDocument> {
   for (const piece of splitManifest(withoutFence(text))) {
     const read = readOrExplain(piece, limits);
@@ -84,7 +84,7 @@ const explanations: readonly (readonly [RegExp, Explanation])[] = [
 
 /** Translates the YAML parser's error messages into plain language. Falls back to the parser's own message. */
 function formatParserError(message: string): Explanation {
-  const found = explanations.find(([begins]) => begins.test(message));
+  const found = explanations.find(([pattern]) => pattern.test(message));
   if (found !== undefined) return found[1];
   return [(message.split("\n")[0] ?? "").replace(/ at line \d+, column \d+:?$/, "").replace(/[.:]$/, "")];
 }

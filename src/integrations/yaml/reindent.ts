@@ -4,15 +4,15 @@ import { Lexer } from "yaml";
 import { unexplainedError } from "./errors.ts";
 import type { Piece } from "./split.ts";
 
-/** Returns a text with the same values on the same lines. Throws Unreadable if a quote or bracket is never closed. */
+/** Returns a text with the same values on the same lines. Throws UnreadableManifest for an unclosed quote or bracket. */
 export function reindent(piece: Piece): string {
   let [before, rest, last] = ["", piece.text, -1];
   for (;;) {
-    const start = firstCut(rest);
+    const start = findFirstUnjoined(rest);
     // If the lexer still stops there after indenting, the text has another error, which the parser reports.
     if (start === null || before.length + start === last) return before + rest;
     const end = findClosingOffset(rest, start);
-    if (end === null) throw unclosed(rest[start] ?? "", before + rest.slice(0, start), piece);
+    if (end === null) throw unclosedError(rest[start] ?? "", before + rest.slice(0, start), piece);
     last = before.length + start;
     const line = rest.lastIndexOf("\n", start) + 1;
     const key = /^[ ?:-]*/.exec(rest.slice(line, start))?.[0] ?? "";
@@ -22,13 +22,13 @@ export function reindent(piece: Piece): string {
   }
 }
 
-function unclosed(mark: string, before: string, { linesBefore }: Piece): Error {
+function unclosedError(mark: string, before: string, { linesBefore }: Piece): Error {
   const line = linesBefore + before.split("\n").length;
   return unexplainedError({ line, path: [] }, `the ${mark} that opens there is never closed`);
 }
 
 /** Returns the offset of the first quote or outermost bracket whose lines the lexer does not join. */
-function firstCut(text: string): number | null {
+function findFirstUnjoined(text: string): number | null {
   let openedAt: number | null = null;
   for (const { source, start, depth } of lexTokens(text)) {
     if (source === flowCut || (isQuoted(source) && !isClosed(source))) return openedAt ?? start;

@@ -5,7 +5,7 @@ import { type SourceLocation, type Unreadable, unexplainedError, unreadable } fr
 import { hiddenCharacter } from "./hidden.ts";
 import { type PlainValue, plainValue } from "./plain.ts";
 
-const ownTags = "tag:yaml.org,2002:";
+const standardTagPrefix = "tag:yaml.org,2002:";
 
 /** Matches whitespace that YAML does not treat as a space, at the ends of a key or after its colon. */
 const otherSpaces = /^[^\S ]|[^\S ]$/;
@@ -49,7 +49,7 @@ function resolveScalar(node: Scalar, location: SourceLocation): PlainValue {
   if (node.tag === undefined) return node.type === "PLAIN" ? plainValue(source) : source;
   if (/^!./.test(node.tag))
     throw unreadable(location, `${node.tag} is a tag, which kubectl leaves out`, "Quote the text, or delete the tag.");
-  const tag = node.tag.startsWith(ownTags) ? node.tag.slice(ownTags.length) : "";
+  const tag = node.tag.startsWith(standardTagPrefix) ? node.tag.slice(standardTagPrefix.length) : "";
   if (tag === "binary") return decodeBinary(source, location);
   const fitsTag = tagChecks.get(tag);
   if (fitsTag === undefined) return source;

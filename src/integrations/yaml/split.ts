@@ -20,7 +20,7 @@ const control = /(?![\t\n\r\u0085])\p{Cc}/u;
 function yamlPieces(text: string): readonly Piece[] {
   const found = control.exec(text);
   if (found !== null) {
-    const line = lineEndsIn(text.slice(0, found.index)) + 1;
+    const line = countLineBreaks(text.slice(0, found.index)) + 1;
     const message = `it holds the control character ${hiddenCharacter(found[0])}`;
     throw unreadable({ line, path: [] }, message, "Delete it, or write it as an escape within double quotes.");
   }
@@ -31,7 +31,7 @@ function yamlPieces(text: string): readonly Piece[] {
     const end = lineEnd === -1 ? text.length : lineEnd;
     const after = text.slice(index + 3, end).trim();
     const piece = text.slice(start, index);
-    const line = linesBefore + lineEndsIn(piece);
+    const line = linesBefore + countLineBreaks(piece);
     if (after !== "" && !after.startsWith("#"))
       throw unreadable(
         { line: line + 1, path: [] },
@@ -59,7 +59,7 @@ function jsonPieces(text: string): readonly Piece[] | null {
     const piece = text.slice(start, marks.lastIndex);
     if (!isJson(piece)) return null;
     pieces.push({ text: piece, linesBefore });
-    linesBefore += lineEndsIn(piece);
+    linesBefore += countLineBreaks(piece);
     start = marks.lastIndex;
   }
   return text.slice(start).trim() === "" ? pieces : null;
@@ -83,7 +83,7 @@ function isJson(text: string): boolean {
   }
 }
 
-function lineEndsIn(text: string): number {
+function countLineBreaks(text: string): number {
   let count = 0;
   for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) count += 1;
   return count;

@@ -22,7 +22,7 @@ const placeholder = /\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>|\$\{\w+[^{}]*\}/;
 /** The refusal for a template placeholder in the text, or null. */
 export function checkForTemplate(text: string): Refusal | null {
   const found = placeholder.exec(text)?.[0];
-  const language = languages.find(([, begins]) => found !== undefined && begins.test(found));
+  const language = languages.find(([, pattern]) => found !== undefined && pattern.test(found));
   if (language === undefined) return null;
   const [name, , command] = language;
   return refuse(
@@ -42,11 +42,11 @@ const freeText = new Set(
 export function templateInObject(object: JsonObject, where: string): Refusal | null {
   const { apiVersion = null, kind = null, metadata = null } = object;
   const names = [apiVersion, kind, textAt(metadata, "name"), textAt(metadata, "namespace")];
-  const found = templateWithin(names) ?? (plainKinds.test(String(apiVersion)) ? templateWithin(object) : null);
+  const found = findTemplate(names) ?? (plainKinds.test(String(apiVersion)) ? findTemplate(object) : null);
   return found === null ? null : { ...found, message: `${where}: ${found.message}` };
 }
 
-function templateWithin(value: Json): Refusal | null {
+function findTemplate(value: Json): Refusal | null {
   if (typeof value === "string") return checkForTemplate(value);
   const parts = isJsonObject(value)
     ? Object.entries<Json>(value).flatMap(([key, part]) => (freeText.has(key) ? [] : [part]))
@@ -54,7 +54,7 @@ function templateWithin(value: Json): Refusal | null {
       ? (value as readonly Json[])
       : [];
   for (const part of parts) {
-    const found = templateWithin(part);
+    const found = findTemplate(part);
     if (found !== null) return found;
   }
   return null;

@@ -49,7 +49,7 @@ interface Walk extends ConvertContext {
   deepest: number;
 }
 
-/** Throws Unreadable. */
+/** Throws UnreadableManifest. */
 export function toJson(document: Document.Parsed, context: ConvertContext): ParsedDocument {
   const lines = new Map<Json, number>();
   const counted = { nodes: 0, aliases: 0, deepest: 0 };
@@ -66,29 +66,29 @@ export function toJson(document: Document.Parsed, context: ConvertContext): Pars
 
 function convert(node: Node | null, path: Path, walk: Walk): Json {
   if (node === null) return null;
-  const spot = nodeLocation(node, path, walk);
-  count(1, path.length, { walk, spot });
-  if (isAlias(node)) return resolveAlias(node, spot, walk);
+  const location = nodeLocation(node, path, walk);
+  checkLimits(1, path.length, { walk, spot: location });
+  if (isAlias(node)) return resolveAlias(node, location, walk);
   const anchor = "anchor" in node ? node.anchor : undefined;
   return anchor === undefined
-    ? convertContent(node, spot, walk)
-    : registerAnchor(anchor, () => convertContent(node, spot, walk), spot, walk);
+    ? convertContent(node, location, walk)
+    : registerAnchor(anchor, () => convertContent(node, location, walk), location, walk);
 }
 
-function convertContent(node: Node, spot: SourceLocation, walk: Walk): Json {
-  const { path } = spot;
-  if (isMap(node) || isSeq(node)) refuseInBrackets(node, walk.text, spot);
+function convertContent(node: Node, location: SourceLocation, walk: Walk): Json {
+  const { path } = location;
+  if (isMap(node) || isSeq(node)) refuseInBrackets(node, walk.text, location);
   if (isMap(node)) {
     const map = convertMap(node as YAMLMap<Node, Node | null>, path, walk);
-    walk.lines.set(map, spot.line);
+    walk.lines.set(map, location.line);
     return map;
   }
   if (isSeq(node)) return node.items.map((item, index) => convert(item as Node | null, [...path, index], walk));
-  if (!isScalar(node)) throw unexplainedError(spot, "it is neither a map, a list nor a value");
-  refuseEscapedEnd(node, walk.text, spot);
-  const value = scalarJson(node, spot);
+  if (!isScalar(node)) throw unexplainedError(location, "it is neither a map, a list nor a value");
+  refuseEscapedEnd(node, walk.text, location);
+  const value = scalarJson(node, location);
   const isReinterpreted =
-    (typeof value === "number" || typeof value === "boolean") && !isSpelled(scalarSource(node), value);
+    (typeof value === "number" || typeof value === "boolean") && !isReadAsTyped(scalarSource(node), value);
   if (isReinterpreted && walk.otherwise.length < maxReported)
     walk.otherwise.push({ path, typed: scalarSource(node), value });
   return value;
@@ -98,7 +98,7 @@ function convertContent(node: Node, spot: SourceLocation, walk: Walk): Json {
 const maxReported = 50;
 
 /** Whether the value means what it looks like. `True` does, but `yes`, `0400` and `1.10` don't. */
-const isSpelled = (typed: string, value: number | boolean): boolean => typed.toLowerCase() === String(value);
+const isReadAsTyped = (typed: string, value: number | boolean): boolean => typed.toLowerCase() === String(value);
 
 function typedAt(document: Document.Parsed, path: Path): string | null {
   const node = document.getIn(path, true);
@@ -118,17 +118,17 @@ function nodeLocation(node: Node | null, path: Path, walk: Walk): SourceLocation
   return { line: walk.lineAt(node?.range?.[0] ?? 0), path };
 }
 
-function count(
+function checkLimits(
   nodes: number,
   levels: number,
-  { walk, spot }: { readonly walk: Walk; readonly spot: SourceLocation },
+  { walk, spot: location }: { readonly walk: Walk; readonly spot: SourceLocation },
 ): void {
   const { limits } = walk;
   walk.nodes += nodes;
   walk.deepest = Math.max(walk.deepest, levels);
   const max = Math.max(limits.nodes, walk.text.length);
-  if (walk.nodes > max) throw overLimit(spot, `more than ${max} values`);
-  if (levels > limits.depth) throw overLimit({ line: spot.line, path: [] }, `more than ${limits.depth} levels`);
+  if (walk.nodes > max) throw overLimit(location, `more than ${max} values`);
+  if (levels > limits.depth) throw overLimit({ line: location.line, path: [] }, `more than ${limits.depth} levels`);
 }
 
 function registerAnchor(name: string, read: () => Json, { path }: SourceLocation, walk: Walk): Json {
@@ -141,15 +141,15 @@ function registerAnchor(name: string, read: () => Json, { path }: SourceLocation
   return value;
 }
 
-function resolveAlias({ source }: Alias, spot: SourceLocation, walk: Walk): Json {
+function resolveAlias({ source }: Alias, location: SourceLocation, walk: Walk): Json {
   walk.aliases += 1;
-  if (walk.aliases > walk.limits.aliases) throw overLimit(spot, `more than ${walk.limits.aliases} aliases`);
+  if (walk.aliases > walk.limits.aliases) throw overLimit(location, `more than ${walk.limits.aliases} aliases`);
   const target = walk.anchors.get(source);
   if (target === undefined)
-    throw unreadable(spot, `the alias *${source} points to nothing`, `If it is a text, quote it: "*${source}".`);
+    throw unreadable(location, `the alias *${source} points to nothing`, `If it is a text, quote it: "*${source}".`);
   if (target === null)
-    throw unreadable(spot, `the alias *${source} stands within the value that it means`, "Write the value out.");
-  count(target.nodes, spot.path.length + target.levels, { walk, spot });
+    throw unreadable(location, `the alias *${source} stands within the value that it means`, "Write the value out.");
+  checkLimits(target.nodes, location.path.length + target.levels, { walk, spot: location });
   return target.value;
 }
 
@@ -161,44 +161,44 @@ interface Entry {
 function convertMap(map: YAMLMap<Node, Node | null>, path: Path, walk: Walk): JsonObject {
   const entries = new Map<string, Entry>();
   for (const { key, value } of map.items) {
-    const spot = nodeLocation(key ?? map, path, walk);
+    const location = nodeLocation(key ?? map, path, walk);
     if (isScalar(key) && isMergeKey(key)) {
-      for (const [name, merged] of mergedEntries(value, spot, walk))
-        addEntry(entries, name, { value: merged, isMerged: true }, spot);
+      for (const [name, merged] of mergedEntries(value, location, walk))
+        addEntry(entries, name, { value: merged, isMerged: true }, location);
       continue;
     }
-    const name = convertKey(key, spot, walk);
-    const here = { line: spot.line, path: [...path, name] };
-    addEntry(entries, name, { value: convert(value, here.path, walk), isMerged: false }, here);
+    const name = convertKey(key, location, walk);
+    const keyLocation = { line: location.line, path: [...path, name] };
+    addEntry(entries, name, { value: convert(value, keyLocation.path, walk), isMerged: false }, keyLocation);
   }
   return Object.fromEntries([...entries].map(([name, { value }]) => [name, value]));
 }
 
 /** A key may have an anchor, or be an alias of an earlier value. */
-function convertKey(key: Node | null, spot: SourceLocation, walk: Walk): string {
+function convertKey(key: Node | null, location: SourceLocation, walk: Walk): string {
   if (isAlias(key)) {
-    const value = resolveAlias(key, spot, walk);
-    if (typeof value === "object") throw unexplainedError(spot, `the alias *${key.source} cannot be a key`);
+    const value = resolveAlias(key, location, walk);
+    if (typeof value === "object") throw unexplainedError(location, `the alias *${key.source} cannot be a key`);
     return String(value);
   }
-  if (!isScalar(key)) throw unexplainedError(spot, "a key is a map or a list");
-  if (key.anchor !== undefined) registerAnchor(key.anchor, () => scalarJson(key, spot), spot, walk);
-  return keyName(key, spot);
+  if (!isScalar(key)) throw unexplainedError(location, "a key is a map or a list");
+  if (key.anchor !== undefined) registerAnchor(key.anchor, () => scalarJson(key, location), location, walk);
+  return keyName(key, location);
 }
 
 /** kubectl takes the last of two values, the API server refuses both, and other readers take the first. */
-function addEntry(entries: Map<string, Entry>, name: string, entry: Entry, spot: SourceLocation): void {
+function addEntry(entries: Map<string, Entry>, name: string, entry: Entry, location: SourceLocation): void {
   const before = entries.get(name);
   const isOverride = before?.isMerged === true && !entry.isMerged;
   if (before !== undefined && !isOverride && !isDeepStrictEqual(before.value, entry.value))
     throw entry.isMerged
       ? unreadable(
-          spot,
+          location,
           `<< brings another value for “${name}”, and readers differ in which counts`,
           "Put << before the map's own keys.",
         )
       : unreadable(
-          spot,
+          location,
           `the key “${name}” is given twice, with different values`,
           "Delete the one that you don't mean.",
         );
@@ -210,12 +210,12 @@ function isMergeKey(key: Scalar): boolean {
 }
 
 /** If several maps in the list have the same key, the first one wins. */
-function mergedEntries(value: Node | null, spot: SourceLocation, walk: Walk): ReadonlyMap<string, Json> {
-  const read = convert(value, spot.path, walk);
+function mergedEntries(value: Node | null, location: SourceLocation, walk: Walk): ReadonlyMap<string, Json> {
+  const read = convert(value, location.path, walk);
   const entries = new Map<string, Json>();
   for (const source of Array.isArray(read) ? (read as readonly Json[]).toReversed() : [read]) {
     if (typeof source !== "object" || source === null || Array.isArray(source))
-      throw unreadable(spot, "the merge key << takes a map, or a list of maps", "Name a map after it.");
+      throw unreadable(location, "the merge key << takes a map, or a list of maps", "Name a map after it.");
     for (const [name, item] of Object.entries(source)) entries.set(name, item);
   }
   return entries;

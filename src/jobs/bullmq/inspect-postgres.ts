@@ -10,15 +10,15 @@ export type QueueSchemaInfo =
   /** `needs`: the major version of BullMQ that the tables require. If it is above ours, a newer BullMQ made them. */
   | { readonly kind: "there"; readonly version: number; readonly needs: number; readonly mayUse: boolean };
 
-const withinMs = 5_000;
+const timeoutMs = 5_000;
 
 /** Throws when the database does not answer. */
 export async function inspectPostgresQueue({ pool }: Pick<PostgresQueueOptions, "pool">): Promise<QueueSchemaInfo> {
   const client = new pg.Client(pool);
   client.on("error", () => undefined);
   try {
-    await within(withinMs, "connecting to the database", client.connect());
-    return await within(withinMs, "asking the database", readSchema(client));
+    await within(timeoutMs, "connecting to the database", client.connect());
+    return await within(timeoutMs, "asking the database", readSchema(client));
   } finally {
     await client.end().catch(() => undefined);
   }

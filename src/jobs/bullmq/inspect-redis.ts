@@ -15,7 +15,7 @@ export interface RedisInfo {
 }
 
 const minVersion = [6, 2] as const;
-const withinMs = 5_000;
+const timeoutMs = 5_000;
 
 /** Throws if the server is unreachable or rejects the login. */
 export async function inspectRedis(address: RedisAddress): Promise<RedisInfo> {
@@ -25,8 +25,8 @@ export async function inspectRedis(address: RedisAddress): Promise<RedisInfo> {
     problem = error;
   });
   try {
-    await within(withinMs, "connecting to Redis", client.connect());
-    return parseRedisInfo(await within(withinMs, "asking Redis", client.info()));
+    await within(timeoutMs, "connecting to Redis", client.connect());
+    return parseRedisInfo(await within(timeoutMs, "asking Redis", client.info()));
   } catch (error) {
     throw withoutCommand(problem ?? error);
   } finally {

@@ -66,7 +66,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
       within(
         addWithinMs,
         "adding to the queue",
-        addTo(
+        addJobs(
           queues[lane],
           hints.map((hint) => toBullJob(hint, now)),
           backend.bulkFrom,
@@ -83,7 +83,7 @@ function perPool<T>(make: (lane: JobPool) => T): PerPool<T> {
 
 type Producer = Pick<BullQueue<Hint>, "add" | "addBulk" | "close" | "waitUntilReady">;
 
-async function addTo(queue: Producer, jobs: ReturnType<typeof toBullJob>[], bulkFrom: number): Promise<void> {
+async function addJobs(queue: Producer, jobs: ReturnType<typeof toBullJob>[], bulkFrom: number): Promise<void> {
   if (jobs.length >= bulkFrom) await queue.addBulk(jobs);
   else await Promise.all(jobs.map(({ name, data, opts }) => queue.add(name, data, opts)));
 }

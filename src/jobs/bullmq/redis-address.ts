@@ -50,26 +50,26 @@ export function parseRedisAddress(text: string, name: string, caFile: string | n
     );
   const [, secure = "", suffix = "", userinfo = "", hosts = "", path = "", query = ""] = match;
   const kind = addressKind(suffix, name);
-  const given = parseParameters(query, name);
+  const params = parseParameters(query, name);
   const nodes = hosts.split(",").map((host) => parseNode(host, { name, kind }));
   if (kind === "single" && nodes.length > 1)
     throw new Error(`${name} names several hosts: that is ${examples.sentinel} or ${examples.cluster}.`);
   const { master, db } = parsePath(path, { name, kind });
-  const sentinelPassword = given.get("sentinel_password") ?? null;
+  const sentinelPassword = params.get("sentinel_password") ?? null;
   return {
     kind,
     nodes,
     master,
     db,
     login: parseLogin(userinfo, name),
-    sentinelLogin: { user: given.get("sentinel_user") ?? null, password: () => sentinelPassword },
-    tls: secure === "" ? null : tlsOptions(given, caFile, name),
+    sentinelLogin: { user: params.get("sentinel_user") ?? null, password: () => sentinelPassword },
+    tls: secure === "" ? null : tlsOptions(params, caFile, name),
     where: formatAddress({ kind, nodes, master, db }),
   };
 }
 
 function addressKind(suffix: string, name: string): RedisAddress["kind"] {
-  const kind = Object.entries(kinds).find(([known]) => known === suffix)?.[1];
+  const kind = Object.entries(kinds).find(([candidate]) => candidate === suffix)?.[1];
   if (kind !== undefined) return kind;
   throw new Error(
     `${name} begins with redis${suffix}://, which is not supported. Use redis, redis+sentinel or redis+cluster, or rediss for TLS.`,
@@ -77,13 +77,13 @@ function addressKind(suffix: string, name: string): RedisAddress["kind"] {
 }
 
 function parseParameters(query: string, name: string): ReadonlyMap<string, string> {
-  const given = new Map<string, string>();
+  const params = new Map<string, string>();
   for (const [key, value] of new URLSearchParams(query)) {
-    if (!parameters.some((known) => known === key))
+    if (!parameters.some((candidate) => candidate === key))
       throw new Error(`${name} has the unknown parameter “${key}”. Use ${parameters.join(", ")}.`);
-    given.set(key, value);
+    params.set(key, value);
   }
-  return given;
+  return params;
 }
 
 interface Part {
@@ -126,9 +126,9 @@ function percentDecode(text: string, name: string): string {
 }
 
 /** The chain and the name are always checked. */
-function tlsOptions(given: ReadonlyMap<string, string>, caFile: string | null, name: string): ConnectionOptions {
-  const ca = given.get("cacert") ?? caFile;
-  const [cert, key] = [given.get("cert"), given.get("key")];
+function tlsOptions(params: ReadonlyMap<string, string>, caFile: string | null, name: string): ConnectionOptions {
+  const ca = params.get("cacert") ?? caFile;
+  const [cert, key] = [params.get("cert"), params.get("key")];
   if ((cert === undefined) !== (key === undefined))
     throw new Error(`${name} has only one of cert and key: a client certificate needs both.`);
   return {
@@ -139,11 +139,11 @@ function tlsOptions(given: ReadonlyMap<string, string>, caFile: string | null, n
   };
 }
 
-function readContents(file: string, what: string, name: string): string {
+function readContents(file: string, description: string, name: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {
-    throw new Error(`Can't read ${file}, which ${name} names as ${what}.`, { cause });
+    throw new Error(`Can't read ${file}, which ${name} names as ${description}.`, { cause });
   }
 }
 

@@ -17,9 +17,9 @@ const connectWithinMs = 5_000;
 const answerWithinMs = 2_000;
 
 /** Adding must fail at once if Redis is down: the store still knows what is due. */
-const adding = { enableOfflineQueue: false, maxRetriesPerRequest: 1, commandTimeout: answerWithinMs } as const;
+const producerOptions = { enableOfflineQueue: false, maxRetriesPerRequest: 1, commandTimeout: answerWithinMs } as const;
 /** BullMQ's workers wait for Redis to come back. */
-const fetching = { maxRetriesPerRequest: null } as const;
+const consumerOptions = { maxRetriesPerRequest: null } as const;
 
 export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource {
   return {
@@ -42,8 +42,8 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
       try {
         const onError = (error: Error): void => deps.log.debug("Redis had trouble", { says: error.message });
         const listeners = { onError, evicts };
-        const producer = await connect(trackWithCopies(clients, redisClient(address, adding), listeners));
-        const consumer = await connect(trackWithCopies(clients, redisClient(address, fetching), listeners));
+        const producer = await connect(trackWithCopies(clients, redisClient(address, producerOptions), listeners));
+        const consumer = await connect(trackWithCopies(clients, redisClient(address, consumerOptions), listeners));
         const classes = withBackend(createRedisBackend);
         // BullMQ's scripts touch several keys at once, so in a cluster they must share a hash slot.
         const keyPrefix = address.kind === "cluster" ? `{${prefix}}` : prefix;
@@ -127,7 +127,7 @@ function trackWithCopies(clients: RedisClient[], client: RedisClient, listeners:
   track(clients, client, listeners);
   if (client instanceof Redis) {
     const copy = client.duplicate.bind(client);
-    client.duplicate = (over) => track(clients, copy(over), listeners);
+    client.duplicate = (overrides) => track(clients, copy(overrides), listeners);
   } else {
     const copy = client.duplicate.bind(client);
     client.duplicate = (...args: Parameters<Cluster["duplicate"]>) => track(clients, copy(...args), listeners);
@@ -149,17 +149,17 @@ export function withoutCommand(error: unknown): Error {
 
 /** Connects, or throws the error of the first attempt. */
 async function connect<C extends RedisClient>(client: C): Promise<C> {
-  let last: Error | null = null;
-  const note = (error: Error): void => {
-    last = error;
+  let lastError: Error | null = null;
+  const rememberError = (error: Error): void => {
+    lastError = error;
   };
-  client.on("error", note);
+  client.on("error", rememberError);
   try {
     await within(2 * connectWithinMs, "connecting to Redis", client.connect());
   } catch (error) {
-    throw last ?? error;
+    throw lastError ?? error;
   } finally {
-    client.off("error", note);
+    client.off("error", rememberError);
   }
   return client;
 }
@@ -177,7 +177,7 @@ const noEviction = "noeviction";
  */
 export function reportEviction(client: InfoClient, report: (policy: string) => void): void {
   const info = client.info.bind(client);
-  const quiet = async (): Promise<string> => {
+  const infoWithoutPolicy = async (): Promise<string> => {
     const text = await info();
     const policy = policyLine.exec(text)?.[1]?.trim() ?? noEviction;
     if (policy === noEviction) return text;
@@ -186,7 +186,7 @@ export function reportEviction(client: InfoClient, report: (policy: string) => v
   };
   // ioredis asks with a callback while it connects.
   const wrapped = (...args: readonly unknown[]): unknown =>
-    args.length === 0 ? quiet() : Reflect.apply(info, client, args);
+    args.length === 0 ? infoWithoutPolicy() : Reflect.apply(info, client, args);
   Object.assign(client, { info: wrapped });
 }
 

@@ -29,16 +29,16 @@ export async function postgresSystems(list: Lister): Promise<FoundBackups> {
   const databases = [...byDatabase([...clusters.items, ...schedules.items])];
   const systems = databases.flatMap(([key, [first, ...others]]): BackupSystem | [] => {
     if (first === undefined) return [];
-    const own = planned.get(key) ?? [];
-    const active = own.find(({ object }) => at(object, "spec", "suspend") !== true);
+    const plans = planned.get(key) ?? [];
+    const active = plans.find(({ object }) => at(object, "spec", "suspend") !== true);
     const attempts = (taken.get(key) ?? []).map((item) => toAttempt(item, timeAt(item.object, "status", "stoppedAt")));
     return {
       name: systemLabel(first) || databaseName(first),
       sources: [first, ...others],
-      start: (active ?? own[0])?.ref ?? (specFromCluster(first) === null ? null : first.ref),
+      start: (active ?? plans[0])?.ref ?? (specFromCluster(first) === null ? null : first.ref),
       attempts: [...attempts, ...attemptsFromStatus(first, "lastSuccessfulBackup")],
       isWhole: isFullyListed(first, clusters, schedules, backups),
-      isPaused: own.length > 0 && active === undefined,
+      isPaused: plans.length > 0 && active === undefined,
       ...(failsToArchive(first) ? { trouble: "WAL archiving is failing." } : {}),
     };
   });
@@ -66,10 +66,10 @@ export function postgresBackup(source: Live): Content | Refusal {
 }
 
 /** The fields that the operator copies (api/v1/scheduledbackup_funcs.go). */
-const copied = ["cluster", "target", "method", "online", "onlineConfiguration", "pluginConfiguration"];
+const copiedFields = ["cluster", "target", "method", "online", "onlineConfiguration", "pluginConfiguration"];
 
 function specFromSchedule({ object }: Live): JsonObject {
-  return Object.fromEntries(Object.entries(mapAt(object, "spec")).filter(([key]) => copied.includes(key)));
+  return Object.fromEntries(Object.entries(mapAt(object, "spec")).filter(([key]) => copiedFields.includes(key)));
 }
 
 function specFromCluster({ ref, object }: Live): JsonObject | null {

@@ -26,13 +26,13 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
   ]);
   // Jobs do not inherit their CronJob's labels.
   const nearby = await list("jobs.batch", { namespaces: [...new Set(crons.items.map(({ ref }) => ref.namespace))] });
-  const owned = Map.groupBy(nearby.items, ownerName);
+  const owned = Map.groupBy(nearby.items, cronJobUid);
   const uids = new Set(crons.items.map(({ ref }) => ref.uid));
   const plain = Map.groupBy(
-    labelled.items.filter((job) => !uids.has(ownerName(job))),
+    labelled.items.filter((job) => !uids.has(cronJobUid(job))),
     systemKey,
   );
-  const systemOf = (source: Live, jobs: readonly Live[]): BackupSystem => ({
+  const toSystem = (source: Live, jobs: readonly Live[]): BackupSystem => ({
     name: systemLabel(source),
     sources: [source],
     start: uids.has(source.ref.uid) ? source.ref : null,
@@ -44,9 +44,9 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
   return {
     systems: [
       ...crons.items.map((cron) =>
-        systemOf(cron, [...(owned.get(cron.ref.uid) ?? []), ...(plain.get(systemKey(cron)) ?? [])]),
+        toSystem(cron, [...(owned.get(cron.ref.uid) ?? []), ...(plain.get(systemKey(cron)) ?? [])]),
       ),
-      ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => systemOf(findNewest(jobs), jobs)),
+      ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => toSystem(findNewest(jobs), jobs)),
     ],
     gaps: [...crons.gaps, ...labelled.gaps, ...nearby.gaps],
   };
@@ -54,7 +54,7 @@ export async function jobSystems(list: Lister): Promise<FoundBackups> {
 
 const systemKey = (live: Live): string => objectKey(live, systemLabel(live));
 
-function ownerName({ object }: Live): string {
+function cronJobUid({ object }: Live): string {
   const owner = listAt(object, "metadata", "ownerReferences").find((ref) => textAt(ref, "kind") === "CronJob");
   return textAt(owner, "uid");
 }

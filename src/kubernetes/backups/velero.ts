@@ -22,7 +22,7 @@ export async function veleroSystems(list: Lister): Promise<FoundBackups> {
   const [schedules, backups] = await Promise.all([list("schedules.velero.io"), list("backups.velero.io")]);
   const kept = backups.items.filter((item) => seriesKey(item) !== "" && backupPhase(item) !== "Deleting");
   const series = Map.groupBy(kept, (item) => objectKey(item, seriesKey(item)));
-  const systemOf = (source: Live, taken: readonly Live[]): BackupSystem => ({
+  const toSystem = (source: Live, taken: readonly Live[]): BackupSystem => ({
     name: systemLabel(source) || seriesKey(source) || source.ref.name,
     sources: [source],
     start: null,
@@ -31,12 +31,12 @@ export async function veleroSystems(list: Lister): Promise<FoundBackups> {
     isPaused: at(source.object, "spec", "paused") === true,
   });
   const scheduled = schedules.items.map((item) => ({
-    ...systemOf(item, series.get(objectKey(item)) ?? []),
+    ...toSystem(item, series.get(objectKey(item)) ?? []),
     start: item.ref,
     ...(backupPhase(item) === "FailedValidation" ? { trouble: "Velero rejects the Schedule as invalid." } : {}),
   }));
   const keys = new Set(schedules.items.map((item) => objectKey(item)));
-  const others = [...series].filter(([key]) => !keys.has(key)).map(([, taken]) => systemOf(findNewest(taken), taken));
+  const others = [...series].filter(([key]) => !keys.has(key)).map(([, taken]) => toSystem(findNewest(taken), taken));
   return { systems: [...scheduled, ...others], gaps: [...schedules.gaps, ...backups.gaps] };
 }
 

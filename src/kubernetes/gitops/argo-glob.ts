@@ -3,19 +3,19 @@
 // make it backtrack.
 
 /** Indexes into the name up to which the pattern has matched. */
-type Places = ReadonlySet<number>;
+type Offsets = ReadonlySet<number>;
 
 /** An invalid pattern matches nothing. */
 export function matchesGlob(pattern: string, name: string): boolean {
-  const braces: { readonly from: Places; readonly ends: Set<number> }[] = [];
-  let places: Places = new Set([0]);
-  const advance = (accepts: (sign: string) => boolean): Places =>
+  const braces: { readonly from: Offsets; readonly ends: Set<number> }[] = [];
+  let places: Offsets = new Set([0]);
+  const advance = (accepts: (sign: string) => boolean): Offsets =>
     new Set(
       [...places].filter((place) => place < name.length && accepts(name.charAt(place))).map((place) => place + 1),
     );
   for (let index = 0; index < pattern.length; index += 1) {
     const [sign, open] = [pattern.charAt(index), braces.at(-1)];
-    if (sign === "*") places = fromFirstOn(places, name.length);
+    if (sign === "*") places = afterStar(places, name.length);
     else if (sign === "?") places = advance(() => true);
     else if (sign === "{") braces.push({ from: places, ends: new Set() });
     else if (open !== undefined && (sign === "," || sign === "}")) {
@@ -36,7 +36,7 @@ export function matchesGlob(pattern: string, name: string): boolean {
   return places.has(name.length) || braces.some(({ ends }) => ends.has(name.length));
 }
 
-function fromFirstOn(places: Places, last: number): Places {
+function afterStar(places: Offsets, last: number): Offsets {
   const first = Math.min(last + 1, ...places);
   return new Set(Array.from({ length: last + 1 - first }, (_, index) => first + index));
 }

@@ -75,9 +75,9 @@ export const controllerReference = (object: JsonObject): Json | undefined =>
 export function controllerNotes(object: JsonObject, operation: "update" | "delete"): readonly string[] {
   const parent = controllerReference(object);
   if (parent === undefined) return [];
-  const may = operation === "delete" ? "create it again" : "overwrite this change";
+  const effect = operation === "delete" ? "create it again" : "overwrite this change";
   const name = textAt(object, "metadata", "name");
-  return [`${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${name} and may ${may}.`];
+  return [`${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${name} and may ${effect}.`];
 }
 
 /** When the manager last wrote the object; null if another manager of the pod template has written since. */

@@ -28,8 +28,8 @@ export function writtenByController(object: JsonObject): readonly JsonObject[] {
     .map((entry) => mapAt(onlyOwned(object, mapAt(entry, "fieldsV1"))));
 }
 
-const withoutDefault = /^data[.[]|\]\.(?:image|command|args|env|resources)(?:$|[.[])|^spec\.(?:schedule|maxReplicas)$/;
+const noDefaultPath = /^data[.[]|\]\.(?:image|command|args|env|resources)(?:$|[.[])|^spec\.(?:schedule|maxReplicas)$/;
 
 /** Whether only the chart can have set it. A chart that leaves the replicas to an autoscaler gets the default of 1. */
 export const isFromChart = (path: string, value: unknown): boolean =>
-  path === "spec.replicas" ? value !== 1 : withoutDefault.test(path);
+  path === "spec.replicas" ? value !== 1 : noDefaultPath.test(path);

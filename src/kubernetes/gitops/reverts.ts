@@ -32,10 +32,10 @@ export function contestedFields(app: JsonObject, { ref, live, after }: Edit): re
   const manager = isArgo(app) ? argoManager : app.kind === "HelmRelease" ? helmManager : "kustomize-controller";
   const changed = new Set(fieldDifferences(normalizeObject(live), after).map(({ path }) => path));
   const ignored = ignoredPaths(app, ref);
-  const ofChart = (manager === helmManager ? writtenByController(live) : [])
+  const chartFields = (manager === helmManager ? writtenByController(live) : [])
     .flatMap((written) => fieldDifferences(written, after))
     .filter(({ path, before }) => isFromChart(path, before));
-  return [...fieldDifferences(declaredBy(live, manager), after), ...ofChart]
+  return [...fieldDifferences(declaredBy(live, manager), after), ...chartFields]
     .filter(({ path, before }) => before !== undefined && changed.has(path))
     .map(({ path }) => path)
     .filter((path) => !ignored.some((start) => path.startsWith(start)));

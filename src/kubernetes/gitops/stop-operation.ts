@@ -18,11 +18,11 @@ export type StopStep =
 
 /** Returns the next step in stopping the sync with this token, and never touches another. A null token matches any sync. */
 export function nextStopStep(app: JsonObject, token: string | null, now: number): StopStep {
-  const isMeant = (operation: Json | undefined) =>
+  const matches = (operation: Json | undefined) =>
     token === null ? operation !== undefined : carriesToken(operation, token);
   const state = mapAt(app, "status", "operationState");
-  const phase = isMeant(state.operation) ? textAt(state, "phase") : "";
-  const isWaiting = isMeant(app.operation);
+  const phase = matches(state.operation) ? textAt(state, "phase") : "";
+  const isWaiting = matches(app.operation);
   if (phase !== "Running" && phase !== "Terminating")
     return isWaiting ? { kind: "withdraw", patch: { operation: null } } : { kind: "over", phase };
   // The controller ends no operation while a window blocks it, and none that was withdrawn just as it began.

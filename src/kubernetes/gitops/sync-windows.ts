@@ -24,14 +24,14 @@ export function checkSyncWindows(project: JsonObject, app: JsonObject, now: numb
     windows.filter((window) => textAt(window, "kind") === kind),
   );
   const denying = denies.filter((window) => isActive(window, now));
-  if (denying.length > 0) return blockedBy(denying, `it is inside ${formatWindows(denying)}`);
+  if (denying.length > 0) return blockedVerdict(denying, `it is inside ${formatWindows(denying)}`);
   const allowing = allows.filter((window) => isActive(window, now));
   if (allowing.length > 0) return { allows: "all", because: `it is inside ${formatWindows(allowing)}` };
-  if (allows.length > 0) return blockedBy(allows, `it is outside ${formatWindows(allows)}`);
+  if (allows.length > 0) return blockedVerdict(allows, `it is outside ${formatWindows(allows)}`);
   return { allows: "all", because: denies.length === 0 ? "" : `it is outside ${formatWindows(denies)}` };
 }
 
-const blockedBy = (windows: readonly Json[], because: string): WindowVerdict => ({
+const blockedVerdict = (windows: readonly Json[], because: string): WindowVerdict => ({
   allows: windows.every((window) => at(window, "manualSync") === true) ? "manual" : "none",
   because,
 });
@@ -71,10 +71,10 @@ const durationMs = (window: Json): number | null => parseGoDuration(textAt(windo
 const maxNamed = 3;
 
 function formatWindows(windows: readonly Json[]): string {
-  const named = windows.slice(0, maxNamed).map((window) => {
+  const shown = windows.slice(0, maxNamed).map((window) => {
     const field = (key: string) => oneLine(textAt(window, key), 80);
     const detail = [field("timeZone") || "UTC", field("description")].filter((text) => text !== "").join(", ");
     return `the ${field("kind")} window “${field("schedule")}” for ${field("duration")} (${detail})`;
   });
-  return [...named, ...(windows.length > maxNamed ? [`${windows.length - maxNamed} more`] : [])].join(" and ");
+  return [...shown, ...(windows.length > maxNamed ? [`${windows.length - maxNamed} more`] : [])].join(" and ");
 }

@@ -47,17 +47,17 @@ export function findTrouble(context: PodContext, pod: KubeObject, container: Con
   const { waits, lastEnd, isInit, isSidecar } = container;
   switch (container.state) {
     case "unreported":
-      return isOver(pod) ? "none" : "creating";
+      return hasPodEnded(pod) ? "none" : "creating";
     case "waiting": {
       if (waits === "CrashLoopBackOff")
         return lastEnd === null ? "other" : endingTrouble(context, pod, container, lastEnd);
       if (isKilledAtStart(container.waitsBecause)) return "out-of-memory";
       const trouble = byWaitingReason.get(waits) ?? "other";
-      return trouble === "creating" && isOver(pod) ? "none" : trouble;
+      return trouble === "creating" && hasPodEnded(pod) ? "none" : trouble;
     }
     case "terminated": {
       // The kubelet stops the sidecars when the others have ended, whatever they then exit with.
-      if (lastEnd === null || (isSidecar && isOver(pod))) return "none";
+      if (lastEnd === null || (isSidecar && hasPodEnded(pod))) return "none";
       const isRestarted = isSidecar || (!isInit && ["", "Always"].includes(textAt(pod, "spec", "restartPolicy")));
       if (container.end === null && !isRestarted) return "none";
       const trouble = endingTrouble(context, pod, container, lastEnd);
@@ -75,7 +75,7 @@ export function findTrouble(context: PodContext, pod: KubeObject, container: Con
   }
 }
 
-const isOver = (pod: KubeObject): boolean => ["Failed", "Succeeded"].includes(textAt(pod, "status", "phase"));
+const hasPodEnded = (pod: KubeObject): boolean => ["Failed", "Succeeded"].includes(textAt(pod, "status", "phase"));
 
 /** Many workers exit on purpose after some work, to be started again. That is trouble only if they do so at once. */
 export const endsAtOnce = ({ restarts }: Pick<Container, "restarts">, last: PodEnding): boolean =>
@@ -93,7 +93,7 @@ function endingTrouble(context: PodContext, pod: KubeObject, container: Containe
   if (["StartError", "ContainerCannotRun"].includes(end.reason)) return "command";
   if (hasFailedHook(context, pod, container)) return "hook";
   if (probeThatKills(context, pod, container) !== "") return "probe-kill";
-  if (isLost(end) && container.state === "terminated" && !isOver(pod)) return "creating";
+  if (isLost(end) && container.state === "terminated" && !hasPodEnded(pod)) return "creating";
   if (!["", "Error", "Completed"].includes(end.reason)) return "other";
   if ([126, 127].includes(end.exitCode) || notExecuted.test(context.log(pod, container.name).trim())) return "command";
   return end.exitCode === 0 ? "clean-exit" : "crash";

@@ -128,10 +128,10 @@ export function keepsEndingUntil(
   const [endedAt, ranMs] = [last.finishedAt ?? 0, runLengthMs(last)];
   // Restarts before such a long run are irrelevant to this one.
   if (ranMs > dayMs) return 0;
-  const ofMemory = last.reason === "OOMKilled" && restarts >= 2 ? endedAt + hourMs : 0;
-  if (restarts < 3) return ofMemory;
-  const whileDaily = Math.min((podStart ?? 0) + restarts * dayMs, endedAt + 2 * ranMs);
-  return Math.max(ofMemory, endedAt + (restarts >= 20 ? 3 * recentMs : recentMs), whileDaily);
+  const oomUntil = last.reason === "OOMKilled" && restarts >= 2 ? endedAt + hourMs : 0;
+  if (restarts < 3) return oomUntil;
+  const dailyUntil = Math.min((podStart ?? 0) + restarts * dayMs, endedAt + 2 * ranMs);
+  return Math.max(oomUntil, endedAt + (restarts >= 20 ? 3 * recentMs : recentMs), dailyUntil);
 }
 
 const youngMs = 2 * hourMs;

@@ -35,9 +35,9 @@ export function judgeIn(context: PodContext, facts: HealthFacts): Health {
   const has = (level: Symptom["level"]): boolean => symptoms.some((symptom) => symptom.level === level);
   const isShort = ready + wanted.filter((pod) => !isTrue(pod, "Ready") && isPlaceholder(pod)).length < desired;
   const isUnsettled = isShort || symptoms.some(({ isPresent }) => isPresent);
-  const calm = has("recovering") ? "recovering" : "well";
-  const running = has("failing") ? "failing" : isUnsettled ? "unsettled" : calm;
-  const state = isOff && symptoms.length === 0 ? "scaled-to-zero" : running;
+  const quietState = has("recovering") ? "recovering" : "well";
+  const activeState = has("failing") ? "failing" : isUnsettled ? "unsettled" : quietState;
+  const state = isOff && symptoms.length === 0 ? "scaled-to-zero" : activeState;
   return { state, desired, ready, inService: wanted.length - down, symptoms };
 }
 

@@ -38,7 +38,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
   const since = changedAt(pod, "Ready") ?? podStartTime(pod);
   const lastedMs = context.at - (since ?? 0);
   const base = { pod: textAt(pod, "metadata", "name"), revision: revisionOfPod(pod), isPresent: true, since };
-  const ofContainers = containersOf(pod).flatMap((container): readonly Symptom[] => {
+  const symptoms = containersOf(pod).flatMap((container): readonly Symptom[] => {
     const kind = container.isReady ? undefined : kinds[findTrouble(context, pod, container)];
     if (kind === undefined) return [];
     const { name, restarts, waits, lastEnd } = container;
@@ -47,7 +47,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
       {
         ...base,
         kind,
-        level: lastedMs >= graceMsFor(kind, container) ? "failing" : "noted",
+        level: lastedMs >= gracePeriodMs(kind, container) ? "failing" : "noted",
         container: name,
         reason: ended?.reason || waits || (lastEnd?.reason ?? ""),
         count: Math.max(1, restarts),
@@ -55,7 +55,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
       },
     ];
   });
-  if (ofContainers.length > 0 || isTrue(pod, "Ready")) return ofContainers;
+  if (symptoms.length > 0 || isTrue(pod, "Ready")) return symptoms;
   const unready = containersOf(pod).find(({ isReady }) => !isReady);
   const hasNode = textAt(pod, "spec", "nodeName") !== "" || textAt(pod, "status", "phase") !== "Pending";
   const level = lastedMs >= graceMs.notReady && !isStarting(context, pod) ? "failing" : "noted";
@@ -65,7 +65,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
   return [{ ...base, ...detail, level, count: 1, lastAt: context.at }];
 }
 
-function graceMsFor(kind: SymptomKind, { waits, restarts }: Container): number {
+function gracePeriodMs(kind: SymptomKind, { waits, restarts }: Container): number {
   if (waits === "CrashLoopBackOff") return 0;
   if (kind === "cannot-start") return graceMs.cannotStart;
   return restarts >= 2 ? graceMs.laterCrash : graceMs.firstCrash;

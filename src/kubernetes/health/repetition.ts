@@ -35,7 +35,7 @@ function symptomLevel(now: number, overdueAt: number, countsUntil: number): Pick
   return { level: now < countsUntil ? "recovering" : "noted" };
 }
 
-const ofPod = ({ pod, revision }: PodPast) => ({ pod, revision, container: "", isPresent: false });
+const podFields = ({ pod, revision }: PodPast) => ({ pod, revision, container: "", isPresent: false });
 const endTime = ({ lastEnd }: RestartedContainer): number => lastEnd.finishedAt ?? 0;
 
 function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] {
@@ -46,7 +46,7 @@ function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] 
     ({ name }) => name,
   );
   // One kill each in half of the pods is the same fault as two kills in one.
-  const isSpread = (container: RestartedContainer): boolean =>
+  const isWidespread = (container: RestartedContainer): boolean =>
     isKilled(container) && (killed.get(container.name)?.length ?? 0) >= Math.max(2, desired / 2);
   return pasts.flatMap((past) =>
     past.restarted.flatMap((item): readonly Symptom[] => {
@@ -55,14 +55,14 @@ function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] 
       const isHarmless = isLost(lastEnd) || (exitCode === 0 && reason !== "OOMKilled" && !endsAtOnce(item, lastEnd));
       const until = isHarmless
         ? 0
-        : Math.max(keepsEndingUntil(item, lastEnd), isSpread(item) ? endTime(item) + hourMs : 0);
+        : Math.max(keepsEndingUntil(item, lastEnd), isWidespread(item) ? endTime(item) + hourMs : 0);
       if (now >= Math.max(until, endTime(item) + dayMs)) return [];
       const overdueAt = Math.max(item.runsSince ?? 0, endTime(item)) + Math.max(minQuietMs, 2 * runLengthMs(lastEnd));
       const kind = isLost(lastEnd) ? "node-restart" : reason === "OOMKilled" ? "out-of-memory" : "restarts";
       const since = count <= 1 ? endTime(item) : firstEndTime({ ...item, waits: "" });
       return [
         {
-          ...ofPod(past),
+          ...podFields(past),
           ...symptomLevel(now, overdueAt, until),
           kind,
           container,
@@ -76,28 +76,28 @@ function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] 
   );
 }
 
-const atOnceMs = 5 * minuteMs;
+const burstMs = 5 * minuteMs;
 
 /** Uses the times of the last hour. One shortage on a node ends several pods at once, but a pod's own limit does not. */
 export const areRepeated = (times: readonly number[], cause: "own-limit" | "node"): boolean =>
-  cause === "own-limit" ? times.length >= 2 : times.length >= 3 && Math.max(...times) - Math.min(...times) > atOnceMs;
+  cause === "own-limit" ? times.length >= 2 : times.length >= 3 && Math.max(...times) - Math.min(...times) > burstMs;
 
 function evictionSymptoms({ pasts, now }: Episodes): readonly Symptom[] {
   const all = pasts.flatMap((past) =>
     past.eviction !== null && now - past.eviction.at < hourMs ? [{ ...past.eviction, past }] : [],
   );
-  return [...Map.groupBy(all, (item) => (item.isOverOwnLimit ? "own-limit" : "node"))].flatMap(([cause, alike]) => {
-    const times = alike.map(({ at }) => at).sort((a, b) => a - b);
+  return [...Map.groupBy(all, (item) => (item.isOverOwnLimit ? "own-limit" : "node"))].flatMap(([cause, group]) => {
+    const times = group.map(({ at }) => at).sort((a, b) => a - b);
     const last = Math.max(...times);
     const gaps = times.slice(1).map((at, index) => at - (times[index] ?? at));
-    // Pods that began together reach their limit together, so their age tells when the successors will.
-    const ages = cause === "own-limit" ? alike.map(({ ranMs }) => ranMs) : [];
-    const overdueAt = last + Math.max(atOnceMs, 2 * Math.max(0, ...gaps, ...ages));
+    // Pods that started together reach their limit together, so their age predicts when their successors will.
+    const ages = cause === "own-limit" ? group.map(({ ranMs }) => ranMs) : [];
+    const overdueAt = last + Math.max(burstMs, 2 * Math.max(0, ...gaps, ...ages));
     const lastThatRepeats = times.findLast((_, index) => areRepeated(times.slice(index), cause));
     const level = symptomLevel(now, overdueAt, lastThatRepeats === undefined ? 0 : lastThatRepeats + hourMs);
-    return alike.map(
+    return group.map(
       ({ past, at }): Symptom => ({
-        ...ofPod(past),
+        ...podFields(past),
         ...level,
         kind: "evicted",
         reason: "Evicted",
@@ -120,5 +120,5 @@ function flappingSymptoms(past: PodPast, now: number): readonly Symptom[] {
   const overdueAt = last + Math.max(minQuietMs, (2 * (last - since)) / Math.max(1, times.length - 1));
   const level = symptomLevel(now, overdueAt, times.length >= flapping.times ? overdueAt : 0);
   const kind = times.length === 1 ? "not-ready" : "flapping";
-  return [{ ...ofPod(past), ...level, kind, reason: "", count: times.length, since, lastAt: last }];
+  return [{ ...podFields(past), ...level, kind, reason: "", count: times.length, since, lastAt: last }];
 }

@@ -87,10 +87,10 @@ export function repeatingIn(
   const serving = pasts.filter(({ workload }) => !isOfJob(workload));
   const byWorkload = Map.groupBy(serving, ({ namespace, workload, pod }) => `${namespace}/${workload || `Pod/${pod}`}`);
   return new Map(
-    [...byWorkload].flatMap(([key, own]) => {
+    [...byWorkload].flatMap(([key, group]) => {
       const desired = rows.get(key)?.desired;
       const isDeleted = desired === undefined && !isPartial && /\/(?:Deployment|StatefulSet|DaemonSet)\//.test(key);
-      const all = isDeleted || desired === 0 ? [] : repetitionSymptoms({ pasts: own, desired: desired ?? 0, now });
+      const all = isDeleted || desired === 0 ? [] : repetitionSymptoms({ pasts: group, desired: desired ?? 0, now });
       const failing = all.filter(({ level }) => level === "failing");
       return failing.length === 0 ? [] : [[key, failing] as const];
     }),

@@ -54,14 +54,14 @@ export function pullUnderWay(context: PodContext, pod: KubeObject): KubeObject |
   return events.find((event) => event.reason === "Pulling" && !isDone(event));
 }
 
-const nodeOrdered = ["TriggeredScaleUp", "Nominated"];
+const scaleUpReasons = ["TriggeredScaleUp", "Nominated"];
 
 /** The newest event of a node autoscaler, such as the cluster autoscaler or Karpenter, about a pod without a node. */
 export function autoscalerEvent(context: PodContext, pod: KubeObject): KubeObject | undefined {
   const autoscalerEvents = objectEvents(context, pod).filter(
     (event) =>
       /autoscaler|karpenter/i.test(eventReporter(event)) ||
-      [...nodeOrdered, "NotTriggerScaleUp", "FailedScaleUp"].includes(textAt(event, "reason")),
+      [...scaleUpReasons, "NotTriggerScaleUp", "FailedScaleUp"].includes(textAt(event, "reason")),
   );
   // If two events are in the same second, the refusal counts.
   return autoscalerEvents.toSorted(
@@ -69,7 +69,7 @@ export function autoscalerEvent(context: PodContext, pod: KubeObject): KubeObjec
   )[0];
 }
 
-export const ordersNode = (event: KubeObject): boolean => nodeOrdered.includes(textAt(event, "reason"));
+export const ordersNode = (event: KubeObject): boolean => scaleUpReasons.includes(textAt(event, "reason"));
 
 export const eventReporter = (event: KubeObject): string =>
   textAt(event, "source", "component") || textAt(event, "reportingComponent");

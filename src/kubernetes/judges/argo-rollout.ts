@@ -22,7 +22,7 @@ export type RolloutExpected = { readonly hash: string } & (
 
 type Verdict = readonly [kind: JobStatus["kind"], says: string];
 
-const unseen: Verdict = ["running", "Waiting for the Argo Rollouts controller."];
+const waiting: Verdict = ["running", "Waiting for the Argo Rollouts controller."];
 
 export const argoRollout: Judge = {
   name: "argo-rollout",
@@ -35,10 +35,10 @@ export const argoRollout: Judge = {
 };
 
 function judgeRollout(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
-  if (!state.isSeen || state.hash === expected.from) return unseen;
-  if (expected.after === "restart") return afterRestart(rollout, textAt(expected, "restartAt"));
-  if (expected.after === "scale") return afterScale(rollout, numberAt(expected, 0, "replicas"));
-  if (expected.after === "template") return afterTemplate(rollout, state, expected);
+  if (!state.isSeen || state.hash === expected.from) return waiting;
+  if (expected.after === "restart") return judgeRestart(rollout, textAt(expected, "restartAt"));
+  if (expected.after === "scale") return judgeScale(rollout, numberAt(expected, 0, "replicas"));
+  if (expected.after === "template") return judgeTemplate(rollout, state, expected);
   if (expected.after === "pause")
     return state.isPausedByHand ? ["succeeded", "Paused."] : ["failed", "Somebody resumed it."];
   const isRelease = expected.after === "undo" || expected.after === "release";
@@ -46,12 +46,12 @@ function judgeRollout(rollout: JsonObject, state: RolloutState, expected: JsonOb
   const isCopy =
     isRelease && templateImages(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
   if (state.hash !== expected.hash && !isCopy) return ["failed", "Another revision has replaced it."];
-  if (isRelease) return untilPromoted(rollout, state);
-  return expected.after === "abort" ? afterAbort(rollout, state) : progressVerdict(state, expected);
+  if (isRelease) return judgeRelease(rollout, state);
+  return expected.after === "abort" ? judgeAbort(rollout, state) : progressVerdict(state, expected);
 }
 
 /** The controller copies `restartAt` to `restartedAt` once it has evicted the last older pod (rollout/restart.go). */
-function afterRestart({ spec, status }: JsonObject, restartAt: string): Verdict {
+function judgeRestart({ spec, status }: JsonObject, restartAt: string): Verdict {
   const [available, desired] = [numberAt(status, 0, "availableReplicas"), numberAt(spec, 1, "replicas")];
   const pods = `${available} of ${desired} pods are available.`;
   const isEvicted = Date.parse(textAt(status, "restartedAt")) >= Date.parse(restartAt);
@@ -59,7 +59,7 @@ function afterRestart({ spec, status }: JsonObject, restartAt: string): Verdict 
 }
 
 /** During an update, the controller may run more pods than `spec.replicas`. */
-function afterScale(rollout: JsonObject, desired: number): Verdict {
+function judgeScale(rollout: JsonObject, desired: number): Verdict {
   const now = numberAt(rollout, 1, "spec", "replicas");
   if (now !== desired) return ["failed", `Somebody scaled it to ${now}.`];
   const count = (field: string) => numberAt(rollout, 0, "status", field);
@@ -73,15 +73,15 @@ function afterScale(rollout: JsonObject, desired: number): Verdict {
   ];
 }
 
-function afterTemplate(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
+function judgeTemplate(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
   if (at(rollout, "spec", "workloadRef", "name") !== expected.deployment)
     return ["failed", `The Rollout does not refer to Deployment ${textAt(expected, "deployment")} any more.`];
   const seen = Number(textAt(rollout, "status", "workloadObservedGeneration"));
-  return seen >= numberAt(expected, Number.POSITIVE_INFINITY, "generation") ? untilPromoted(rollout, state) : unseen;
+  return seen >= numberAt(expected, Number.POSITIVE_INFINITY, "generation") ? judgeRelease(rollout, state) : waiting;
 }
 
 /** At a pause, most pods still run the old template. */
-function untilPromoted({ metadata }: JsonObject, state: RolloutState): Verdict {
+function judgeRelease({ metadata }: JsonObject, state: RolloutState): Verdict {
   const [name, namespace] = [textAt(metadata, "name"), textAt(metadata, "namespace")];
   const target = `${namespace}/rollout/${name}`;
   if (state.isAborted) return ["failed", `Rollout ${name} was aborted (${state.message}).`];
@@ -95,7 +95,7 @@ function untilPromoted({ metadata }: JsonObject, state: RolloutState): Verdict {
   return ["running", `Rollout ${name} waits at a pause. To skip its steps: \`/ops promote ${target} --full\``];
 }
 
-function afterAbort({ spec, status }: JsonObject, state: RolloutState): Verdict {
+function judgeAbort({ spec, status }: JsonObject, state: RolloutState): Verdict {
   if (!state.isAborted) return ["failed", "It is no longer aborted."];
   // Behind a router the new pods stay for a while, and count as available. Blue-green counts only the active ones.
   const stable =
@@ -117,7 +117,7 @@ function progressVerdict(state: RolloutState, expected: JsonObject): Verdict {
     return ["failed", "It stopped at an inconclusive analysis."];
   return state.step > numberAt(expected, -1, "step")
     ? ["succeeded", "It waits at a pause, not fully rolled out."]
-    : unseen;
+    : waiting;
 }
 
 export function rolloutGoal({ ref }: Live, expected: RolloutExpected): Goal {

@@ -21,8 +21,8 @@ export const sparkJudge: Judge = {
   name: "spark",
   read(object, expected) {
     const { until } = expected;
-    const verdictOf = until === "scheduled" ? scheduled : until === "suspended" ? suspended : run;
-    const [kind, message, waitLimit] = verdictOf(object, expected);
+    const judge = until === "scheduled" ? judgeSchedule : until === "suspended" ? judgeSuspend : judgeRun;
+    const [kind, message, waitLimit] = judge(object, expected);
     return {
       kind,
       message,
@@ -34,40 +34,40 @@ export const sparkJudge: Judge = {
 };
 
 /** In these states the operator has begun, and may be waiting for old pods to end. */
-const begun = ["INVALIDATING", "PENDING_RERUN", "RESUMING", "SUSPENDING"];
+const transitionStates = ["INVALIDATING", "PENDING_RERUN", "RESUMING", "SUSPENDING"];
 
-function unseen(app: JsonObject, name: string): Verdict {
+function waitingVerdict(app: JsonObject, name: string): Verdict {
   const state = appState(app);
-  const [minutes, action] = begun.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
+  const [minutes, action] = transitionStates.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
   const message = `The Spark Operator has not ${action} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
   return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * minuteMs, message }];
 }
 
-function run(app: JsonObject, { from, until, name }: JsonObject): Verdict {
+function judgeRun(app: JsonObject, { from, until, name }: JsonObject): Verdict {
   const state = appState(app);
   if (isSuspended(app)) return ["failed", "Somebody suspended it."];
-  if (submissionId(app) === from || submissionId(app) === "") return unseen(app, String(name));
-  if (state === "FAILED") return ["failed", failure(app, String(name))];
+  if (submissionId(app) === from || submissionId(app) === "") return waitingVerdict(app, String(name));
+  if (state === "FAILED") return ["failed", formatFailure(app, String(name))];
   if (state === "COMPLETED") return ["succeeded", `The run completed. Details: \`/ops spark status ${name}\``];
   if (state === "RUNNING" && until === "running")
     return ["succeeded", `The driver runs. To see how it goes on: \`/ops spark status ${name}\``];
   return ["running", `The new run is ${state}. If this lasts: \`/ops diagnose ${name}\``];
 }
 
-function failure(app: JsonObject, name: string): string {
+function formatFailure(app: JsonObject, name: string): string {
   const exit = parseExit(appError(app));
   return `The run failed${exit === null ? "" : ` with ${formatExit(exit)}`}. To see why: \`/ops diagnose ${name}\``;
 }
 
-function suspended(app: JsonObject, { isRestarted, name }: JsonObject): Verdict {
+function judgeSuspend(app: JsonObject, { isRestarted, name }: JsonObject): Verdict {
   if (!isSuspended(app)) return ["failed", "Somebody resumed it."];
   if (appState(app) === "SUSPENDED") return ["succeeded", "Suspended. The operator has deleted its driver."];
   if (hasEnded(app) && isRestarted !== true)
     return ["failed", `The run ended as ${appState(app)} before it was suspended.`];
-  return unseen(app, String(name));
+  return waitingVerdict(app, String(name));
 }
 
-function scheduled(schedule: JsonObject, { name }: JsonObject): Verdict {
+function judgeSchedule(schedule: JsonObject, { name }: JsonObject): Verdict {
   const state = textAt(schedule, "status", "scheduleState");
   if (state === "FailedValidation")
     return ["failed", `The operator refuses the schedule. To see why: \`/ops spark status ${name}\``];

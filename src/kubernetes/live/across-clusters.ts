@@ -32,7 +32,7 @@ export async function readAcross<T>(
   targets: readonly CheckContext["target"][],
   read: (here: ClusterCheckContext, missing: (message: string) => void) => Promise<readonly T[]>,
 ): Promise<{ readonly found: readonly T[]; readonly gaps: readonly string[] }> {
-  const each = await Promise.all(
+  const results = await Promise.all(
     targets.map(async (target) => {
       let found: readonly T[] = [];
       const verdicts = await inClusters(async (here) => {
@@ -47,5 +47,5 @@ export async function readAcross<T>(
       };
     }),
   );
-  return { found: each.flatMap(({ found }) => found), gaps: [...new Set(each.flatMap(({ gaps }) => gaps))] };
+  return { found: results.flatMap(({ found }) => found), gaps: [...new Set(results.flatMap(({ gaps }) => gaps))] };
 }

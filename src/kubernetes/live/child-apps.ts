@@ -10,7 +10,7 @@ import { readIfPossible } from "./owners.ts";
 
 /** Children beyond this limit count as unread. */
 const maxChildren = 1_000;
-const atOnce = 8;
+const concurrency = 8;
 
 const childKey = ({ kind, namespace, name }: ChildName): string => `${kind} ${namespace}/${name}`;
 
@@ -27,7 +27,7 @@ export async function readChildren(cluster: Cluster, { object, ref }: Live): Pro
       .filter((app) => !isRemote(app))
       .flatMap(childAppNames)
       .filter(isNew);
-    const found = await mapConcurrently(names.slice(0, maxChildren - apps.length), atOnce, (child) =>
+    const found = await mapConcurrently(names.slice(0, maxChildren - apps.length), concurrency, (child) =>
       readIfPossible(cluster, child),
     );
     unread.push(...names.filter((_, index) => !found[index]).map(childKey));

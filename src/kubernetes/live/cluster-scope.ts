@@ -7,8 +7,8 @@ import type { Target } from "../../core/verbs/params.ts";
 import { requireCluster } from "./live.ts";
 
 /** Returns the named cluster, else the only or default one. Dispatch has already filled in the channel's default. */
-export function clusterFor(clusters: Clusters, named: string | undefined): Cluster | Refusal {
-  if (named !== undefined) return requireCluster(clusters, named);
+export function clusterFor(clusters: Clusters, clusterName: string | undefined): Cluster | Refusal {
+  if (clusterName !== undefined) return requireCluster(clusters, clusterName);
   const all = clusters.all();
   const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
   if (chosen !== undefined) return requireCluster(clusters, chosen.name);

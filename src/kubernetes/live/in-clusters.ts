@@ -45,7 +45,7 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
     const only = targetCluster(target);
     const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
     const namespace = target.kind === "namespace" ? target.namespace : null;
-    const each = names.map(async (name): Promise<readonly Verdict[]> => {
+    const results = names.map(async (name): Promise<readonly Verdict[]> => {
       const cluster = requireCluster(ports.clusters, name);
       if (isRefusal(cluster)) return [{ unchecked: cluster.message }];
       const gaps: Verdict[] = [];
@@ -67,7 +67,7 @@ export function inClusters(check: (here: ClusterCheckContext) => Promise<readonl
           : { unchecked: shown(item.unchecked) },
       );
     });
-    return (await Promise.all(each)).flat();
+    return (await Promise.all(results)).flat();
   };
 }
 

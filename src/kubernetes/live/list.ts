@@ -34,7 +34,7 @@ const limit = 500;
 const defaultLimits: ListLimits = { maxPages: 10, keep: (object) => object };
 /** If the person may not list a kind cluster-wide, each namespace costs one call. */
 const maxNamespaces = 30;
-const atOnce = 4;
+const maxCalls = 4;
 
 export function isFullyListed({ ref }: Live, ...lists: readonly Listed[]): boolean {
   return lists.every(({ whole }) => whole.includes(null) || whole.includes(ref.namespace));
@@ -43,14 +43,14 @@ export function isFullyListed({ ref }: Live, ...lists: readonly Listed[]): boole
 export async function createLister(
   cluster: Cluster,
   scope: string | null,
-  reach = defaultLimits,
+  limits = defaultLimits,
 ): Promise<Lister | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   return async (resource, { namespaces = [scope], ...selector } = {}) => {
     const kind = kinds.find((item) => `${item.resource}.${item.group}` === resource);
     if (kind === undefined) return { items: [], gaps: [], whole: [null] };
-    return listEach(cluster, { kind, limit, ...reach, ...selector }, namespaces);
+    return listEach(cluster, { kind, limit, ...limits, ...selector }, namespaces);
   };
 }
 
@@ -59,7 +59,7 @@ async function listEach(
   query: Omit<Query, "namespace">,
   namespaces: readonly (string | null)[],
 ): Promise<Listed> {
-  const lists = await mapConcurrently(namespaces, atOnce, (namespace) => listPages(cluster, { ...query, namespace }));
+  const lists = await mapConcurrently(namespaces, maxCalls, (namespace) => listPages(cluster, { ...query, namespace }));
   return {
     items: lists.flatMap(({ items }) => items),
     gaps: lists.flatMap(({ gaps }) => gaps),
@@ -73,7 +73,7 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   let next = first;
   for (let count = 0; count < maxPages; count++) {
     const page = await cluster.list(next);
-    if (isRefusal(page)) return afterRefusal(cluster, query, page);
+    if (isRefusal(page)) return listAfterRefusal(cluster, query, page);
     for (const object of page.items) {
       const field = (name: string) => textAt(object, "metadata", name);
       const names = { namespace: field("namespace") || null, name: field("name"), uid: field("uid") };
@@ -85,18 +85,18 @@ async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   return { items, gaps: [`${describeListing(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
 }
 
-async function afterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
+async function listAfterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
   const listing = describeListing(cluster, query);
-  const nothing = {
+  const emptyResult = {
     items: [],
     whole: [],
     gaps: [code === "not-linked" ? `${message} ${hint}` : `${listing}: ${message}`],
   };
-  if (code !== "cluster-forbids" || query.namespace !== null || !query.kind.namespaced) return nothing;
+  if (code !== "cluster-forbids" || query.namespace !== null || !query.kind.namespaced) return emptyResult;
   const names = await cluster.namespaces();
-  if (isRefusal(names)) return nothing;
+  if (isRefusal(names)) return emptyResult;
   const partial = await listEach(cluster, query, names.slice(0, maxNamespaces));
-  if (partial.whole.length === 0) return nothing;
+  if (partial.whole.length === 0) return emptyResult;
   return { ...partial, gaps: [`${listing} outside ${partial.whole.join(", ")}: ${notInAllNamespaces}`] };
 }
 

@@ -30,10 +30,10 @@ export async function readIfPossible(
     namespace: kind.namespaced ? namespace : null,
     name,
   });
-  return object === null || isRefusal(object) ? null : readLiveOwner(cluster, kind, object);
+  return object === null || isRefusal(object) ? null : toLive(cluster, kind, object);
 }
 
-function readLiveOwner({ info }: Cluster, kind: Kind, object: KubeObject): Live {
+function toLive({ info }: Cluster, kind: Kind, object: KubeObject): Live {
   const meta = (key: string) => textAt(object, "metadata", key);
   return {
     object,
@@ -45,14 +45,14 @@ function readLiveOwner({ info }: Cluster, kind: Kind, object: KubeObject): Live 
 export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
   let refusal: Refusal | null = null;
   for (const guess of [claim, ...(claim.otherwise ?? [])]) {
-    const found = await appListing(cluster, guess, owned);
+    const found = await findListingApp(cluster, guess, owned);
     if (isRefusal(found)) refusal ??= found;
     else if (found !== null) return found;
   }
   return refusal;
 }
 
-async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+async function findListingApp(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   const { group, resource } = appKinds[claim.kind];
@@ -65,16 +65,16 @@ async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promi
     namespace: namespace ?? defaultArgoNamespace,
     name,
   });
-  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return readLiveOwner(cluster, kind, first);
+  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return toLive(cluster, kind, first);
   if (first !== null && !isRefusal(first) && lacksInventory(first)) {
     const object = await cluster.read(owned);
-    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return readLiveOwner(cluster, kind, first);
+    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return toLive(cluster, kind, first);
   }
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
   if (isRefusal(all)) return isRefusal(first) ? first : null;
   const [only, other] = all.items.filter((app) => listsObject(app, owned));
-  return only === undefined || other !== undefined ? null : readLiveOwner(cluster, kind, only);
+  return only === undefined || other !== undefined ? null : toLive(cluster, kind, only);
 }
 
 /** The repository and the path at which the app's objects are changed. */
@@ -88,9 +88,9 @@ export async function readSourceText(cluster: Cluster, { object, ref }: Live): P
     return sources.map((src) => formatSource(textAt(src, "repoURL"), src, textAt(src, "targetRevision"))).join(" and ");
   }
   const holder = at(spec, "chart", "spec") ?? spec;
-  const named = at(holder, "sourceRef") ?? spec.chartRef;
-  const [kind, name] = [textAt(named, "kind"), textAt(named, "name")];
-  const namespace = textAt(named, "namespace") || ref.namespace;
+  const sourceRef = at(holder, "sourceRef") ?? spec.chartRef;
+  const [kind, name] = [textAt(sourceRef, "kind"), textAt(sourceRef, "name")];
+  const namespace = textAt(sourceRef, "namespace") || ref.namespace;
   const source = (await readIfPossible(cluster, { group: "source.toolkit.fluxcd.io", kind, namespace, name }))?.object;
   return formatSource(
     textAt(source, "spec", "url") || `${kind} ${namespace}/${name}`,

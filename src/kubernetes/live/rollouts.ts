@@ -31,11 +31,11 @@ export async function readRollout(clusters: Clusters, target: ObjectRef): Promis
 
 /** Reads the workload that a Rollout's `workloadRef` names. Returns null for any other object. */
 export async function readReferred(clusters: Clusters, { ref, object }: Live): Promise<Live | null | Refusal> {
-  const named = at(object, "spec", "workloadRef");
-  if (!isRollout(ref) || named === undefined) return null;
+  const workloadRef = at(object, "spec", "workloadRef");
+  if (!isRollout(ref) || workloadRef === undefined) return null;
   const cluster = requireCluster(clusters, ref.cluster);
   const kind = isRefusal(cluster)
     ? cluster
-    : await cluster.kindOfManifest(textAt(named, "apiVersion"), textAt(named, "kind"));
-  return isRefusal(kind) ? kind : readLive(clusters, { ...ref, kind, name: textAt(named, "name"), uid: "" });
+    : await cluster.kindOfManifest(textAt(workloadRef, "apiVersion"), textAt(workloadRef, "kind"));
+  return isRefusal(kind) ? kind : readLive(clusters, { ...ref, kind, name: textAt(workloadRef, "name"), uid: "" });
 }

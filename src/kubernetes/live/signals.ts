@@ -18,7 +18,7 @@ export interface CollectedSignals {
 /** The cluster is read in parallel, so the whole answer is ready within three seconds. */
 const timeoutMs = 2_500;
 /** Anything older is unlikely to be the cause of a current problem. */
-const backMs = hourMs;
+const lookbackMs = hourMs;
 const maxUnknown = 3;
 
 export async function signalsAbout(
@@ -27,21 +27,21 @@ export async function signalsAbout(
   { cluster, zone }: { readonly cluster: string; readonly zone: string },
 ): Promise<CollectedSignals> {
   const untilMs = clock.now();
-  const place = { ...signalPlace(target), cluster, zone, fromMs: untilMs - backMs, untilMs };
-  const over = new AbortController();
-  const late = clock.wait(timeoutMs, over.signal).then(() => null);
+  const place = { ...signalPlace(target), cluster, zone, fromMs: untilMs - lookbackMs, untilMs };
+  const finished = new AbortController();
+  const timeout = clock.wait(timeoutMs, finished.signal).then(() => null);
   const servers = systems.signals().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
-  const all = await Promise.all(servers.map((server) => askOne(server, place, late)));
-  over.abort();
+  const all = await Promise.all(servers.map((server) => askServer(server, place, timeout)));
+  finished.abort();
   return { signals: all.flatMap(({ signals }) => signals), unread: all.flatMap(({ unread }) => unread) };
 }
 
-async function askOne(
+async function askServer(
   { signals, title, system }: SignalServer,
   place: SignalPlace,
-  late: Promise<null>,
+  timeout: Promise<null>,
 ): Promise<CollectedSignals> {
-  const found = await trackWait(title, Promise.race([signals.about(place), late]));
+  const found = await trackWait(title, Promise.race([signals.about(place), timeout]));
   if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
   if (isRefusal(found)) return { signals: [], unread: [found.message] };
   const own = found.filter(({ alert }) => alert === undefined || alert.cluster === place.cluster);

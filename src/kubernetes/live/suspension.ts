@@ -33,7 +33,7 @@ export async function readSuspension(cluster: Reader, { object, ref }: Live): Pr
   if (isApplicationSet(object)) return setSuspension(object);
   const usual = suspension(object);
   if (!isArgo(object) || !syncsByItself(object) || at(object, ...usual.field) !== undefined) return usual;
-  const tried = await cluster.preview({
+  const dryRun = await cluster.preview({
     method: "PATCH",
     path: pathOf(ref),
     query: { fieldManager, fieldValidation: "Strict" },
@@ -41,7 +41,7 @@ export async function readSuspension(cluster: Reader, { object, ref }: Live): Pr
     body: usual.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), usual.during),
     guard: "body-metadata",
   });
-  const isUnknown = isRefusal(tried) && /unknown field .?spec\.syncPolicy\.automated\.enabled/.test(tried.message);
+  const isUnknown = isRefusal(dryRun) && /unknown field .?spec\.syncPolicy\.automated\.enabled/.test(dryRun.message);
   return isUnknown ? withoutAutomated : usual;
 }
 
@@ -53,21 +53,21 @@ export type SpecOwner =
 export async function readSpecOwner(cluster: Reader, app: Live, given?: Suspension): Promise<SpecOwner | null> {
   const { object, ref } = app;
   if (!isArgo(object) && !isApplicationSet(object)) return null;
-  const getSwitch = async () => given ?? readSuspension(cluster, app);
+  const getField = async () => given ?? readSuspension(cluster, app);
   const controller = mapAt(controllerReference(object));
   if (isApplicationSet(controller)) {
     const [kind, name] = [textAt(controller, "kind"), textAt(controller, "name")];
     const set = await readIfPossible(cluster, { group: ref.kind.group, kind, namespace: ref.namespace, name });
     if (set === null) return { kind: "unread", title: `${kind} ${name}` };
-    const leaves = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await getSwitch()).field);
-    return { kind: "read", live: set, undoes: !leaves };
+    const leavesAlone = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await getField()).field);
+    return { kind: "read", live: set, undoes: !leavesAlone };
   }
   const claim = ownerClaims(object, ref).find(({ kind }) => kind === "argo");
   const parent = claim === undefined ? null : await provenOwner(cluster, claim, ref);
   if (isRefusal(parent)) return { kind: "unread", title: "Its parent app" };
   // An app that deploys itself heals nothing once it is suspended.
   if (parent === null || parent.ref.uid === ref.uid) return null;
-  const undoes = healsItself(parent.object) && parentUndoes(parent.object, object, await getSwitch());
+  const undoes = healsItself(parent.object) && parentUndoes(parent.object, object, await getField());
   return { kind: "read", live: parent, undoes };
 }
 

@@ -15,7 +15,7 @@ export async function workloadBehind(
   route: ObjectRef,
   backend: Backend,
 ): Promise<ObjectRef | Refusal> {
-  const matchLabels = await labelsBehind(cluster, route, backend);
+  const matchLabels = await backendSelector(cluster, route, backend);
   if (isRefusal(matchLabels)) return matchLabels;
   const found: Live[] = [];
   for (const resource of ["deployments.apps", "statefulsets.apps"]) {
@@ -42,7 +42,7 @@ export async function workloadBehind(
   );
 }
 
-async function labelsBehind(
+async function backendSelector(
   cluster: Cluster,
   route: ObjectRef,
   { host, subset }: Backend,

@@ -13,11 +13,11 @@ export const isDeployment = ({ kind }: Locator): boolean => kind.group === "apps
 export const hasOwnPods = (deployment: Json): boolean => numberAt(deployment, 1, "spec", "replicas") > 0;
 
 export function refersTo(rollout: Live, deployment: Locator): boolean {
-  const named = at(rollout.object, "spec", "workloadRef");
+  const workloadRef = at(rollout.object, "spec", "workloadRef");
   return (
     rollout.ref.namespace === deployment.namespace &&
-    textAt(named, "kind") === "Deployment" &&
-    textAt(named, "name") === deployment.name
+    textAt(workloadRef, "kind") === "Deployment" &&
+    textAt(workloadRef, "name") === deployment.name
   );
 }
 
@@ -59,13 +59,13 @@ export async function checkWithoutRollouts(
   const labelSelector = [selectorText(at(object, "spec", "selector")), rolloutHash].filter(Boolean).join(",");
   const sets = isRefusal(kind) ? kind : await cluster.list({ kind, namespace: ref.namespace, labelSelector, limit: 1 });
   if (isRefusal(sets) && sets.code !== "cluster-forbids") return sets;
-  if (isRefusal(sets)) return hasOwnPods(object) ? "unknown" : mayNotList(ref, "A Rollout");
+  if (isRefusal(sets)) return hasOwnPods(object) ? "unknown" : refuseUnlisted(ref, "A Rollout");
   const [set] = sets.items;
   if (set === undefined) return "none";
-  return mayNotList(ref, `Rollout ${textAt(listAt(set, "metadata", "ownerReferences")[0], "name")}`.trim());
+  return refuseUnlisted(ref, `Rollout ${textAt(listAt(set, "metadata", "ownerReferences")[0], "name")}`.trim());
 }
 
-function mayNotList(ref: ObjectRef, rollout: string): Refusal {
+function refuseUnlisted(ref: ObjectRef, rollout: string): Refusal {
   return refuse(
     "cluster-forbids",
     `${rollout} may run the pods of ${typedName(ref)}. You may not list Rollouts in ${ref.namespace}, so the bot could not verify the result.`,

@@ -19,7 +19,7 @@ export const below = (prefix: Path, all: readonly Assignment[]): readonly Assign
 
 /** Applies them in order. */
 export const assigned = (values: JsonObject, all: readonly Assignment[]): JsonObject =>
-  mapAt(all.reduce<Json | undefined>((now, next) => withValue(now, next, isEmptyCollection), values));
+  mapAt(all.reduce<Json | undefined>((result, next) => withValue(result, next, isEmptyCollection), values));
 
 /** `isDropped` says which of the maps and lists above a removed value go with it. */
 export function withValue(
@@ -31,11 +31,11 @@ export function withValue(
   const fits = typeof step === "string" ? isJsonObject(old) : Array.isArray(old);
   if (value === undefined && (!fits || step === -1)) return old !== undefined && isDropped(old) ? undefined : old;
   const child = withValue(at(old, step), { path, value }, isDropped);
-  const now =
+  const result =
     typeof step === "number"
       ? listAt(old).toSpliced(step, 1, ...(child === undefined ? [] : [child]))
       : child === undefined
         ? Object.fromEntries(Object.entries(mapAt(old)).filter(([key]) => key !== step))
         : { ...mapAt(old), [step]: child };
-  return value === undefined && isDropped(now) ? undefined : now;
+  return value === undefined && isDropped(result) ? undefined : result;
 }

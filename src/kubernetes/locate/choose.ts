@@ -58,11 +58,11 @@ export async function choose<C extends Rank, P extends { readonly kind: "proved"
     if (chosen !== null && !isRival(chosen.candidate, candidate)) continue;
     const { key, obstacle, prove } = attempt(candidate);
     if (tried.has(key)) continue;
-    const barred = tried.size >= maxTrials ? untried : obstacle;
-    if (barred !== null) {
-      rejected.push({ ...barred, candidate });
+    const failure = tried.size >= maxTrials ? untried : obstacle;
+    if (failure !== null) {
+      rejected.push({ ...failure, candidate });
       // An untried rival leaves the place uncertain.
-      if (chosen !== null && barred === untried) return { kind: "none", rejected };
+      if (chosen !== null && failure === untried) return { kind: "none", rejected };
       continue;
     }
     tried.add(key);

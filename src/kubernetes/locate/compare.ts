@@ -47,7 +47,7 @@ function indexByIdentity(
     otherKeys.has(keyOf(object)) ? keyOf(object) : `?${textAt(object, "kind")}`,
   );
   return new Map(
-    [...groups].flatMap(([key, same]) => same.map((object, index) => [`${key}#${index}`, object] as const)),
+    [...groups].flatMap(([key, group]) => group.map((object, index) => [`${key}#${index}`, object] as const)),
   );
 }
 

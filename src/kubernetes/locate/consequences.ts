@@ -40,7 +40,7 @@ export function isInherent(
     const container = pathIn(after, field.path).slice(0, -1);
     const isVariable =
       isNamed(after, target.workload) && startsWith(path, [...container, "env"]) && path.at(-1) === "value";
-    const [from, to] = [spellings(String(valueIn(workload.before, field))), spellings(String(field.value))];
+    const [from, to] = [versionForms(String(valueIn(workload.before, field))), versionForms(String(field.value))];
     const follows = from.some(
       (text, index) => text !== "" && to[index] !== undefined && old.replaceAll(text, () => to[index] ?? "") === now,
     );
@@ -49,7 +49,7 @@ export function isInherent(
 }
 
 /** A label has at most 63 characters, and neither `@` nor `:`. */
-function spellings(image: string): readonly string[] {
+function versionForms(image: string): readonly string[] {
   const { tag, version } = parseImage(image);
   return [image, version, tag, tag.replace(/^v/, ""), version.replaceAll(/[@:]/g, "-").slice(0, 63)];
 }

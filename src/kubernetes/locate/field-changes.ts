@@ -17,13 +17,13 @@ function fieldsBetween(
   path: readonly FieldStep[],
 ): readonly WantedField[] {
   if (canonicalJson(before ?? null) === canonicalJson(after ?? null)) return [];
-  const both = [before, after].filter((side) => side !== undefined && side !== null);
-  const isMaps = isOptionalMap(path.at(-1)) || (both.length === 2 && !isEmptyCollection(after));
-  if (isMaps && both.every(isJsonObject))
+  const sides = [before, after].filter((side) => side !== undefined && side !== null);
+  const isMaps = isOptionalMap(path.at(-1)) || (sides.length === 2 && !isEmptyCollection(after));
+  if (isMaps && sides.every(isJsonObject))
     return [...new Set([before, after].flatMap((side) => Object.keys(mapAt(side))))].flatMap((key) =>
       fieldsBetween(at(before, key), at(after, key), [...path, key]),
     );
-  const steps = both.every(Array.isArray) ? itemSteps(listAt(before), listAt(after), path.at(-1)) : null;
+  const steps = sides.every(Array.isArray) ? itemSteps(listAt(before), listAt(after), path.at(-1)) : null;
   if (steps === null) return [{ path, value: after ?? undefined }];
   return steps.flatMap((step) =>
     fieldsBetween(valueIn(before, { path: [step] }), valueIn(after, { path: [step] }), [...path, step]),

@@ -51,7 +51,7 @@ export function fieldName({ kind, path }: Goal, target: Target): string {
 const splitWords = (text: string): readonly string[] =>
   text.match(/[A-Z]?[a-z\d]+|[A-Z\d]+(?![a-z])/g)?.map((word) => word.toLowerCase()) ?? [];
 
-const neutral = new Set(
+const neutralWords = new Set(
   "spec template containers image images tag new digest replica replicas count value values object source helm kustomize parameters patch patches items".split(
     " ",
   ),
@@ -60,8 +60,8 @@ const neutral = new Set(
 /** Counts the words that name the workload or the field, less those that name something else. */
 export function matchScore(labels: readonly string[], goal: Goal): number {
   const steps = goal.path.map(stepName);
-  const own = new Set([...goal.names, ...steps].flatMap(splitWords));
-  const words = [...new Set(labels.flatMap(splitWords))].filter((word) => !neutral.has(word));
-  const hits = words.filter((word) => own.has(word)).length;
+  const goalWords = new Set([...goal.names, ...steps].flatMap(splitWords));
+  const words = [...new Set(labels.flatMap(splitWords))].filter((word) => !neutralWords.has(word));
+  const hits = words.filter((word) => goalWords.has(word)).length;
   return Math.min(2 * hits, 6) - 3 * Math.min(words.length - hits, 2);
 }

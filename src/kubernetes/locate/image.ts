@@ -37,12 +37,12 @@ export const nameKey = ({ siblings }: ImageKeys, from: Image): string | undefine
 
 /** Charts join the parts in different ways, so there are several attempts. The render decides. */
 export function imageAttempts(keys: ImageKeys, from: Image, to: Image): readonly (readonly Assignment[])[] {
-  const beside = (key: string, value: string): Assignment => ({ path: [...keys.tag.slice(0, -1), key], value });
+  const setKey = (key: string, value: string): Assignment => ({ path: [...keys.tag.slice(0, -1), key], value });
   const setTag = (value: string) =>
     keys.siblings.get(String(keys.tag.at(-1))) === value ? [] : [{ path: keys.tag, value }];
   const hasDigest = (keys.siblings.get("digest") ?? "") !== "";
-  const tag = [...setTag(to.version), ...(hasDigest ? [beside("digest", "")] : [])];
-  const digest = [...(to.tag === "" || to.tag === from.tag ? [] : setTag(to.tag)), beside("digest", to.digest)];
+  const tag = [...setTag(to.version), ...(hasDigest ? [setKey("digest", "")] : [])];
+  const digest = [...(to.tag === "" || to.tag === from.tag ? [] : setTag(to.tag)), setKey("digest", to.digest)];
   const versions = [
     ...(to.digest !== "" && (keys.siblings.has("digest") || to.tag === "") ? [digest] : []),
     ...(to.tag === "" ? [] : [tag]),
@@ -50,7 +50,7 @@ export function imageAttempts(keys: ImageKeys, from: Image, to: Image): readonly
   const names =
     from.name === to.name
       ? [[]]
-      : nameAttempts(keys, from, to).map((pairs) => pairs.map(([key, value]) => beside(key, value)));
+      : nameAttempts(keys, from, to).map((pairs) => pairs.map(([key, value]) => setKey(key, value)));
   return names.flatMap((name) =>
     from.version === to.version ? [name] : versions.map((version) => [...name, ...version]),
   );

@@ -59,7 +59,7 @@ function attemptsAt<L extends Layer>(
   const whole = depth === -1 ? path : path.slice(0, depth);
   const source = layers.find(({ values }) => at(values, ...whole) !== undefined);
   const rank = ({ values, isParents }: L) => (at(values, ...holder) === undefined ? 2 : 0) + (isParents ? 1 : 0);
-  const above = layers
+  const overriding = layers
     .slice(0, source === undefined ? undefined : layers.indexOf(source))
     .filter(({ isOwn }) => isOwn)
     .toSorted((a, b) => rank(a) - rank(b));
@@ -79,7 +79,7 @@ function attemptsAt<L extends Layer>(
   const isCopyable = depth === -1 || !(source?.isLocked || hasSecret(list));
   return [
     ...(source === undefined ? [] : inSource.map((assignment) => ({ layer: source, assignment }))),
-    ...(isCopyable ? above.map((layer) => ({ layer, assignment: { path: whole, value: override } })) : []),
+    ...(isCopyable ? overriding.map((layer) => ({ layer, assignment: { path: whole, value: override } })) : []),
   ];
 }
 

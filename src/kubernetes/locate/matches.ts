@@ -43,7 +43,7 @@ interface LeafMatch {
   readonly bonus: number;
 }
 
-const onlyMatch = ({ path }: Leaf, value: Scalar, bonus: number): LeafMatch => ({
+const editMatch = ({ path }: Leaf, value: Scalar, bonus: number): LeafMatch => ({
   attempts: [[{ path, value }]],
   bonus,
 });
@@ -57,18 +57,18 @@ function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): LeafMatch | null {
   ) {
     const ending = newEnding(current, wanted, text);
     const isRenamed = leaf.path.at(-2) === "images" && typeof leaf.path.at(-1) === "number" && from.name !== to.name;
-    if (isRenamed) return onlyMatch(leaf, `${from.name}=${wanted}`, 4);
-    return ending === null ? null : onlyMatch(leaf, ending, 4);
+    if (isRenamed) return editMatch(leaf, `${from.name}=${wanted}`, 4);
+    return ending === null ? null : editMatch(leaf, ending, 4);
   }
   // Argo CD's `kustomize.images` has `OLD=NEW`.
-  if (text.endsWith(`=${current}`)) return onlyMatch(leaf, text.slice(0, -current.length) + wanted, 4);
+  if (text.endsWith(`=${current}`)) return editMatch(leaf, text.slice(0, -current.length) + wanted, 4);
   const hasName = nameKey(keys, from) !== undefined;
   const isTagKey = /tag$/i.test(leafKey(leaf));
   const hasOtherName = !hasName && !from.name.includes(keys.siblings.get("repository") ?? "");
   const isUnusedTag =
     isTagKey && (text === "" ? !hasOtherName : hasName && from.digest === keys.siblings.get("digest"));
   const isTag = text !== "" && (text === from.tag || text === from.version || `v${text}` === from.tag);
-  if (!isTag && !isUnusedTag) return isDigest(leaf, keys, goal) ? onlyMatch(leaf, to.digest, 2) : null;
+  if (!isTag && !isUnusedTag) return isDigest(leaf, keys, goal) ? editMatch(leaf, to.digest, 2) : null;
   // Some charts put the `v` before the tag themselves.
   const bare = `v${text}` === from.tag ? parseImage(wanted.replace(`:${to.tag}`, `:${to.tag.replace(/^v/, "")}`)) : to;
   const bonus =
@@ -90,10 +90,10 @@ function valueMatch(leaf: Leaf, goal: Goal): LeafMatch | null {
     const isCount = isReplicas || /count$|size$|scale$/i.test(leafKey(leaf));
     const isSet = isCount && text === String(goal.current);
     return isSet || (text === "" && /replica(s|Count)$/i.test(leafKey(leaf)))
-      ? onlyMatch(leaf, likeOld(leaf, goal.value), isReplicas ? 4 : 0)
+      ? editMatch(leaf, likeOld(leaf, goal.value), isReplicas ? 4 : 0)
       : null;
   }
-  return isScalar(goal.current) && text === String(goal.current) ? onlyMatch(leaf, likeOld(leaf, goal.value), 0) : null;
+  return isScalar(goal.current) && text === String(goal.current) ? editMatch(leaf, likeOld(leaf, goal.value), 0) : null;
 }
 
 /** Keeps the scalar's type: a parameter is a text, and a template may quote a number. */

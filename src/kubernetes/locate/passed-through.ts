@@ -24,7 +24,7 @@ export const valuesReadBy = (templates: readonly string[], prefix: Keys = []): r
 /** Returns the likeliest place first. `values` are all layers, merged. */
 export function placesAmongValues(values: JsonObject, read: readonly Keys[], goal: Goal): readonly ValuePlace[] {
   const isRead = new Set(read.map((keys) => keys.join("\n")));
-  const paths = [...new Map([...keysIn(values), ...read].map((keys) => [keys.join("\n"), keys])).values()];
+  const paths = [...new Map([...keyPaths(values), ...read].map((keys) => [keys.join("\n"), keys])).values()];
   const found = goal.path.flatMap((key, index) => {
     if (typeof key !== "string" || /^(spec|template|metadata|value)$/.test(key)) return [];
     const rest = goal.path.slice(index + 1);
@@ -37,7 +37,7 @@ export function placesAmongValues(values: JsonObject, read: readonly Keys[], goa
     });
     const guessed = guesses(paths, goal, index).map((holder) => ({ holder, isGuess: true, score: -100 }));
     return [...rated, ...guessed].flatMap((item) =>
-      spellings(values, item.holder, rest, goal).map((to) => ({ ...item, ...to })),
+      itemForms(values, item.holder, rest, goal).map((to) => ({ ...item, ...to })),
     );
   });
   return found
@@ -45,25 +45,25 @@ export function placesAmongValues(values: JsonObject, read: readonly Keys[], goa
     .toSorted((a, b) => b.score - a.score);
 }
 
-const keysIn = (value: Json, above: Keys = []): readonly Keys[] =>
-  Object.entries(mapAt(value)).flatMap(([key, item]) => [[...above, key], ...keysIn(item, [...above, key])]);
+const keyPaths = (value: Json, prefix: Keys = []): readonly Keys[] =>
+  Object.entries(mapAt(value)).flatMap(([key, item]) => [[...prefix, key], ...keyPaths(item, [...prefix, key])]);
 
 const membersOf = (value: Json | undefined): Keys =>
   isJsonObject(value) ? Object.keys(value) : listAt(value).flatMap((item) => textAt(item, "name") || []);
 
 function resembles(name: string, key: string, isWholeField: boolean): boolean {
-  const [own, wanted] = [name.toLowerCase(), key.toLowerCase()];
-  if (own === wanted || own === `extra${wanted}` || own === `pod${wanted}`) return true;
+  const [actual, wanted] = [name.toLowerCase(), key.toLowerCase()];
+  if (actual === wanted || actual === `extra${wanted}` || actual === `pod${wanted}`) return true;
   if (isWholeField) return false;
-  if (key === "data") return /config|data|settings|env|properties/.test(own);
-  return own.includes(wanted) && !/from|secret|cm$|configmap/.test(own.replace(wanted, ""));
+  if (key === "data") return /config|data|settings|env|properties/.test(actual);
+  return actual.includes(wanted) && !/from|secret|cm$|configmap/.test(actual.replace(wanted, ""));
 }
 
 /** The usual keys, for a chart whose files the bot can't read: at the top, below the workload's name, and beside an image. */
 function guesses(paths: readonly Keys[], { path, names }: Goal, index: number): readonly Keys[] {
   const [key, parent] = [String(path[index]), path[index - 1]];
-  const isOfContainer = typeof parent === "object" && /containers$/i.test(String(path[index - 2]));
-  if (!isOfContainer && (parent !== "spec" || /containers$/i.test(key))) return [];
+  const isInContainer = typeof parent === "object" && /containers$/i.test(String(path[index - 2]));
+  if (!isInContainer && (parent !== "spec" || /containers$/i.test(key))) return [];
   const keys = key === "env" ? ["env", "extraEnv", "extraEnvVars", "extraEnvs"] : [key];
   const besideImage = paths.filter((item) => item.at(-1) === "image").map((item) => item.slice(0, -1));
   const prefixes = [...besideImage, [], ...names.slice(1).map((name) => [name])];
@@ -71,29 +71,29 @@ function guesses(paths: readonly Keys[], { path, names }: Goal, index: number): 
 }
 
 /** Charts take named items as a list, as Kubernetes does, or as a map from each name to its value or to the rest. */
-function spellings(
+function itemForms(
   values: JsonObject,
   holder: Keys,
   rest: readonly FieldStep[],
   { value }: Goal,
 ): readonly Assignment[] {
-  const held = at(values, ...holder);
+  const current = at(values, ...holder);
   const [first, ...more] = rest;
-  if (first !== undefined && isScalar(held)) return [];
+  if (first !== undefined && isScalar(current)) return [];
   const to = (steps: readonly FieldStep[], written: Json | undefined): readonly Assignment[] => {
     const path: Path | null = pathToWrite(values, [...holder, ...steps]);
     return path === null ? [] : [{ path, value: written }];
   };
-  if (typeof first !== "object") return typeof first === "string" && Array.isArray(held) ? [] : to(rest, value);
-  const inList = isJsonObject(held) ? [] : to(rest, value);
-  if (Array.isArray(held)) return inList;
+  if (typeof first !== "object") return typeof first === "string" && Array.isArray(current) ? [] : to(rest, value);
+  const inList = isJsonObject(current) ? [] : to(rest, value);
+  if (Array.isArray(current)) return inList;
   if (more.length > 0) {
-    const isBare = more.join() === "value" && !isJsonObject(at(held, first.name));
+    const isBare = more.join() === "value" && !isJsonObject(at(current, first.name));
     return [...inList, ...to([first.name, ...(isBare ? [] : more)], value)];
   }
   if (!isJsonObject(value)) return [...inList, ...to([first.name], value)];
   const { name: _, ...others } = value;
   const bare = Object.keys(others).join() === "value" ? to([first.name], others.value) : [];
-  const isSpelledOut = bare.length === 0 || Object.values(mapAt(held)).some(isJsonObject);
+  const isSpelledOut = bare.length === 0 || Object.values(mapAt(current)).some(isJsonObject);
   return [...inList, ...bare, ...(isSpelledOut ? to([first.name], others) : [])];
 }

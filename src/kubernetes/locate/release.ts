@@ -42,11 +42,11 @@ interface Proved extends LocatedValues {
 
 const hint = "Name the values yourself: `/ops helm upgrade RELEASE --set KEY=VALUE -n NAMESPACE`";
 
-export async function locateValues(given: ReleaseSearch): Promise<LocatedValues | Refusal> {
-  const [original, twin] = given.objects.filter((object) => isNamed(object, given.workload));
+export async function locateValues(request: ReleaseSearch): Promise<LocatedValues | Refusal> {
+  const [original, twin] = request.objects.filter((object) => isNamed(object, request.workload));
   if (original === undefined || twin !== undefined)
-    return refuse("unsupported-strategy", `The release does not render exactly one ${workloadName(given)}.`, hint);
-  const search = { ...given, fields: fieldsFor(original, given.fields) };
+    return refuse("unsupported-strategy", `The release does not render exactly one ${workloadName(request)}.`, hint);
+  const search = { ...request, fields: fieldsFor(original, request.fields) };
   let last: Proved | null = null;
   for (const [index, field] of search.fields.entries()) {
     const workload: KubeObject = last?.workload ?? original;
@@ -82,11 +82,11 @@ async function changeField(
     const compared = (objects: readonly KubeObject[]) =>
       objects.filter((object) => !search.mayChangeMore || isNamed(object, search.workload));
     const before = compared(search.objects);
-    const own = await checkRender(after, async () => compare(before, before, compared(after)), search, due);
-    if (own.kind === "failed") return own;
-    if (own.extras[0] !== undefined && !search.mayChangeMore)
-      return doesMore(`also changes ${describe(own.extras[0])}`);
-    return { kind: "proved", changes, changed: own.comparison.changed, workload: own.workload };
+    const checked = await checkRender(after, async () => compare(before, before, compared(after)), search, due);
+    if (checked.kind === "failed") return checked;
+    if (checked.extras[0] !== undefined && !search.mayChangeMore)
+      return doesMore(`also changes ${describe(checked.extras[0])}`);
+    return { kind: "proved", changes, changed: checked.comparison.changed, workload: checked.workload };
   };
   const choice = await choose<ValuesCandidate<Layer>, Proved>(
     candidates,

@@ -15,11 +15,11 @@ export function valuesCandidates<L extends Layer>(
 ): readonly ValuesCandidate<L>[] {
   const all = layers.flatMap((layer) => listLeaves(layer.values).map((leaf) => ({ ...leaf, layer })));
   const byPath = Map.groupBy(all, ({ path }) => path.join("\n"));
-  const effective = [...byPath.values()].flatMap((same) => same.slice(0, 1));
+  const effective = [...byPath.values()].flatMap((group) => group.slice(0, 1));
   // A file comes before the definition, because the parent need not sync then.
   const overriding = (above: readonly L[]) => {
-    const own = above.filter(({ isOwn }) => isOwn);
-    return [false, true].flatMap((isParents) => own.find((item) => item.isParents === isParents) ?? []);
+    const ownLayers = above.filter(({ isOwn }) => isOwn);
+    return [false, true].flatMap((isParents) => ownLayers.find((item) => item.isParents === isParents) ?? []);
   };
   const found = matchesIn(effective, goal).flatMap(({ leaf, attempts, fit, isUnset }) => {
     const { layer, path } = leaf;

@@ -40,8 +40,8 @@ export function writerSince(object: JsonObject, before: LastWrite): Writer {
   const [first] = later;
   if (first === undefined || new Set(later.map((row) => textAt(row, "manager"))).size > 1)
     return { by: null, request: null };
-  const named = `f:${requestAnnotation}`;
-  const ownsRequest = later.some((row) => Object.hasOwn(mapAt(row, "fieldsV1", "f:metadata", "f:annotations"), named));
+  const field = `f:${requestAnnotation}`;
+  const ownsRequest = later.some((row) => Object.hasOwn(mapAt(row, "fieldsV1", "f:metadata", "f:annotations"), field));
   return {
     by: textAt(first, "manager") || null,
     request: ownsRequest ? textAt(object, "metadata", "annotations", requestAnnotation) || null : null,

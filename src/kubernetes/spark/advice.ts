@@ -19,10 +19,10 @@ export interface Advice {
 /** A failed run shows only that it needs more, not how much. Doubling finds it in few runs. */
 export function adviceFor(role: Role, shortage: MemoryShortage, size: PodSize): Advice {
   // Under a memoryLimit the pod had more than its overhead.
-  const had = shortage === "heap" ? size.heap : size.overhead + Math.max(0, size.limit - size.request);
-  const advised = Math.max(1, Math.ceil((2 * had) / 256)) * 256;
+  const current = shortage === "heap" ? size.heap : size.overhead + Math.max(0, size.limit - size.request);
+  const advised = Math.max(1, Math.ceil((2 * current) / 256)) * 256;
   const amount = sparkAmount(advised);
-  const sum = `2 × ${sparkAmount(had)}${advised === 2 * had ? "" : ", rounded up to a multiple of 256m"}`;
+  const sum = `2 × ${sparkAmount(current)}${advised === 2 * current ? "" : ", rounded up to a multiple of 256m"}`;
   return {
     amount,
     flags: `--${role}-${shortage === "heap" ? "memory" : "overhead"} ${amount}`,

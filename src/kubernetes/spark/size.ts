@@ -67,7 +67,7 @@ export function runSize(spec: JsonObject): RunSize {
 
 function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
   const heap = read.memory([role, "memory"], `spark.${role}.memory`) ?? 1024;
-  const set = read.memory([role, "memoryOverhead"], `spark.${role}.memoryOverhead`);
+  const explicit = read.memory([role, "memoryOverhead"], `spark.${role}.memoryOverhead`);
   // The operator passes memoryOverheadFactor before sparkConf, and all other fields after it. The later one wins.
   const factor =
     read.factor(`spark.${role}.memoryOverheadFactor`, "spark.kubernetes.memoryOverheadFactor", [
@@ -75,7 +75,7 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
     ]) ?? (spec.type === "Python" || spec.type === "R" ? 0.4 : 0.1);
   const isBefore4 = /^v?[23]\./.test(textAt(spec, "sparkVersion"));
   const min = (isBefore4 ? null : read.memory(`spark.${role}.minMemoryOverhead`)) ?? 384;
-  const overhead = set ?? Math.max(Math.trunc(factor * heap), min);
+  const overhead = explicit ?? Math.max(Math.trunc(factor * heap), min);
   const isExecutor = role === "executor";
   const offHeap = isExecutor && read.isOn("spark.memory.offHeap.enabled") ? read.bytes("spark.memory.offHeap.size") : 0;
   const python = isExecutor && spec.type === "Python" ? read.memory("spark.executor.pyspark.memory") : 0;
@@ -88,7 +88,7 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
     python: python ?? 0,
     request,
     cores,
-    overheadFormula: set === null ? `max(${factor} × ${sparkAmount(heap)}, ${sparkAmount(min)})` : "",
+    overheadFormula: explicit === null ? `max(${factor} × ${sparkAmount(heap)}, ${sparkAmount(min)})` : "",
     limit: read.memory([role, "memoryLimit"]) ?? request,
     requestedCores: read.cpu([role, "coreRequest"], `spark.kubernetes.${role}.request.cores`) ?? cores,
     gpus: read.count([role, "gpu", "quantity"], `spark.${role}.resource.gpu.amount`) ?? 0,
@@ -102,7 +102,7 @@ function executorCount(spec: JsonObject, read: Reader): RunSize["executors"] {
     return { min: count, max: count, isDynamic: false };
   }
   // The operator passes on the fields only with `enabled`.
-  const bound = (name: string) =>
+  const readLimit = (name: string) =>
     read.count(...(hasFields ? [["dynamicAllocation", name]] : []), `spark.dynamicAllocation.${name}`);
-  return { min: bound("minExecutors") ?? 0, max: bound("maxExecutors"), isDynamic: true };
+  return { min: readLimit("minExecutors") ?? 0, max: readLimit("maxExecutors"), isDynamic: true };
 }

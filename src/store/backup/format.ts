@@ -58,15 +58,15 @@ export function backupBytes(backup: Backup): AsyncIterable<Buffer> {
 async function* backupLines({ header, schema, items }: Backup): AsyncGenerator<string> {
   const migrations = schema.migrations.map(({ name }) => name);
   yield JSON.stringify({ format: formatName, formatVersion, migrations, ...header });
-  let open: TableShape | null = null;
+  let currentTable: TableShape | null = null;
   for await (const item of items) {
     if (item.kind === "checkpoint") {
       yield JSON.stringify({ checkpoint: item.note });
       continue;
     }
-    if (item.table !== open) yield JSON.stringify({ table: item.table.name, columns: item.table.columns });
-    open = item.table;
-    yield JSON.stringify(open.columns.map((column) => item.row[column] ?? null));
+    if (item.table !== currentTable) yield JSON.stringify({ table: item.table.name, columns: item.table.columns });
+    currentTable = item.table;
+    yield JSON.stringify(currentTable.columns.map((column) => item.row[column] ?? null));
   }
 }
 

@@ -25,17 +25,17 @@ export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Back
 /** Yields each parsed line except the checksum. */
 async function* readValues(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Json, null> {
   const hash = createHash("sha256");
-  let isWhole = false;
+  let hasEnded = false;
   for await (const lines of unpack(bytes))
     for (const line of lines) {
-      if (isWhole) throw damaged("it goes on after its end.");
-      isWhole = line.startsWith('{"sha256":');
-      if (isWhole && textAt(parse(line), "sha256") !== hash.digest("hex")) throw damaged("its checksum differs.");
-      if (isWhole) continue;
+      if (hasEnded) throw damaged("it goes on after its end.");
+      hasEnded = line.startsWith('{"sha256":');
+      if (hasEnded && textAt(parse(line), "sha256") !== hash.digest("hex")) throw damaged("its checksum differs.");
+      if (hasEnded) continue;
       hash.update(`${line}\n`);
       yield parse(line);
     }
-  if (!isWhole) throw truncated();
+  if (!hasEnded) throw truncated();
   return null;
 }
 
@@ -49,13 +49,13 @@ function parse(line: string): Json {
 
 function parseSchema(first: JsonObject): Schema {
   const names = listAt(first, "migrations").map(String);
-  const known = migrations.map(({ name }) => name);
-  if (numberAt(first, 0, "formatVersion") > formatVersion || names.some((name) => !known.includes(name)))
+  const knownNames = migrations.map(({ name }) => name);
+  if (numberAt(first, 0, "formatVersion") > formatVersion || names.some((name) => !knownNames.includes(name)))
     throw new BackupRefused(
       `The backup is of a newer version: Countersign ${parseProgram(first)} wrote it.`,
       "Use that version, or a later one.",
     );
-  if (names.length === 0 || !isDeepStrictEqual(names, known.slice(0, names.length)))
+  if (names.length === 0 || !isDeepStrictEqual(names, knownNames.slice(0, names.length)))
     throw damaged("it does not name the version of its tables.");
   return schemaAfter(names);
 }
@@ -94,12 +94,12 @@ async function* readItems(values: AsyncIterable<Json>, { tables }: Schema): Asyn
 }
 
 function parseRow({ name, columns }: TableShape, values: readonly Json[]): Record<string, SqlValue> {
-  const wrong = () => damaged(`a row does not fit the table ${name}.`);
-  if (values.length !== columns.length) throw wrong();
+  const badRow = () => damaged(`a row does not fit the table ${name}.`);
+  if (values.length !== columns.length) throw badRow();
   const row: Record<string, SqlValue> = {};
   for (const [index, column] of columns.entries()) {
     const value = values[index];
-    if (value !== null && typeof value !== "string" && typeof value !== "number") throw wrong();
+    if (value !== null && typeof value !== "string" && typeof value !== "number") throw badRow();
     row[column] = value;
   }
   return row;

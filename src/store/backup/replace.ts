@@ -15,23 +15,23 @@ export async function replaceStore(directory: string, replacement: Replacement):
     removeDatabase(draft);
     await build(draft, replacement);
     flushToDisk(draft);
-    const aside = `${file}.replaced-${new Date(replacement.now).toISOString().replaceAll(":", "-")}`;
-    for (const end of ["", "-wal"]) if (existsSync(file + end)) keepAs(file + end, aside + end);
+    const keptFile = `${file}.replaced-${new Date(replacement.now).toISOString().replaceAll(":", "-")}`;
+    for (const suffix of ["", "-wal"]) if (existsSync(file + suffix)) keepAs(file + suffix, keptFile + suffix);
     flushToDisk(directory);
     // The new file would adopt the old one's WAL. Once that is merged, the old store is whole without it.
     if (existsSync(file)) mergeWal(file);
-    for (const end of ["-wal", "-shm"]) rmSync(file + end, { force: true });
+    for (const suffix of ["-wal", "-shm"]) rmSync(file + suffix, { force: true });
     flushToDisk(directory);
     renameSync(draft, file);
     flushToDisk(directory);
-    return existsSync(aside) ? aside : null;
+    return existsSync(keptFile) ? keptFile : null;
   } finally {
     removeDatabase(draft);
   }
 }
 
 function removeDatabase(file: string): void {
-  for (const end of ["", "-journal", "-wal", "-shm"]) rmSync(file + end, { force: true });
+  for (const suffix of ["", "-journal", "-wal", "-shm"]) rmSync(file + suffix, { force: true });
 }
 
 async function build(draft: string, { schema, rows, now }: Replacement): Promise<void> {
@@ -56,13 +56,13 @@ function insertInto({ name, columns }: TableShape): string {
 }
 
 /** Prefers a hard link, which takes no space. Some network shares have no hard links. */
-function keepAs(file: string, aside: string): void {
+function keepAs(file: string, keptFile: string): void {
   try {
-    linkSync(file, aside);
+    linkSync(file, keptFile);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "EEXIST") throw error;
-    copyFileSync(file, aside);
-    flushToDisk(aside);
+    copyFileSync(file, keptFile);
+    flushToDisk(keptFile);
   }
 }
 

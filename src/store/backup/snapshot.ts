@@ -15,7 +15,7 @@ export interface Snapshot {
 
 export async function withSnapshot<T>(directory: string, work: (snapshot: Snapshot) => Promise<T>): Promise<T> {
   // A store that this user can't write is read without locks, so a bot that starts meanwhile would go unnoticed.
-  const unlocked = isSnapshot(directory) ? writtenAt(directory) : null;
+  const stampAtStart = isSnapshot(directory) ? fileStamp(directory) : null;
   const database = openOffline(directory);
   try {
     database.exec("BEGIN");
@@ -27,7 +27,7 @@ export async function withSnapshot<T>(directory: string, work: (snapshot: Snapsh
       *rows({ name, columns, keys }) {
         const select = database.prepare(`SELECT ${columnList(columns)} FROM ${name} ORDER BY ${columnList(keys)}`);
         for (const row of select.iterate()) yield row as Row;
-        if (unlocked !== null && unlocked !== writtenAt(directory))
+        if (stampAtStart !== null && stampAtStart !== fileStamp(directory))
           throw new Error(`A bot started on ${directory} during the backup. Try again.`);
       },
     });
@@ -36,7 +36,7 @@ export async function withSnapshot<T>(directory: string, work: (snapshot: Snapsh
   }
 }
 
-function writtenAt(directory: string): string {
+function fileStamp(directory: string): string {
   const files = ["store.db", "store.db-wal"].map((name) => statSync(join(directory, name), { throwIfNoEntry: false }));
   return files.map((file) => `${file?.mtimeMs} ${file?.size}`).join();
 }

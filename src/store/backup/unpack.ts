@@ -4,7 +4,7 @@ import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
 import { BackupRefused, damaged, formatName } from "./format.ts";
 
-const opening = `{"format":"${formatName}",`;
+const headerPrefix = `{"format":"${formatName}",`;
 const gzipMagic = "1f8b";
 /** Enough to hold the header, and some line feeds by chance. */
 const sampleBytes = 4_096;
@@ -27,16 +27,16 @@ const notABackup = (): BackupRefused =>
 export async function* unpack(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<readonly string[]> {
   const packed = Readable.from(checkingStart(bytes), { objectMode: false });
   const decoder = new StringDecoder("utf8");
-  let open = "";
+  let partialLine = "";
   let isBackup = false;
   try {
     for await (const chunk of pipeline(packed, createGunzip(), () => undefined)) {
       const [first = "", ...others] = decoder.write(chunk as Buffer).split("\n");
-      const lines = [open + first, ...others];
-      if (!isBackup && !opening.startsWith(lines[0]?.slice(0, opening.length) ?? "")) throw notABackup();
-      open = lines.pop() ?? "";
+      const lines = [partialLine + first, ...others];
+      if (!isBackup && !headerPrefix.startsWith(lines[0]?.slice(0, headerPrefix.length) ?? "")) throw notABackup();
+      partialLine = lines.pop() ?? "";
       isBackup ||= lines.length > 0;
-      if (open.length > maxLineLength) throw damaged("a line does not end.");
+      if (partialLine.length > maxLineLength) throw damaged("a line does not end.");
       yield lines;
     }
   } catch (error) {
@@ -44,7 +44,7 @@ export async function* unpack(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<
     if (code === "Z_BUF_ERROR") throw truncated();
     throw code.startsWith("Z_") ? damaged("it can't be unpacked.") : error;
   }
-  if (open !== "") throw truncated();
+  if (partialLine !== "") throw truncated();
 }
 
 async function* checkingStart(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -79,7 +79,7 @@ function requireGzip(start: Buffer): Buffer {
       "The backup was converted to text, as > and | do in PowerShell before 7.4. That can't be undone.",
       "Take or copy it again, in cmd.exe or PowerShell 7.4.",
     );
-  if (text.startsWith(opening)) throw new BackupRefused("The backup was unpacked.", "Pack it again with gzip.");
+  if (text.startsWith(headerPrefix)) throw new BackupRefused("The backup was unpacked.", "Pack it again with gzip.");
   throw notABackup();
 }
 

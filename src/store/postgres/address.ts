@@ -33,7 +33,7 @@ export function parseAddress(text: string, name: string, caFile: string | null =
   const url = parseUrl(text, name);
   const given = new Map<string, string>();
   for (const [key, value] of url.searchParams) {
-    if (!parameters.some((known) => known === key))
+    if (!parameters.some((candidate) => candidate === key))
       throw new Error(`${name} has the unknown parameter “${key}”. Use ${parameters.join(", ")}.`);
     given.set(key, value);
   }
@@ -79,7 +79,7 @@ function percentDecode(text: string, name: string): string {
   }
 }
 
-interface TlsQuestion {
+interface TlsInput {
   readonly given: ReadonlyMap<string, string>;
   readonly host: string;
   readonly name: string;
@@ -87,7 +87,7 @@ interface TlsQuestion {
 }
 
 /** Without `sslmode`, the certificate and host name are verified, unless the database is on this machine. */
-function tlsOptions({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | null {
+function tlsOptions({ given, host, name, caFile }: TlsInput): ConnectionOptions | null {
   const mode = parseSslMode(given.get("sslmode") ?? (isLocalHost(host) ? "disable" : "verify-full"), name);
   if (mode === "disable") return null;
   const caFrom = given.get("sslrootcert") ?? caFile;
@@ -115,7 +115,7 @@ function verifyOptions(mode: Exclude<SslMode, "disable">, hasCa: boolean): Conne
 }
 
 function parseSslMode(text: string, name: string): SslMode {
-  const mode = sslModes.find((known) => known === text);
+  const mode = sslModes.find((candidate) => candidate === text);
   if (mode !== undefined) return mode;
   throw new Error(`${name} has sslmode=${text}. Use ${sslModes.join(", ")}; verify-full is the safest.`);
 }
@@ -127,10 +127,10 @@ function isLocalHost(host: string): boolean {
   );
 }
 
-function readContents(file: string, what: string, name: string): string {
+function readContents(file: string, description: string, name: string): string {
   try {
     return readLimited(file).toString();
   } catch (cause) {
-    throw new Error(`Can't read ${file}, which ${name} names as ${what}.`, { cause });
+    throw new Error(`Can't read ${file}, which ${name} names as ${description}.`, { cause });
   }
 }

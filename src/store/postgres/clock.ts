@@ -18,7 +18,7 @@ export interface DatabaseClock extends Clock {
 
 const everyMs = 10_000;
 /** A measurement that took longer is too imprecise. */
-const usableMs = 1_000;
+const maxRoundTripMs = 1_000;
 
 export interface Measured {
   readonly database: number;
@@ -27,13 +27,13 @@ export interface Measured {
 
 /** Dates the database's time to the middle of the round trip, give or take half of it. */
 export async function measure(
-  ask: () => Promise<number>,
+  readTime: () => Promise<number>,
   local: Pick<LocalClock, "monotonic">,
 ): Promise<Measured | null> {
   const sentAt = local.monotonic();
-  const database = await ask();
+  const database = await readTime();
   const answeredAt = local.monotonic();
-  return answeredAt - sentAt > usableMs ? null : { database, at: (sentAt + answeredAt) / 2 };
+  return answeredAt - sentAt > maxRoundTripMs ? null : { database, at: (sentAt + answeredAt) / 2 };
 }
 
 export function askOn(pool: Pool): () => Promise<number> {
@@ -52,8 +52,8 @@ export function askOn(pool: Pool): () => Promise<number> {
 }
 
 /** Throws if the database's time can't be measured in three tries. */
-export async function startClock(ask: () => Promise<number>, local: LocalClock, log: Log): Promise<DatabaseClock> {
-  let latest = await measureFirst(ask, local);
+export async function startClock(readTime: () => Promise<number>, local: LocalClock, log: Log): Promise<DatabaseClock> {
+  let latest = await measureFirst(readTime, local);
   const stopping = new AbortController();
   const now = (): number => Math.round(latest.database + (local.monotonic() - latest.at));
   const run = async (): Promise<void> => {
@@ -61,10 +61,11 @@ export async function startClock(ask: () => Promise<number>, local: LocalClock, 
       await local.wait(everyMs, stopping.signal);
       if (stopping.signal.aborted) return;
       // Other code reports a database that is down. The last measurement stays in use meanwhile.
-      const measured = await measure(ask, local).catch(() => null);
+      const measured = await measure(readTime, local).catch(() => null);
       if (measured === null) continue;
       const jumpMs = measured.database - (latest.database + (measured.at - latest.at));
-      if (Math.abs(jumpMs) > usableMs) log.warn("the database's clock has jumped", { jumpMs: Math.round(jumpMs) });
+      if (Math.abs(jumpMs) > maxRoundTripMs)
+        log.warn("the database's clock has jumped", { jumpMs: Math.round(jumpMs) });
       latest = measured;
     }
   };
@@ -80,9 +81,9 @@ export async function startClock(ask: () => Promise<number>, local: LocalClock, 
   };
 }
 
-async function measureFirst(ask: () => Promise<number>, local: LocalClock): Promise<Measured> {
+async function measureFirst(readTime: () => Promise<number>, local: LocalClock): Promise<Measured> {
   for (let tries = 0; tries < 3; tries += 1) {
-    const measured = await measure(ask, local);
+    const measured = await measure(readTime, local);
     if (measured !== null) return measured;
   }
   throw new Error("the database takes longer than a second to answer: check the network to it");

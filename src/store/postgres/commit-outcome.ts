@@ -48,8 +48,8 @@ async function read(client: PoolClient, { record, transaction }: CommitEvidence)
   if (record !== null) {
     const rows = await queryRows(client, "SELECT line FROM audit WHERE seq = ?", record.seq);
     const line = rows[0]?.line;
-    const kept = typeof line === "string" ? (JSON.parse(line) as { readonly hash?: unknown }).hash : null;
-    return kept === record.hash ? "committed" : "not-committed";
+    const storedHash = typeof line === "string" ? (JSON.parse(line) as { readonly hash?: unknown }).hash : null;
+    return storedHash === record.hash ? "committed" : "not-committed";
   }
   // After a failover, the id may belong to another transaction. Such a round appended nothing to the audit log, and a
   // later read shows what it wrote.

@@ -36,7 +36,7 @@ export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "l
 }
 
 async function copyAndVerify(client: Client, move: Move, where: string): Promise<Moved> {
-  const used = await firstUsed(client, move.tables);
+  const used = await findNonEmptyTable(client, move.tables);
   if (used !== null) {
     const difference = await firstDifference(client, move.tables);
     if (difference === null) return { kind: "was-moved", rows: counts(move.tables) };
@@ -54,18 +54,18 @@ async function copyAndVerify(client: Client, move: Move, where: string): Promise
 }
 
 /** Conditions that skip the rows that migrations insert themselves. Those rows are replaced. */
-const seeded: Readonly<Record<string, string>> = {
+const nonSeedConditions: Readonly<Record<string, string>> = {
   audit_head: "size <> 0",
   counters: "value <> 0",
   settings: "name <> 'requests-key'",
 };
 
-async function firstUsed(
+async function findNonEmptyTable(
   client: Client,
   tables: readonly StoredTable[],
 ): Promise<{ readonly table: string; readonly rows: number } | null> {
   for (const { name } of tables) {
-    const where = seeded[name] === undefined ? "" : ` WHERE ${seeded[name]}`;
+    const where = nonSeedConditions[name] === undefined ? "" : ` WHERE ${nonSeedConditions[name]}`;
     const [result] = await send(client, [command(`SELECT COUNT(*) AS count FROM ${name}${where}`)]);
     const rows = Number(result?.rows[0]?.count);
     if (rows > 0) return { table: name, rows };
@@ -75,22 +75,22 @@ async function firstUsed(
 
 async function copy(client: Client, table: StoredTable): Promise<void> {
   await send(client, [command(`DELETE FROM ${table.name}`)]);
-  let gathered: Row[] = [];
+  let batch: Row[] = [];
   for (const row of table.rows()) {
-    gathered.push(row);
-    if (gathered.length < rowsAtOnce) continue;
-    await send(client, [insertion(table, gathered)]);
-    gathered = [];
+    batch.push(row);
+    if (batch.length < rowsAtOnce) continue;
+    await send(client, [insertion(table, batch)]);
+    batch = [];
   }
-  if (gathered.length > 0) await send(client, [insertion(table, gathered)]);
+  if (batch.length > 0) await send(client, [insertion(table, batch)]);
 }
 
 export function insertion({ name, columns }: Pick<StoredTable, "name" | "columns">, rows: readonly Row[]): Statement {
-  const marks = `(${columns.map(() => "?").join(", ")})`;
+  const placeholders = `(${columns.map(() => "?").join(", ")})`;
   const list = columns.map((column) => `"${column}"`).join(", ");
   const params = rows.flatMap((row) => columns.map((column): SqlValue => row[column] ?? null));
   return {
-    sql: `INSERT INTO ${name} (${list}) VALUES ${rows.map(() => marks).join(", ")}`,
+    sql: `INSERT INTO ${name} (${list}) VALUES ${rows.map(() => placeholders).join(", ")}`,
     params,
     mustChange: rows.length,
   };

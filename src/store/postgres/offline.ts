@@ -18,7 +18,7 @@ type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
  */
 export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
   for (let after = -1; ; ) {
-    const page = await withOwnConnection(options, (client) => pageOn(client, after));
+    const page = await withOwnConnection(options, (client) => readPage(client, after));
     if (page.lines.length === 0) return;
     yield* page.lines;
     after = page.last;
@@ -42,7 +42,7 @@ export function hasLog(options: Options): Promise<boolean> {
 
 /** Like `storedHead`, for PostgreSQL. */
 export async function storedHeadOn(options: Options): Promise<AuditHead | null> {
-  const row = await withOwnConnection(options, (client) => rowIn(client, "audit_head", headSql));
+  const row = await withOwnConnection(options, (client) => findRow(client, "audit_head", headSql));
   return row === null || row.size === 0 ? null : { size: Number(row.size), hash: String(row.hash) };
 }
 
@@ -51,14 +51,14 @@ const headSql = "SELECT size, hash FROM audit_head WHERE id = 1";
 /** Like `storedFirstLine`, for PostgreSQL. */
 export async function storedFirstLineOn(options: Options): Promise<string | null> {
   const sql = "SELECT line FROM audit WHERE seq = 0";
-  const row = await withOwnConnection(options, (client) => rowIn(client, "audit", sql));
+  const row = await withOwnConnection(options, (client) => findRow(client, "audit", sql));
   return row === null ? null : String(row.line);
 }
 
 /** Like `hasRequests`, for PostgreSQL. */
 export async function hasRequestsOn(options: Options): Promise<boolean> {
   return (
-    (await withOwnConnection(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !==
+    (await withOwnConnection(options, (client) => findRow(client, "requests", "SELECT id FROM requests LIMIT 1"))) !==
     null
   );
 }
@@ -66,19 +66,19 @@ export async function hasRequestsOn(options: Options): Promise<boolean> {
 /** Whether the database's audit log contains that head. */
 export async function holdsRecord(options: Options, { size, hash }: AuditHead): Promise<boolean> {
   const sql = "SELECT line FROM audit WHERE seq = ?";
-  const row = await withOwnConnection(options, (client) => rowIn(client, "audit", sql, [size - 1]));
+  const row = await withOwnConnection(options, (client) => findRow(client, "audit", sql, [size - 1]));
   return String(row?.line).includes(`"hash":"${hash}"`);
 }
 
 /** Like `storedSetting`, for PostgreSQL. */
 export async function storedSettingOn(options: Options, name: string): Promise<string | null> {
   const row = await withOwnConnection(options, (client) =>
-    rowIn(client, "settings", "SELECT value FROM settings WHERE name = ?", [name]),
+    findRow(client, "settings", "SELECT value FROM settings WHERE name = ?", [name]),
   );
   return row === null ? null : String(row.value);
 }
 
-async function rowIn(
+async function findRow(
   client: Client,
   table: string,
   sql: string,
@@ -95,7 +95,7 @@ interface PageOfLines {
   readonly last: number;
 }
 
-async function pageOn(client: Client, after: number): Promise<PageOfLines> {
+async function readPage(client: Client, after: number): Promise<PageOfLines> {
   const sql = "SELECT seq, line FROM audit WHERE seq > ? ORDER BY seq LIMIT ?";
   const [read] = await send(client, [{ sql, params: [after, pageRows] }]);
   const rows = read?.rows ?? [];

@@ -52,7 +52,7 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
   const { refusal, fsync } = await inspectDatabase(options);
   if (refusal !== null) throw new StoreUnavailable(refusal);
   if (!fsync) log.warn("the database runs with fsync = off: a crash of its machine loses committed data");
-  const reads = poolOn(settings, { max: Math.max(1, settings.connections - 1), pipeline: false }, log);
+  const reads = createPool(settings, { max: Math.max(1, settings.connections - 1), pipeline: false }, log);
   const clock = await startClock(askOn(reads), local, log).catch(async (error: unknown) => {
     await closeWithTimeout(reads, local);
     throw toFault(error, settings.address.where);
@@ -69,11 +69,11 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
     head: () => storedHeadOn(options),
     hasRequests: () => hasRequestsOn(options),
     holds: (head) => holdsRecord(options, head),
-    open: (opening) => openOn(options, { ...opening, reads, close }),
+    open: (opening) => openPostgresStore(options, { ...opening, reads, close }),
   };
 }
 
-function poolOn(
+function createPool(
   settings: PostgresSettings,
   input: { readonly max: number; readonly pipeline: boolean },
   log: Log,
@@ -89,7 +89,7 @@ interface Opening extends OpenOnPostgres {
   readonly close: () => Promise<void>;
 }
 
-async function openOn(options: PostgresOptions, { reads, close, ...opening }: Opening): Promise<Store> {
+async function openPostgresStore(options: PostgresOptions, { reads, close, ...opening }: Opening): Promise<Store> {
   const { settings, local, log } = options;
   const { where } = settings.address;
   const key = await withOwnConnection(options, async (client) => {
@@ -100,11 +100,11 @@ async function openOn(options: PostgresOptions, { reads, close, ...opening }: Op
     return keyOfStore((statements) => send(client, statements), { ...opening, log, isShared: true });
   });
   const sealer = { key, random: opening.random };
-  const pool = poolOn(settings, { max: 1, pipeline: true }, log);
+  const pool = createPool(settings, { max: 1, pipeline: true }, log);
   const lookUp = commitLookUpOn({ pool, clock: local, tries: 4, pauseMs: 500 });
   const wentBack = (loss: AuditLoss): void => opening.wentBack?.(loss);
   const writer = new WriteQueue({ pool, where, log, lookUp, wentBack });
-  const database = databaseOn((statement) => readOn(reads, statement, where), postgres);
+  const database = databaseOn((statement) => runRead(reads, statement, where), postgres);
   const end = async (): Promise<void> => {
     await closeWithTimeout(pool, local);
     await close();
@@ -114,7 +114,7 @@ async function openOn(options: PostgresOptions, { reads, close, ...opening }: Op
   return storeOn({ writer, database, sealer, exclusive: false, overwrite, close: end }, opening);
 }
 
-async function readOn(pool: pg.Pool, statement: Statement, where: string): Promise<StatementResult> {
+async function runRead(pool: pg.Pool, statement: Statement, where: string): Promise<StatementResult> {
   let client: pg.PoolClient | null = null;
   try {
     client = await pool.connect();

@@ -39,12 +39,12 @@ export function cannotConnect(error: unknown, address: Address, name: string): S
   return new StoreUnavailable(explainError(error, message, { address, name }), { cause: withoutSecrets(error) });
 }
 
-interface Named {
+interface ErrorContext {
   readonly address: Pick<Address, "where" | "user" | "database" | "host">;
   readonly name: string;
 }
 
-function explainError(error: unknown, message: string, { address, name }: Named): string {
+function explainError(error: unknown, message: string, { address, name }: ErrorContext): string {
   const { where, user, database } = address;
   const state = sqlState(error);
   if (state === "28P01" || /SASL|SCRAM/.test(message))
@@ -58,7 +58,7 @@ function explainError(error: unknown, message: string, { address, name }: Named)
   if (state !== null) return `The database ${where} refused the connection: ${message} (${state}).`;
   if (/does not support SSL/.test(message))
     return `The database ${where} does not support TLS: turn on ssl there. On a trusted network you can set sslmode=disable in ${name} instead.`;
-  return isCertificate(error)
+  return isCertificateError(error)
     ? `The certificate of the database ${where} is not trusted (${errorCode(error)}): set its CA with sslrootcert in ${name} or database.caFile.`
     : `The database ${where} is unreachable (${errorCode(error) ?? message}): check ${name}, that the database runs, and the network to it.`;
 }
@@ -68,7 +68,7 @@ function errorCode(error: unknown): string | null {
   return typeof error.code === "string" ? error.code : null;
 }
 
-function isCertificate(error: unknown): boolean {
+function isCertificateError(error: unknown): boolean {
   return /CERT|SIGNATURE|ISSUER|ERR_SSL|ERR_TLS/.test(errorCode(error) ?? "");
 }
 

@@ -19,12 +19,12 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
   return withOwnConnection(options, async (client) => {
     await beginWithMigrationLock(client);
     await send(client, [command("SET LOCAL synchronous_commit = on")]);
-    const old = await existingTables(client, address.where);
+    const oldTables = await existingTables(client, address.where);
     // Check before taking the lock too, because the lock would block a running bot.
-    if (old.includes("leases")) await requireNoBot(client, address.where);
-    if (old.length > 0) await send(client, [command(`LOCK TABLE ${old.join(", ")}`)]);
-    if (old.includes("leases")) await requireNoBot(client, address.where);
-    const aside = old.length === 0 ? null : await setAside(client, old, now);
+    if (oldTables.includes("leases")) await requireNoBot(client, address.where);
+    if (oldTables.length > 0) await send(client, [command(`LOCK TABLE ${oldTables.join(", ")}`)]);
+    if (oldTables.includes("leases")) await requireNoBot(client, address.where);
+    const oldLocation = oldTables.length === 0 ? null : await setAside(client, oldTables, now);
     await send(client, [
       ...schema.migrations.flatMap((migration) => migrationStatements(migration, now)),
       // Migrations put first rows into some tables.
@@ -32,7 +32,7 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
     ]);
     for await (const batch of toBatches(rows)) await send(client, [insertion(batch.table, batch.rows)]);
     await send(client, [command("COMMIT")]);
-    return aside;
+    return oldLocation;
   }).catch((error: unknown) => {
     throw rightsMissing(error, address) ?? error;
   });

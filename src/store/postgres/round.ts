@@ -38,7 +38,7 @@ export class Round {
   readonly #client: PoolClient;
   readonly #where: string;
   readonly #transaction: string;
-  readonly #began: AuditHead;
+  readonly #firstHead: AuditHead;
   #head: AuditHead;
   #storedHead: AuditHead;
   #pending: Statement[] = [];
@@ -47,13 +47,13 @@ export class Round {
   #sinceSavepoint: Statement[] | null = null;
   #isGivenUp = false;
   #isLost = false;
-  #why: Error | null = null;
+  #lossCause: Error | null = null;
 
   private constructor(client: PoolClient, where: string, row: StatementResult["rows"][number]) {
     this.#client = client;
     this.#where = where;
     this.#head = { size: Number(row.size), hash: String(row.hash) };
-    this.#began = this.#head;
+    this.#firstHead = this.#head;
     this.#storedHead = this.#head;
     this.#transaction = String(row.transaction);
   }
@@ -90,12 +90,12 @@ export class Round {
 
   /** Why the round was lost, unless the connection was the cause. */
   get why(): Error | null {
-    return this.#why;
+    return this.#lossCause;
   }
 
   get evidence(): CommitEvidence {
     const { size, hash } = this.#head;
-    const record = size === this.#began.size ? null : { seq: size - 1, hash };
+    const record = size === this.#firstHead.size ? null : { seq: size - 1, hash };
     return { transaction: this.#transaction, record };
   }
 
@@ -139,18 +139,21 @@ export class Round {
     const pending = this.#pending;
     this.#pending = [];
     // Both are pipelined: the second is sent without waiting for the first.
-    const [before, mine] = await Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]);
-    if (before.status === "rejected") {
+    const [pendingResult, currentResult] = await Promise.allSettled([
+      send(this.#client, pending),
+      send(this.#client, statements),
+    ]);
+    if (pendingResult.status === "rejected") {
       this.#isLost = true;
-      this.#why = toFault(before.reason, this.#where);
+      this.#lossCause = toFault(pendingResult.reason, this.#where);
       throw new StoreUnavailable("what came before it in the same transaction could not be written", {
-        cause: this.#why,
+        cause: this.#lossCause,
       });
     }
-    return mine.status === "fulfilled" ? mine.value : this.#failed(mine.reason);
+    return currentResult.status === "fulfilled" ? currentResult.value : this.#throwFault(currentResult.reason);
   }
 
-  #failed(error: unknown): never {
+  #throwFault(error: unknown): never {
     const fault = toFault(error, this.#where);
     if (fault instanceof StoreUnavailable) this.#isLost = true;
     throw fault;

@@ -4,7 +4,7 @@ import type { Address } from "./address.ts";
 
 /** Checked this many times, since other clients of the pooler may take the connection in between. */
 const rounds = 3;
-const whichProcess = "SELECT pg_backend_pid() AS pid";
+const backendPidSql = "SELECT pg_backend_pid() AS pid";
 
 /** Whether a pooler assigns server connections per transaction, which would lose session settings. */
 export async function sharesConnections(
@@ -12,7 +12,7 @@ export async function sharesConnections(
   client2: Pick<ClientBase, "query">,
 ): Promise<boolean> {
   const pidOf = async (client: Pick<ClientBase, "query">) =>
-    (await client.query<{ pid: unknown }>(whichProcess)).rows[0]?.pid;
+    (await client.query<{ pid: unknown }>(backendPidSql)).rows[0]?.pid;
   const first = await pidOf(client1);
   for (let round = 0; round < rounds; round += 1)
     // A real session has its own server process, and keeps it.

@@ -20,7 +20,7 @@ export class UnitOfWork implements Transaction {
   /** The writes that it has sent. */
   readonly #sent: Statement[] = [];
   readonly #answers: Promise<unknown>[] = [];
-  #over = false;
+  #hasEnded = false;
   #broken = false;
   #head: AuditHead;
   #database: Database | null = null;
@@ -38,7 +38,7 @@ export class UnitOfWork implements Transaction {
   }
 
   later(...statements: readonly Statement[]): void {
-    this.#mustBeUnderWay();
+    this.#requireActive();
     this.#unsent.push(...statements);
   }
 
@@ -63,8 +63,8 @@ export class UnitOfWork implements Transaction {
    * The last work of a round writes the log's head with them, which saves the round a statement and a round trip.
    */
   async finish({ isLast }: { readonly isLast: boolean }): Promise<void> {
-    this.#mustBeUnderWay();
-    this.#over = true;
+    this.#requireActive();
+    this.#hasEnded = true;
     const storesHead = isLast && this.wrote.audit > 0;
     if (storesHead) this.#unsent.push(...moveHeadStatements(this.#round.storedHead, this.#head));
     if (this.#answers.length > 0 && this.#unsent.length > 0) await this.#send();
@@ -74,7 +74,7 @@ export class UnitOfWork implements Transaction {
 
   /** Never throws: if the work cannot be rolled back, the whole round is lost. */
   async rollBack(): Promise<void> {
-    this.#over = true;
+    this.#hasEnded = true;
     // A query that is still running may yet fail, and abort the transaction.
     await Promise.allSettled(this.#answers);
     if (!this.#round.isLost && (this.#broken || this.#sent.length > 0)) await this.#round.takeBack();
@@ -93,8 +93,8 @@ export class UnitOfWork implements Transaction {
     return answer;
   }
 
-  #mustBeUnderWay(): void {
-    if (this.#over) throw new Error("the transaction is over");
+  #requireActive(): void {
+    if (this.#hasEnded) throw new Error("the transaction is over");
     if (this.#broken) throw new Error("the transaction was rolled back after a failed statement");
     if (this.#round.isLost) throw new StoreUnavailable("the transaction was given up: the connection was lost");
   }

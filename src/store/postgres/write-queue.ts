@@ -25,7 +25,7 @@ export interface WriteQueueOptions {
 /** The limit for one commit, because the other replicas wait meanwhile. */
 const maxUnits = 200;
 
-interface Waiting {
+interface QueuedWork {
   /** Does the work, and returns a function to call once it is durable. */
   readonly run: (transaction: Transaction) => Promise<() => void>;
   readonly fail: (error: unknown) => void;
@@ -33,15 +33,15 @@ interface Waiting {
   readonly request: string | undefined;
 }
 
-interface Done extends Pick<Waiting, "fail"> {
+interface FinishedWork extends Pick<QueuedWork, "fail"> {
   readonly settle: () => void;
 }
 
 export class WriteQueue implements Writes {
   readonly #options: WriteQueueOptions;
-  readonly #inside = new AsyncLocalStorage<{ over: boolean }>();
+  readonly #currentTransaction = new AsyncLocalStorage<{ over: boolean }>();
   readonly #continuity = new Continuity();
-  #waiting: Waiting[] = [];
+  #waiting: QueuedWork[] = [];
   #running: Promise<void> | null = null;
 
   constructor(options: WriteQueueOptions) {
@@ -49,7 +49,7 @@ export class WriteQueue implements Writes {
   }
 
   transact<T>(work: (transaction: Transaction) => Promise<T>, request?: string): Promise<T> {
-    if (this.#inside.getStore()?.over === false)
+    if (this.#currentTransaction.getStore()?.over === false)
       return Promise.reject(new Error("a transaction was asked for inside a transaction"));
     // The work runs when the queue reaches it, in its caller's async context.
     const inContext = AsyncLocalStorage.snapshot();
@@ -57,7 +57,7 @@ export class WriteQueue implements Writes {
       const run = async (transaction: Transaction): Promise<() => void> => {
         const mark = { over: false };
         try {
-          const value = await inContext(() => this.#inside.run(mark, () => work(transaction)));
+          const value = await inContext(() => this.#currentTransaction.run(mark, () => work(transaction)));
           return () => resolve(value);
         } finally {
           mark.over = true;
@@ -96,7 +96,7 @@ export class WriteQueue implements Writes {
       for (const { fail } of this.#waiting.splice(0)) fail(fault);
       return;
     }
-    const done = await this.#work(round);
+    const done = await this.#runUnits(round);
     if (round.isGivenUp && !round.isLost) {
       client.release();
       // The other work in it had nothing to write.
@@ -106,11 +106,11 @@ export class WriteQueue implements Writes {
     // A failure here loses the whole round. The commit is sent only after every statement changed the rows that it
     // must.
     await round.settle().catch(() => undefined);
-    await this.#end(round, client, done);
+    await this.#commit(round, client, done);
   }
 
-  async #work(round: Round): Promise<readonly Done[]> {
-    const done: Done[] = [];
+  async #runUnits(round: Round): Promise<readonly FinishedWork[]> {
+    const done: FinishedWork[] = [];
     for (let count = 0; count < maxUnits && !round.isLost && !round.isGivenUp; count += 1) {
       const next = this.#waiting.shift();
       if (next === undefined) break;
@@ -129,7 +129,7 @@ export class WriteQueue implements Writes {
     return done;
   }
 
-  async #end(round: Round, client: PoolClient, done: readonly Done[]): Promise<void> {
+  async #commit(round: Round, client: PoolClient, done: readonly FinishedWork[]): Promise<void> {
     if (round.isLost) {
       client.release(true);
       const lost = new StoreUnavailable("the connection to the database was lost before anything was committed");
@@ -151,7 +151,7 @@ export class WriteQueue implements Writes {
   }
 
   /** The commit got no answer. Its outcome is looked up, and the work is never repeated. */
-  async #lookUp(round: Round, done: readonly Done[], error: unknown): Promise<void> {
+  async #lookUp(round: Round, done: readonly FinishedWork[], error: unknown): Promise<void> {
     const { log, lookUp, where } = this.#options;
     log.warn("no answer to a commit: checking whether it was written", { why: toFault(error, where).message });
     const outcome = await lookUp(round.evidence);

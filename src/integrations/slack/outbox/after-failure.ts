@@ -51,10 +51,10 @@ export async function afterFailure(
   const { code } = failure;
   if (Object.hasOwn(finalCodes, code)) return { kind: "drop", reason: `${code}: ${finalCodes[code]}` };
   if (refusals >= maxRefusals) return { kind: "drop", reason: `${code}: Slack refused it ${refusals} times` };
-  return code === "not_in_channel" ? joinThenLater(session, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
+  return code === "not_in_channel" ? joinAndRetry(session, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
 }
 
-async function joinThenLater(session: SlackSession, row: OutboxRow): Promise<Next> {
+async function joinAndRetry(session: SlackSession, row: OutboxRow): Promise<Next> {
   try {
     await session.clients.lookup.call("conversations.join", { channel: row.to.channelId });
     return { kind: "later", inMs: 0 };

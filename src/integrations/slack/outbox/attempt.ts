@@ -5,8 +5,8 @@ import type { Api } from "../clients.ts";
 
 const sendMs = 15_000;
 /**
- * A call that began within `sendMs` has ended by then. The rows of a killed replica wait this long; a single process
- * does not wait.
+ * How long a row is claimed: long enough for a call that began within `sendMs` to end. The rows of a killed replica
+ * wait this long, unless the bot runs as a single process.
  */
 export const claimMs = 25_000;
 /** While listings have taken less than this in all, the attempt goes on with the time that it has left. */
@@ -23,25 +23,25 @@ export interface Attempt {
 
 /** Call it right after the row is claimed. `claimAgain` resolves to whether no other process can have sent it since. */
 export function startAttempt(clock: Clock, api: Api, claimAgain: () => Promise<boolean>): Attempt {
-  let until = clock.now() + sendMs;
+  let deadline = clock.now() + sendMs;
   let listing: Promise<unknown> | null = null;
   let listedMs = 0;
   let isGivenUp = false;
 
   function checkDeadline(): null {
-    if (!isGivenUp && clock.now() < until) return null;
+    if (!isGivenUp && clock.now() < deadline) return null;
     throw new Error("sending took too long");
   }
 
   const list: Api["call"] = async (method, args) => {
     checkDeadline();
-    const from = clock.now();
+    const startedAt = clock.now();
     const page = await api.call(method, args);
     const at = clock.now();
-    listedMs += at - from;
+    listedMs += at - startedAt;
     if (listedMs < slowMs) return page;
     if (!(await claimAgain())) throw new Error("another process may have sent the message");
-    until = at + sendMs;
+    deadline = at + sendMs;
     return page;
   };
 
@@ -55,12 +55,12 @@ export function startAttempt(clock: Clock, api: Api, claimAgain: () => Promise<b
       },
     },
     limit: async (work) => {
-      for (let [leftMs, waitedFor] = [sendMs, until]; ; [leftMs, waitedFor] = [until - clock.now(), until]) {
+      for (let [leftMs, waitedFor] = [sendMs, deadline]; ; [leftMs, waitedFor] = [deadline - clock.now(), deadline]) {
         const done = await withTimeout(clock, Math.max(0, leftMs), work, () => null);
         if (done !== null) return done;
         // A listing has a time limit of its own.
         await listing;
-        isGivenUp = until === waitedFor;
+        isGivenUp = deadline === waitedFor;
         if (isGivenUp) checkDeadline();
       }
     },

@@ -14,7 +14,7 @@ export interface OutgoingMessage {
 }
 
 /** Roughly the most characters of audit lines in one message. */
-const gatherChars = 6_000;
+const maxMergedChars = 6_000;
 
 /**
  * The key of the row's queue. Each queue is sent in order, one message at a time. Queues run in parallel, so a slow
@@ -43,25 +43,25 @@ export function nextMessages(
 
 function toOutgoing(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
   if (first.living) return newestMessage(list);
-  if (first.lane === "audit") return gatherBatch(first, list);
+  if (first.lane === "audit") return mergeAuditLines(first, list);
   return { row: first, message: first.message, alsoSent: [] };
 }
 
-function newestMessage(same: readonly OutboxRow[]): OutgoingMessage {
-  const [newest, ...older] = same.toReversed();
+function newestMessage(versions: readonly OutboxRow[]): OutgoingMessage {
+  const [newest, ...older] = versions.toReversed();
   if (newest === undefined) throw new Error("a line without rows");
   return { row: newest, message: newest.message, alsoSent: older.map(({ id }) => id) };
 }
 
 /** Merges consecutive audit lines for the same destination, up to the first other message. */
-function gatherBatch(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
+function mergeAuditLines(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
   const lines: OutboxRow[] = [];
   let chars = 0;
   for (const row of list) {
     const samePlace = JSON.stringify(row.to) === JSON.stringify(first.to);
     if (row.lane !== "audit" || !samePlace || row.message.attachments.length > 0) break;
     chars += JSON.stringify(row.message.parts).length;
-    if (lines.length > 0 && (chars > gatherChars || lines.length >= maxGathered)) break;
+    if (lines.length > 0 && (chars > maxMergedChars || lines.length >= maxGathered)) break;
     lines.push(row);
   }
   if (lines.length < 2) return { row: first, message: first.message, alsoSent: [] };
@@ -77,9 +77,9 @@ function gatherBatch(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMess
 }
 
 /** An earlier attempt may have had fewer audit lines. The lines after its last one are still to be sent. */
-export function upToLine(sending: OutgoingMessage, lastKey: string | undefined): OutgoingMessage {
-  const { alsoSent, otherKeys } = sending;
-  if (otherKeys === undefined || lastKey === undefined) return sending;
+export function upToLine(outgoing: OutgoingMessage, lastKey: string | undefined): OutgoingMessage {
+  const { alsoSent, otherKeys } = outgoing;
+  if (otherKeys === undefined || lastKey === undefined) return outgoing;
   const count = otherKeys.indexOf(lastKey) + 1;
-  return { ...sending, alsoSent: alsoSent.slice(0, count), otherKeys: otherKeys.slice(0, count) };
+  return { ...outgoing, alsoSent: alsoSent.slice(0, count), otherKeys: otherKeys.slice(0, count) };
 }

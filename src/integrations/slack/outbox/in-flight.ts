@@ -7,7 +7,7 @@ import { type HoldContext, sendableAt } from "./hold.ts";
 const maxPerChannel = 8;
 
 export class InFlight {
-  readonly #underWay = new Map<string, OutboxRow>();
+  readonly #byQueue = new Map<string, OutboxRow>();
   readonly #pausedUntil = new Map<string, number>();
 
   /** Pauses the channel until then. */
@@ -26,34 +26,34 @@ export class InFlight {
     now: number,
     { stands, ...holding }: HoldContext & { readonly stands: (key: string) => boolean },
   ): readonly OutgoingMessage[] {
-    const coming = new Set([...rows, ...this.#underWay.values()].map(({ key }) => key));
-    const room = new Map<string, number>();
-    for (const { to } of this.#underWay.values()) room.set(to.channelId, this.#room(room, to.channelId) - 1);
-    const ready = nextMessages(rows, (queue, key) => !this.#underWay.has(key) && sendableAt(queue, holding) <= now);
-    return ready.filter((sending) => {
-      const { to } = sending.row;
+    const pendingKeys = new Set([...rows, ...this.#byQueue.values()].map(({ key }) => key));
+    const slots = new Map<string, number>();
+    for (const { to } of this.#byQueue.values()) slots.set(to.channelId, this.#freeSlots(slots, to.channelId) - 1);
+    const ready = nextMessages(rows, (queue, key) => !this.#byQueue.has(key) && sendableAt(queue, holding) <= now);
+    return ready.filter((outgoing) => {
+      const { to } = outgoing.row;
       // The thread's first message is still to be sent. The reply is considered again after it.
-      const starter = to.thread !== null && "key" in to.thread ? to.thread.key : null;
-      if (starter !== null && coming.has(starter) && !stands(starter)) return false;
-      const left = this.#room(room, to.channelId);
+      const parentKey = to.thread !== null && "key" in to.thread ? to.thread.key : null;
+      if (parentKey !== null && pendingKeys.has(parentKey) && !stands(parentKey)) return false;
+      const left = this.#freeSlots(slots, to.channelId);
       if (left <= 0) return false;
-      room.set(to.channelId, left - 1);
+      slots.set(to.channelId, left - 1);
       return true;
     });
   }
 
-  #room(room: ReadonlyMap<string, number>, channelId: string): number {
-    return room.get(channelId) ?? maxPerChannel;
+  #freeSlots(slots: ReadonlyMap<string, number>, channelId: string): number {
+    return slots.get(channelId) ?? maxPerChannel;
   }
 
   /** Resolves as the work does. Until then, nothing else in its queue starts. */
   async follow<T>(row: OutboxRow, work: Promise<T>): Promise<T> {
     const queue = queueKey(row);
-    this.#underWay.set(queue, row);
+    this.#byQueue.set(queue, row);
     try {
       return await work;
     } finally {
-      this.#underWay.delete(queue);
+      this.#byQueue.delete(queue);
     }
   }
 }

@@ -27,12 +27,12 @@ const maxKeys = 2_000;
 
 export function makePace(): Pace {
   const buckets = new Map<string, { readonly left: number; readonly at: number }>();
-  const held = new Map<string, number>();
+  const blockedUntil = new Map<string, number>();
   return {
     take: (key, now) => {
-      const until = held.get(key) ?? 0;
+      const until = blockedUntil.get(key) ?? 0;
       if (until > now) return until - now;
-      held.delete(key);
+      blockedUntil.delete(key);
       const rate = rates[key === "update" || key === "file" ? key : "post"];
       const bucket = buckets.get(key) ?? { left: rate.burst, at: now };
       const left = Math.min(rate.burst, bucket.left + (Math.max(0, now - bucket.at) / 1000) * rate.perSecond);
@@ -50,8 +50,8 @@ export function makePace(): Pace {
       if (bucket !== undefined) buckets.set(key, { ...bucket, left: bucket.left + 1 });
     },
     hold: (key, until) => {
-      if (held.size >= maxKeys) held.clear();
-      held.set(key, Math.max(until, held.get(key) ?? 0));
+      if (blockedUntil.size >= maxKeys) blockedUntil.clear();
+      blockedUntil.set(key, Math.max(until, blockedUntil.get(key) ?? 0));
     },
   };
 }

@@ -23,10 +23,10 @@ interface OutboxOptions extends SenderOptions {
 
 const pollMs = 250;
 /** The longest delay of a message while people are waiting for answers to their forms. */
-const yieldsMs = 250;
+const maxYieldMs = 250;
 
 /** Without a given reason, `abort` would create an Error each time. */
-const nudgeReason = "nudged";
+const wakeUpReason = "nudged";
 
 export function startOutbox(
   slackSession: SlackSession,
@@ -37,8 +37,8 @@ export function startOutbox(
   const { clock, log, peopleFirst } = slackSession;
   const stopping = new AbortController();
   const sender = makeSender(slackSession, store, lease, options);
-  const underWay = new Set<Promise<void>>();
-  let nudged = new AbortController();
+  const pendingSends = new Set<Promise<void>>();
+  let wakeUp = new AbortController();
   let urgency: "none" | "can-wait" | "urgent" = "none";
   let polledAt = clock.now();
 
@@ -47,12 +47,12 @@ export function startOutbox(
     log.error("the outbox could not be read or marked", { error: error instanceof Error ? error : null });
 
   function track(sending: Promise<boolean>): void {
-    const followed = sending
+    const tracked = sending
       .then((sent) => {
-        if (sent) nudged.abort(nudgeReason);
+        if (sent) wakeUp.abort(wakeUpReason);
       }, onStoreError)
-      .finally(() => underWay.delete(followed));
-    underWay.add(followed);
+      .finally(() => pendingSends.delete(tracked));
+    pendingSends.add(tracked);
   }
 
   /** Whether this round reads the new rows. Rows that can wait are read once per interval. */
@@ -66,10 +66,10 @@ export function startOutbox(
 
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
-      await peopleFirst.turn(yieldsMs, stopping.signal);
-      const hasNews = shouldReadNew(!nudged.signal.aborted);
+      await peopleFirst.turn(maxYieldMs, stopping.signal);
+      const hasNews = shouldReadNew(!wakeUp.signal.aborted);
       // Rows that are added during the read cause another round right after it.
-      nudged = new AbortController();
+      wakeUp = new AbortController();
       try {
         if (lease.heldSince() === null) sender.forget();
         else for (const sending of await sender.begin(hasNews)) track(sending);
@@ -78,9 +78,9 @@ export function startOutbox(
       }
       const sincePoll = clock.now() - polledAt;
       const leftMs = sincePoll > 0 && sincePoll < pollMs ? pollMs - sincePoll : pollMs;
-      if (!stopping.signal.aborted) await clock.wait(leftMs, nudged.signal);
+      if (!stopping.signal.aborted) await clock.wait(leftMs, wakeUp.signal);
     }
-    await Promise.all(underWay);
+    await Promise.all(pendingSends);
   }
 
   const running = run();
@@ -89,7 +89,7 @@ export function startOutbox(
       // Audit lines wait for longer than one interval anyway.
       if (messages.some(({ routine, lane }) => routine !== true && lane !== "audit")) urgency = "urgent";
       else if (messages.length > 0 && urgency === "none") urgency = "can-wait";
-      if (urgency === "urgent") nudged.abort(nudgeReason);
+      if (urgency === "urgent") wakeUp.abort(wakeUpReason);
     },
     forget: sender.forget,
     backlog: async () => {
@@ -98,7 +98,7 @@ export function startOutbox(
     },
     stop: async () => {
       stopping.abort();
-      nudged.abort(nudgeReason);
+      wakeUp.abort(wakeUpReason);
       await withTimeout(clock, 10_000, running, () => undefined);
     },
   };

@@ -22,7 +22,7 @@ export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly attempt: Attempt;
 }
 
-interface Sent extends SentMessage {
+interface SendResult extends SentMessage {
   /** If an earlier attempt had posted it, the key of that post's last line. */
   readonly lastKey?: string;
 }
@@ -35,31 +35,32 @@ interface History {
 }
 
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
-export async function send(context: SendContext, sending: OutgoingMessage, history: History): Promise<Sent> {
-  const { row } = sending;
+export async function send(context: SendContext, outgoing: OutgoingMessage, history: History): Promise<SendResult> {
+  const { row } = outgoing;
   const channelId = await resolveChannel(context, row.to.channelId);
-  const start = commandPrefix(context.reached.settings.command, history.threadTs);
+  const prefix = commandPrefix(context.reached.settings.command, history.threadTs);
   const { naming } = context.reached;
   const isRecord = row.lane === "audit" || channelId === naming.quietChannel;
-  const named = await withNames(sending.message, naming, isRecord ? "everybody" : "marked");
-  const fitted = fitForSending(messageAs(named, start), row.to.ephemeralTo === undefined);
-  if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, history.threadTs);
+  const message = await withNames(outgoing.message, naming, isRecord ? "everybody" : "marked");
+  const fitted = fitForSending(messageAs(message, prefix), row.to.ephemeralTo === undefined);
+  if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, outgoing, fitted, history.threadTs);
   const { before } = history;
-  const spot = { channelId, threadTs: history.threadTs };
-  const updated = before === null ? null : await update(context, sending, fitted, before);
+  const location = { channelId, threadTs: history.threadTs };
+  const updated = before === null ? null : await update(context, outgoing, fitted, before);
   const earlier =
     updated === null && history.mayHaveArrived
-      ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null })
+      ? await adoptEarlierPost(context, outgoing, fitted, { ...location, otherThan: before?.ts ?? null })
       : null;
-  const ts = updated ?? earlier?.ts ?? context.attempt.checkDeadline() ?? (await post(context, sending, fitted, spot));
+  const ts =
+    updated ?? earlier?.ts ?? context.attempt.checkDeadline() ?? (await post(context, outgoing, fitted, location));
   // A single plot goes next to the message, since nobody on a phone opens a thread for it.
   const plots = fitted.attachments.filter(({ picture }) => picture !== undefined);
-  const beside = !row.living && plots.length === 1 ? plots : [];
-  const below = fitted.attachments.filter((file) => !beside.includes(file));
+  const channelFiles = !row.living && plots.length === 1 ? plots : [];
+  const threadFiles = fitted.attachments.filter((file) => !channelFiles.includes(file));
   const isFirstTry = before === null && !history.mayHaveArrived && history.threadTs === null;
-  await shareMissing(context, row, { files: beside, isFirstTry, place: { ...spot, after: ts } });
+  await shareMissing(context, row, { files: channelFiles, isFirstTry, place: { ...location, after: ts } });
   await shareMissing(context, row, {
-    files: below,
+    files: threadFiles,
     isFirstTry,
     place: { channelId, threadTs: history.threadTs ?? ts, after: ts },
   });
@@ -75,8 +76,8 @@ async function resolveChannel({ reached }: SendContext, channelId: string): Prom
 function fitForSending(message: Message, toAll: boolean): Fitted {
   try {
     const fitted = fit(sanitizeMessage(message), toAll ? messageBudget : privateBudget);
-    const wrong = checkBlocks(fitted.blocks, "message");
-    if (wrong.length > 0) throw new Error(wrong.join("; "));
+    const problems = checkBlocks(fitted.blocks, "message");
+    if (problems.length > 0) throw new Error(problems.join("; "));
     return fitted;
   } catch (error) {
     throw new MessageOverLimit(error instanceof Error ? error.message : "it can't be rendered", { cause: error });
@@ -90,7 +91,7 @@ export class MessageOverLimit extends Error {
 
 async function post(
   context: SendContext,
-  sending: OutgoingMessage,
+  outgoing: OutgoingMessage,
   fitted: Fitted,
   { channelId, threadTs }: PostLocation,
 ): Promise<string> {
@@ -98,7 +99,7 @@ async function post(
   const sent = await clients.outbox.call("chat.postMessage", {
     channel: channelId,
     ...messageArguments(fitted),
-    metadata: buildMetadata(sending.row.key, sending.row.id, sending.otherKeys?.at(-1)),
+    metadata: buildMetadata(outgoing.row.key, outgoing.row.id, outgoing.otherKeys?.at(-1)),
     ...(threadTs === null ? {} : { thread_ts: threadTs }),
   });
   const ts = textAt(sent, "ts");
@@ -111,7 +112,7 @@ const goneCodes = new Set(["message_not_found", "cant_update_message", "edit_win
 
 async function update(
   context: SendContext,
-  sending: OutgoingMessage,
+  outgoing: OutgoingMessage,
   fitted: Fitted,
   before: Pick<SentMessage, "channelId" | "ts">,
 ): Promise<string | null> {
@@ -125,7 +126,7 @@ async function update(
       blocks: fitted.blocks,
       link_names: false,
       parse: "none",
-      metadata: buildMetadata(sending.row.key, sending.row.id),
+      metadata: buildMetadata(outgoing.row.key, outgoing.row.id),
     });
     return before.ts;
   } catch (error) {
@@ -137,11 +138,11 @@ async function update(
 
 async function sendEphemeral(
   context: SendContext,
-  sending: OutgoingMessage,
+  outgoing: OutgoingMessage,
   fitted: Fitted,
   threadTs: string | null,
 ): Promise<SentMessage> {
-  const { row } = sending;
+  const { row } = outgoing;
   const { clients, clock } = context.reached;
   const sent = await clients.outbox.call("chat.postEphemeral", {
     channel: row.to.channelId,
@@ -160,14 +161,16 @@ async function sendEphemeral(
 /** Returns what an earlier attempt posted, or null. An older version of an updatable message is updated. */
 async function adoptEarlierPost(
   context: SendContext,
-  sending: OutgoingMessage,
+  outgoing: OutgoingMessage,
   fitted: Fitted,
-  spot: PostLocation & { readonly otherThan: string | null },
+  location: PostLocation & { readonly otherThan: string | null },
 ): Promise<Marked | null> {
-  const { row } = sending;
+  const { row } = outgoing;
   const { home } = context.reached;
-  const mark = { key: row.key, row: row.living ? null : row.id, otherThan: spot.otherThan };
-  const found = await findPosted({ api: context.attempt.listings, home }, spot, { since: row.createdAt, mark });
+  const mark = { key: row.key, row: row.living ? null : row.id, otherThan: location.otherThan };
+  const found = await findPosted({ api: context.attempt.listings, home }, location, { since: row.createdAt, mark });
   if (found === null || found.row === row.id) return found;
-  return (await update(context, sending, fitted, { channelId: spot.channelId, ts: found.ts })) === null ? null : found;
+  return (await update(context, outgoing, fitted, { channelId: location.channelId, ts: found.ts })) === null
+    ? null
+    : found;
 }

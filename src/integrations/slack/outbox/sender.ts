@@ -29,7 +29,7 @@ export interface SenderLease {
 }
 
 export interface OutboxStore extends OutboxReads, OutboxListener {
-  /** Whether it waited for so long that it must not be sent any more. */
+  /** Whether the row has waited for so long that it must not be sent. */
   isOutdated?(row: OutboxRow): Promise<boolean>;
 }
 
@@ -55,17 +55,17 @@ export function makeSender(
   { pace = makePace(), joins = true }: SenderOptions = {},
 ): Sender {
   const { clock } = slackSession;
-  const uncertain = new Set<string>();
+  const unansweredRows = new Set<string>();
   const refusals = new Map<string, number>();
   const known = makeSentCache((key) => store.sent(key));
   const context = { reached: slackSession, fileRefused: store.fileRefused };
-  let knownSince: number | null = null;
+  let cacheLeaseStart: number | null = null;
   const inFlight = new InFlight();
   const waiting = new WaitingRows(store);
   slackSession.ownPosts.follow(lease);
 
-  async function sendOne(sending: OutgoingMessage): Promise<boolean> {
-    const { row } = sending;
+  async function sendOne(outgoing: OutgoingMessage): Promise<boolean> {
+    const { row } = outgoing;
     if (await store.isOutdated?.(row)) {
       await thenReload(store.markDropped(row.id, "request_expired"));
       return false;
@@ -84,26 +84,26 @@ export function makeSender(
     }
     // The previous lease holder may have posted rows from before this lease, whatever their attempt count says.
     const since = lease.heldSince();
-    const claimRows = () => store.claim([row.id, ...sending.alsoSent], clock.now() + claimMs);
+    const claimRows = () => store.claim([row.id, ...outgoing.alsoSent], clock.now() + claimMs);
     const claim = since === null ? "refused" : await claimRows();
     if (since === null || claim === "refused") {
       pace.giveBack(key);
       waiting.refused(row.id);
       return false;
     }
-    const mayStillArrive = uncertain.has(rowName(row)) || row.createdAt < since || claim === "taken-over";
+    const mayStillArrive = unansweredRows.has(rowName(row)) || row.createdAt < since || claim === "taken-over";
     const mayHaveArrived = mayStillArrive || row.attempts > 0 || row.doubtUntil > 0;
     try {
       const claimAgain = async () => lease.heldSince() === since && (await claimRows()) === "claimed";
       const attempt = startAttempt(clock, slackSession.clients.lookup, claimAgain);
       const history = { threadTs, before, mayHaveArrived };
-      const { lastKey, ...sent } = await attempt.limit(send({ ...context, attempt }, sending, history));
-      const { alsoSent, otherKeys = [] } = upToLine(sending, lastKey);
-      const again = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
-      const stands = again <= clock.now() ? {} : { again: { row: row.id, at: again } };
+      const { lastKey, ...sent } = await attempt.limit(send({ ...context, attempt }, outgoing, history));
+      const { alsoSent, otherKeys = [] } = upToLine(outgoing, lastKey);
+      const resendAt = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
+      const resend = resendAt <= clock.now() ? {} : { again: { row: row.id, at: resendAt } };
       const ids = [...alsoSent, row.id];
-      await store.markSent(ids, sent, { living: row.living, isNew: before?.ts !== sent.ts, ...stands });
-      if ("again" in stands) waiting.forget();
+      await store.markSent(ids, sent, { living: row.living, isNew: before?.ts !== sent.ts, ...resend });
+      if ("again" in resend) waiting.forget();
       else waiting.sent(ids, row.key);
       // Nothing updates a reply or threads under it.
       if (row.living || row.to.thread === null)
@@ -111,7 +111,7 @@ export function makeSender(
       forget(row);
       return true;
     } catch (error) {
-      await thenReload(handleFailure(sending, error, key));
+      await thenReload(handleFailure(outgoing, error, key));
       return false;
     }
   }
@@ -121,19 +121,19 @@ export function makeSender(
     return work.finally(() => waiting.forget());
   }
 
-  async function handleFailure(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
-    const { row } = sending;
-    if (error instanceof MessageOverLimit) return drop(sending, `over Slack's limits: ${error.message}`);
+  async function handleFailure(outgoing: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
+    const { row } = outgoing;
+    if (error instanceof MessageOverLimit) return drop(outgoing, `over Slack's limits: ${error.message}`);
     const failure = toFailure(error);
     const count = (refusals.get(rowName(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
     if (count > 0) refusals.set(rowName(row), count);
     const next = await afterFailure(slackSession, row, { failure, refusals: count });
-    if (next.kind === "drop") return drop(sending, next.reason);
+    if (next.kind === "drop") return drop(outgoing, next.reason);
     const now = clock.now();
     const isUnknown = failure.kind === "unknown";
-    if (isUnknown) uncertain.add(rowName(row));
+    if (isUnknown) unansweredRows.add(rowName(row));
     // Later messages in the channel wait too, to keep their order, unless only this message is failing.
-    const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
+    const until = now + (affectsAllMessages(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
     pace.hold(key, until);
     inFlight.rest(row.to.channelId, until);
     slackSession.log.warn("message not sent yet: retrying", {
@@ -154,21 +154,21 @@ export function makeSender(
   }
 
   function forget(row: OutboxRow): void {
-    uncertain.delete(rowName(row));
+    unansweredRows.delete(rowName(row));
     refusals.delete(rowName(row));
   }
 
   async function begin(hasNews: boolean): Promise<readonly Promise<boolean>[]> {
-    if (lease.heldSince() !== knownSince) {
+    if (lease.heldSince() !== cacheLeaseStart) {
       known.forget();
       waiting.forget();
     }
-    knownSince = lease.heldSince();
+    cacheLeaseStart = lease.heldSince();
     const now = clock.now();
     const rows = await waiting.due(now, inFlight.resting(now), hasNews);
-    // Where only the first rows are read, held ones would hide an urgent one behind them.
+    // If only the first rows are read, nothing is held, because held rows would hide an urgent one behind them.
     const holding = { joins: joins && waiting.isComplete, lastSentAt: known.lastSentAt, stands: known.has };
-    return inFlight.free(rows, now, holding).map((sending) => inFlight.follow(sending.row, sendOne(sending)));
+    return inFlight.free(rows, now, holding).map((outgoing) => inFlight.follow(outgoing.row, sendOne(outgoing)));
   }
 
   return {
@@ -184,7 +184,7 @@ function rowName({ id, key, living }: OutboxRow): string {
 }
 
 /** Whether the failure affects all messages: a rate limit, or a rejected token or app. */
-function isAboutAll(failure: Failure): boolean {
+function affectsAllMessages(failure: Failure): boolean {
   return failure.kind === "rate-limited" || (failure.kind === "refused" && isOutage(failure));
 }
 

@@ -13,11 +13,11 @@ import type { Attempt } from "./attempt.ts";
 import type { PostLocation } from "./find-posted.ts";
 
 /** `after`: the message that the files belong to. */
-type FilesAt = PostLocation & { readonly after?: string };
+type FilesLocation = PostLocation & { readonly after?: string };
 
 interface ShareContext {
   readonly files: readonly Attachment[];
-  readonly place: FilesAt;
+  readonly place: FilesLocation;
   /** The files' message was just posted, so none of them can be in Slack yet. */
   readonly isFirstTry?: boolean;
 }
@@ -39,20 +39,20 @@ export async function shareMissing(
 ): Promise<void> {
   const { clients, settings, clock, log } = reached;
   const isLast = row.attempts >= maxAttempts;
-  let shared: Promise<ReadonlySet<string>> | undefined;
+  let sharedNames: Promise<ReadonlySet<string>> | undefined;
   const share = async (file: Attachment): Promise<null> => {
-    shared ??= isFirstTry ? Promise.resolve(new Set()) : sharedFileNames(attempt.listings, place);
-    if (!(await shared).has(file.name))
+    sharedNames ??= isFirstTry ? Promise.resolve(new Set()) : sharedFileNames(attempt.listings, place);
+    if (!(await sharedNames).has(file.name))
       await shareFile(clients.outbox, await toUpload({ draw: settings.draw, log }, file), place);
     return null;
   };
-  const refused = (error: unknown): string => {
+  const describeRefusal = (error: unknown): string => {
     const failure = toFailure(error);
     if (isOutage(failure) && !(isLast && failure.kind === "unknown")) throw error;
     return failureText(failure);
   };
   for (const file of files) {
-    const sharing = share(file).catch(refused);
+    const sharing = share(file).catch(describeRefusal);
     const why = await (isLast ? withTimeout(clock, lastAttemptMs / files.length, sharing, () => "timeout") : sharing);
     if (why === null) continue;
     log.warn("slack rejected a file", { row: row.id, file: file.name, why });
@@ -60,7 +60,7 @@ export async function shareMissing(
   }
 }
 
-async function sharedFileNames(lookup: Api, place: FilesAt): Promise<ReadonlySet<string>> {
+async function sharedFileNames(lookup: Api, place: FilesLocation): Promise<ReadonlySet<string>> {
   if (place.threadTs === null && place.after === undefined) return new Set();
   const replies =
     place.threadTs === null

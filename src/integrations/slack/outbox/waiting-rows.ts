@@ -8,7 +8,7 @@ const pageSize = 200;
 const maxRows = 1_000;
 const maxFileChars = 8_000_000;
 /** The number of rows that are merged into one message, and a few more. */
-const rowsOfChannel = 40;
+const rowsPerChannel = 40;
 /** A full read finds rows that nobody announced, such as those of a commit whose answer was lost. */
 const readAllMs = 5_000;
 
@@ -34,15 +34,17 @@ export class WaitingRows {
   }
 
   /** The rows that are due, except in the channels left out. `hasNews`: rows may have been put. One call at a time. */
-  async due(now: number, leftOut: readonly string[], hasNews: boolean): Promise<readonly OutboxRow[]> {
+  async due(now: number, skippedChannels: readonly string[], hasNews: boolean): Promise<readonly OutboxRow[]> {
     this.#sentWhileReading.clear();
     try {
       if (Math.abs(now - this.#readAllAt) >= readAllMs) [this.#isStale, this.#isTooMany] = [true, false];
       if (!this.#isStale && !this.#isTooMany && (hasNews || this.#refused.size > 0)) await this.#readNew();
       while (this.#isStale && !this.#isTooMany) await this.#readAll(now);
       if (!this.#isTooMany)
-        return [...this.#rows.values()].filter((row) => row.dueAt <= now && !leftOut.includes(row.to.channelId));
-      const rows = await this.#store.due(now, rowsOfChannel, leftOut);
+        return [...this.#rows.values()].filter(
+          (row) => row.dueAt <= now && !skippedChannels.includes(row.to.channelId),
+        );
+      const rows = await this.#store.due(now, rowsPerChannel, skippedChannels);
       return rows.filter(({ id }) => !this.#sentWhileReading.has(id));
     } catch (error) {
       this.forget();

@@ -68,7 +68,7 @@ async function openForm(
   trigger: Trigger,
 ): Promise<void> {
   const render = (): ModalView => formView(form, formMemo(form, origin), slack.selects.now());
-  if (trigger.triggerId !== "" && (await openOrSimpler(slack, render, trigger))) return;
+  if (trigger.triggerId !== "" && (await openWithFallback(slack, render, trigger))) return;
   // Only a click or a slash command lets a bot open a form: a message gets a button to click.
   const command = form.reopen ?? (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
   const content: Pick<Message, "summary" | "parts"> =
@@ -87,7 +87,7 @@ async function openForm(
 }
 
 /** If Slack refuses the view's selects, it is rendered again without them. */
-async function openOrSimpler(slack: SlackContext, render: () => ModalView, trigger: Trigger): Promise<boolean> {
+async function openWithFallback(slack: SlackContext, render: () => ModalView, trigger: Trigger): Promise<boolean> {
   const before = slack.selects.now();
   if (await openView(slack, render(), trigger)) return true;
   return slack.selects.now() !== before && openView(slack, render(), trigger);

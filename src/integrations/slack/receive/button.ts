@@ -46,7 +46,7 @@ async function replyOrigin(slack: SlackContext, { origin, card }: ButtonPress): 
 async function openVote(slack: SlackContext, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
   const opening = slack.surface.openVote(press.origin, choice, press.value, press.card);
   try {
-    await showVote(slack, await withTimeout(slack.clock, openMs, opening, () => tooLate), press);
+    await showVote(slack, await withTimeout(slack.clock, openMs, opening, () => tooLateRefusal), press);
   } finally {
     // A stop waits for this task, so a refusal that comes too late to be shown is still recorded.
     await opening;
@@ -68,7 +68,7 @@ async function showVote(slack: SlackContext, form: VoteForm | Refusal, press: Bu
     ...(card.isPrivate === true ? { privateValue: press.value } : {}),
   });
   if (!(await showView(slack, view, press)))
-    await answer(slack, { kind: "refusal", refusal: tooLate }, origin, { ...trigger, triggerId: "" });
+    await answer(slack, { kind: "refusal", refusal: tooLateRefusal }, origin, { ...trigger, triggerId: "" });
 }
 
 /** Slack opens no form over another one, so a button in a form replaces that form. */
@@ -86,7 +86,11 @@ async function showButtonRefusal(
   await showRefusal(slack, refusal, origin, press.trigger);
 }
 
-const tooLate = refuse("busy", "The form could not be opened in time.", "No vote was cast. Press the button again.");
+const tooLateRefusal = refuse(
+  "busy",
+  "The form could not be opened in time.",
+  "No vote was cast. Press the button again.",
+);
 
 /** The Home tab has no conversation to answer in, so a modal shows the answer. */
 async function answerOnHome(slack: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {

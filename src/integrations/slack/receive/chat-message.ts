@@ -8,10 +8,11 @@ import { unescapeText } from "./decode-message.ts";
 
 export function chatMessage(channelId: string, message: Json): ChatMessage {
   const isBot = textAt(message, "bot_id") !== "" || textAt(message, "subtype") === "bot_message";
-  const own = toPlainText(textAt(message, "text")) || blocksText(message);
+  const bodyText = toPlainText(textAt(message, "text")) || blocksText(message);
   // Under a person's text, attachments are previews of links.
-  const attached = isBot || own === "" ? listAt(message, "attachments").map(attachmentText) : [];
-  const text = lines([own, ...attached]) || lines(listAt(message, "files").map((file) => textAt(file, "name")));
+  const attached = isBot || bodyText === "" ? listAt(message, "attachments").map(attachmentText) : [];
+  const text =
+    joinLines([bodyText, ...attached]) || joinLines(listAt(message, "files").map((file) => textAt(file, "name")));
   const credentials = credentialKinds(text);
   return {
     channelId,
@@ -22,7 +23,7 @@ export function chatMessage(channelId: string, message: Json): ChatMessage {
   };
 }
 
-const lines = (texts: readonly string[]): string =>
+const joinLines = (texts: readonly string[]): string =>
   texts
     .map((text) => text.trim())
     .filter((text) => text !== "")
@@ -45,12 +46,12 @@ function attachmentText(attachment: Json): string {
   const parts = ["pretext", "title", "text"].map((key) => textAt(attachment, key));
   const fields = listAt(attachment, "fields").map((field) => `${textAt(field, "title")}: ${textAt(field, "value")}`);
   return (
-    lines([...[...parts, ...fields].map(toPlainText), blocksText(attachment)]) ||
+    joinLines([...[...parts, ...fields].map(toPlainText), blocksText(attachment)]) ||
     toPlainText(textAt(attachment, "fallback"))
   );
 }
 
-const blocksText = (holder: Json): string => lines(listAt(holder, "blocks").map(nodeText));
+const blocksText = (holder: Json): string => joinLines(listAt(holder, "blocks").map(nodeText));
 
 function nodeText(node: Json): string {
   const type = textAt(node, "type");
@@ -63,5 +64,5 @@ function nodeText(node: Json): string {
   const inner = [...(text === undefined ? [] : [text]), ...listAt(node, "fields"), ...listAt(node, "elements")].map(
     nodeText,
   );
-  return /^rich_text_(?:section|quote|preformatted)$/.test(type) ? inner.join("") : lines(inner);
+  return /^rich_text_(?:section|quote|preformatted)$/.test(type) ? inner.join("") : joinLines(inner);
 }

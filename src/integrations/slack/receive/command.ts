@@ -26,11 +26,11 @@ export async function handleCommand(
   }
   const input: CommandInput = { origin, text: incoming.text, document: null };
   const ready = slack.surface.ready(input);
-  const early =
+  const earlyReply =
     ready === null
       ? null
-      : ((await atOnce(ready)) ?? (await withTimeout(slack.clock, readyWithinMs, ready, () => null)));
-  const ackPayload = early === null || trigger.isMoved === true ? null : ackBody(early);
+      : ((await valueIfReady(ready)) ?? (await withTimeout(slack.clock, readyWithinMs, ready, () => null)));
+  const ackPayload = earlyReply === null || trigger.isMoved === true ? null : ackBody(earlyReply);
   const blocks = ackPayload === null ? null : slack.blockSupport.forAck(ackPayload.rest.blocks);
   if (ackPayload !== null && blocks !== null) {
     await ack({ ...ackPayload.body, blocks });
@@ -39,14 +39,14 @@ export async function handleCommand(
   }
   await ack();
   const started = works.start("command", async () => {
-    const reply = early ?? (await askWithTimeout(slack, incoming, () => ready ?? slack.surface.command(input)));
+    const reply = earlyReply ?? (await askWithTimeout(slack, incoming, () => ready ?? slack.surface.command(input)));
     await answer(slack, reply, origin, trigger);
   });
   if (!started) await answer(slack, { kind: "refusal", refusal: overloadRefusal }, origin, trigger);
 }
 
 /** Returns the value if it arrives in this turn of the event loop, or null. Most do, and so need no timer. */
-function atOnce<T>(promise: Promise<T>): Promise<T | null> {
+function valueIfReady<T>(promise: Promise<T>): Promise<T | null> {
   return new Promise((resolve, reject) => {
     const turnEnds = setImmediate(resolve, null);
     promise.then((value) => {

@@ -34,7 +34,7 @@ export function isOurs(body: Json, home: SlackWorkspace): boolean {
 }
 
 /** These verbs take free text. A mention, a code block or a file in it is neither a command nor a manifest. */
-const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
+const freeTextVerb = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 
 /** The subtypes that people send: plain, with a file, with “Also send to channel”, and with `/me`. */
 const typedSubtypes = ["", "file_share", "thread_broadcast", "me_message"];
@@ -61,8 +61,8 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
     botUserId: home.botUserId,
   });
   if (command === null) return ignored("not a command");
-  const isProse = prose.test(command.text);
-  const isWhole = isProse || hasWordsInFence(command.text);
+  const isFreeText = freeTextVerb.test(command.text);
+  const usesWholeText = isFreeText || hasWordsInFence(command.text);
   return {
     kind: "message",
     origin: {
@@ -72,10 +72,10 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
       surface: command.surface,
       deliveryKey: `message:${home.teamId}:${channelId}:${ts}`,
     },
-    text: isWhole ? command.text.trim() : outsideFence(command.text),
+    text: usesWholeText ? command.text.trim() : outsideFence(command.text),
     message: chatMessage(channelId, event),
-    fenced: isWhole ? null : fencedText(event),
-    files: isProse ? [] : listAt(event, "files").flatMap(decodeFile),
+    fenced: usesWholeText ? null : fencedText(event),
+    files: isFreeText ? [] : listAt(event, "files").flatMap(decodeFile),
   };
 }
 
@@ -96,7 +96,9 @@ function extractCommand(
   const trimmed = text.trim();
   if (trimmed.startsWith("!") && context.threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread" };
   const mention = new RegExp(`<@${context.botUserId}(?:\\|[^<>]*)?>`).exec(trimmed);
-  const isQuoted = trimmed.startsWith("!") ? prose.test(trimmed.slice(1)) : context.isDirect && prose.test(trimmed);
+  const isQuoted = trimmed.startsWith("!")
+    ? freeTextVerb.test(trimmed.slice(1))
+    : context.isDirect && freeTextVerb.test(trimmed);
   if (mention !== null && !isQuoted)
     return { text: trimmed.slice(mention.index + mention[0].length).trim(), surface: "mention" };
   if (context.isDirect && trimmed !== "") return { text: trimmed.replace(/^!/, "").trim(), surface: "mention" };

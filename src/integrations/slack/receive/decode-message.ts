@@ -6,7 +6,7 @@ import type { FileRef, SourceMessage } from "./incoming.ts";
 export function sourceMessage(message: Json): SourceMessage {
   return {
     authorUserId: textAt(message, "user") || textAt(message, "bot_id"),
-    text: preformatted(message) ?? unfenced(unescapeText(textAt(message, "text"))),
+    text: codeBlockText(message) ?? stripFence(unescapeText(textAt(message, "text"))),
     files: listAt(message, "files").flatMap(decodeFile),
   };
 }
@@ -20,7 +20,7 @@ export function decodeFile(file: Json): FileRef[] {
 }
 
 /** Returns the message's code blocks, which Slack keeps exactly as typed, or null if it has none. */
-function preformatted(message: Json): string | null {
+function codeBlockText(message: Json): string | null {
   const texts = listAt(message, "blocks")
     .filter((block) => textAt(block, "type") === "rich_text")
     .flatMap((block) => listAt(block, "elements"))
@@ -49,7 +49,7 @@ export function unescapeText(text: string): string {
     .replaceAll("&amp;", "&");
 }
 
-function unfenced(text: string): string {
+function stripFence(text: string): string {
   const { fenced } = splitFence(text);
   return fenced ?? text;
 }
@@ -89,7 +89,7 @@ const takesDocument = /(?:^|\s)(?:apply|diff|report\s+save)(?:\s|$)/i;
 export function fencedText(message: Json): string | null {
   const { fenced } = splitFence(textAt(message, "text"));
   if (fenced === null) return null;
-  return preformatted(message) ?? unescapeText(fenced);
+  return codeBlockText(message) ?? unescapeText(fenced);
 }
 
 export const threadTsOf = (message: Json): string | null => {

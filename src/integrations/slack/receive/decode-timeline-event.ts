@@ -5,7 +5,7 @@ import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { isOurs } from "./decode-event.ts";
 
-const marks = ["pushpin", "round_pushpin"];
+const markReactions = ["pushpin", "round_pushpin"];
 
 /** This is separate from `decode`, because one edit can be both a timeline event and a corrected command. */
 export function decodeTimelineEvent(body: Json, home: SlackWorkspace): ChatEvent | null {
@@ -29,7 +29,7 @@ function memberEvent(event: Json, place: Place, home: SlackWorkspace): ChatEvent
   if (userId === "" || isBot(userId, home)) return null;
   if (type === "member_joined_channel") return { ...place, kind: "joined", userId };
   if (type === "member_left_channel") return { ...place, kind: "left", userId };
-  const isMark = type === "reaction_added" && marks.includes(textAt(event, "reaction")) && ts !== "";
+  const isMark = type === "reaction_added" && markReactions.includes(textAt(event, "reaction")) && ts !== "";
   return isMark ? { ...place, kind: "marked", userId, ts } : null;
 }
 

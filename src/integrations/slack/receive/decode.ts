@@ -51,7 +51,7 @@ export function decode(body: Json, home: SlackWorkspace): Incoming {
 /** Separates a message's delivery key from the time of its edit. */
 const editMark = ":edited:";
 
-/** This must be shorter than deliveries are remembered, or an edit of an older message could run a change twice. */
+/** This must be shorter than the time for which deliveries are remembered, or an edit could run a change twice. */
 const editableMs = dayMs;
 
 /**
@@ -103,8 +103,8 @@ function decodeCommand(body: Json, home: SlackWorkspace): Incoming {
 function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
   const userId = textAt(body, "user", "id");
   const pressed = at(body, "actions", 0);
-  const given = textAt(pressed, "value") || textAt(pressed, "selected_option", "value");
-  const press = parsePress(textAt(pressed, "action_id"), given);
+  const value = textAt(pressed, "value") || textAt(pressed, "selected_option", "value");
+  const press = parsePress(textAt(pressed, "action_id"), value);
   if (press === null) return ignored("action that is not the bot's");
   const channelId = textAt(body, "container", "channel_id") || textAt(body, "channel", "id");
   const ts = textAt(body, "container", "message_ts") || textAt(body, "message", "ts");
@@ -196,8 +196,8 @@ interface Place {
  * decides whether they are a member here.
  * Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload
  */
-function isForeign(homeOfPerson: string, { teamId, organisation }: Place, home: SlackWorkspace): boolean {
-  if (homeOfPerson === home.teamId) return false;
+function isForeign(userTeamId: string, { teamId, organisation }: Place, home: SlackWorkspace): boolean {
+  if (userTeamId === home.teamId) return false;
   // The workspace may have joined the organisation since the start.
   const isOnGrid = home.enterpriseId !== null || (organisation !== "" && teamId === home.teamId);
   return !isOnGrid || (home.enterpriseId !== null && organisation !== "" && organisation !== home.enterpriseId);

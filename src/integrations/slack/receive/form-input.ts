@@ -18,27 +18,27 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
     memo.text === memo.verb || memo.text.startsWith(`${memo.verb} `) ? memo.text : `${memo.verb} ${memo.text}`.trim(),
   ];
   for (const [name, kind] of memo.fields) {
-    const typed = values.get(name)?.text ?? "";
+    const typedText = values.get(name)?.text ?? "";
     if (kind === "same-manifest" && memo.file !== undefined) {
       file = { ...memo.file, url: "", size: 0, authorUserId: "" };
       continue;
     }
     if (kind !== "manifest" && kind !== "same-manifest") {
-      if (typed.trim() === "") continue;
-      const problem = name.endsWith("=") ? checkExactValue(typed) : null;
+      if (typedText.trim() === "") continue;
+      const problem = name.endsWith("=") ? checkExactValue(typedText) : null;
       if (problem !== null) return { kind: "errors", errors: { [name]: problem } };
-      words.push(name.endsWith("=") ? name + quoted(typed) : `--${name} ${quoted(asLine(typed))}`);
+      words.push(name.endsWith("=") ? name + quoted(typedText) : `--${name} ${quoted(asLine(typedText))}`);
       continue;
     }
-    const added = values.get(blockIds.fileOf(name))?.files[0] ?? null;
-    if (typed.trim() !== "" && added !== null) {
+    const addedFile = values.get(blockIds.fileOf(name))?.files[0] ?? null;
+    if (typedText.trim() !== "" && addedFile !== null) {
       return { kind: "errors", errors: { [name]: "There is text here and a file below. Leave one of them out." } };
     }
-    if (typed.trim() === "" && added === null) {
+    if (typedText.trim() === "" && addedFile === null) {
       return { kind: "errors", errors: { [name]: `Paste a ${name} here, or add it as a file below.` } };
     }
-    document = typed.trim() === "" ? null : typed;
-    file = added;
+    document = typedText.trim() === "" ? null : typedText;
+    file = addedFile;
   }
   if (memo.token !== undefined) words.push(`--token ${quoted(memo.token)}`);
   const text = words.join(" ");
@@ -68,12 +68,12 @@ const quotes = [
 ] as const;
 
 /** Picks a quote mark that the text does not contain, or else one that the text does not close. */
-const quoteFor = (text: string) =>
+const pickQuoteMark = (text: string) =>
   (quotes.find(({ any }) => !any.test(text)) ?? quotes.find(({ closing }) => !closing.test(text)))?.mark;
 
 /** Slack escapes typed commands, but not the values of forms: `a < b and c > d` would be read as a link. */
 function quoted(text: string): string {
-  const mark = quoteFor(text);
+  const mark = pickQuoteMark(text);
   return escapedText(mark === undefined ? `"${text.replaceAll(/["“”„‟«»″]/g, "'")}"` : `${mark}${text}${mark}`);
 }
 
@@ -92,7 +92,7 @@ const alteredByParser: readonly (readonly [RegExp, string])[] = [
 function checkExactValue(text: string): string | null {
   const found = alteredByParser.find(([pattern]) => pattern.test(text));
   if (found !== undefined) return found[1];
-  return quoteFor(text) === undefined
+  return pickQuoteMark(text) === undefined
     ? "This value has both \" and ' before a space or a comma, which a form can't send. Use one kind there, or send it in a manifest."
     : null;
 }

@@ -24,15 +24,17 @@ export async function handleSuggestion(
   const memo = readFormMemo(metadata);
   const { forms } = slack.surface;
   if (memo === null || forms === undefined) return ack({ options: [] });
-  const typed = query.trim();
-  const search = { verb: memo.verb, field, query: typed.slice(0, maxSuggestedValue) };
+  const typedText = query.trim();
+  const search = { verb: memo.verb, field, query: typedText.slice(0, maxSuggestedValue) };
   const pending = forms.suggest(formOrigin(slack, { userId, deliveryKey: "" }, memo), search);
   const found = await withTimeout(slack.clock, suggestMs, pending, () => []);
-  const own = typed === "" ? [] : [{ value: typed, label: typed, detail: "As typed" }];
+  const typedOptions = typedText === "" ? [] : [{ value: typedText, label: typedText, detail: "As typed" }];
   const fitting = found.filter(({ value }) => value.length <= maxSuggestedValue);
-  const listed = [...Map.groupBy(fitting, ({ value }) => value).values()].flatMap((same) => same.slice(0, 1));
-  const shown = listed.slice(0, limits.selectOptions - own.length);
-  const others = own.filter(
+  const listed = [...Map.groupBy(fitting, ({ value }) => value).values()].flatMap((duplicates) =>
+    duplicates.slice(0, 1),
+  );
+  const shown = listed.slice(0, limits.selectOptions - typedOptions.length);
+  const others = typedOptions.filter(
     ({ value }) => value.length <= maxSuggestedValue && !shown.some((option) => option.value === value),
   );
   await ack({ options: [...shown, ...others].map(slackOption) });
@@ -49,7 +51,7 @@ export async function reloadForm(
   const values = { ...formValues(memo, change.values), ...Object.fromEntries(outdated) };
   const reply = await slack.surface.forms?.open({ origin, text: memo.text, document: null, values });
   if (reply?.kind !== "form") return;
-  // A select keeps the person's choice through the update, so the list must be noted under that spelling.
+  // A select keeps the person's choice through the update, so the memo must record the value exactly as it was chosen.
   const fields = reply.form.fields.map((field) =>
     field.reloads && field.initial !== values[field.name]
       ? { ...field, initial: values[field.name] ?? "", options: [] }

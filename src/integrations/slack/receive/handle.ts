@@ -95,9 +95,9 @@ async function handleAfterAck(receiveContext: InboundService, incoming: HandledA
     case "altered": {
       const { channelId, ts, how, byUserId } = incoming;
       if (how === "edited") {
-        const ours = slack.ownPosts.isOurs(channelId, ts, incoming.text, incoming.at);
+        const isOurText = slack.ownPosts.isOurs(channelId, ts, incoming.text, incoming.at);
         const bySelf = byUserId === null || byUserId === slack.home.botUserId;
-        if (ours === true || (ours === null && bySelf)) return;
+        if (isOurText === true || (isOurText === null && bySelf)) return;
       }
       return slack.surface.postAltered(channelId, ts, how, byUserId);
     }

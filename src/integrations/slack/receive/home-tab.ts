@@ -16,7 +16,7 @@ import type { Incoming } from "./incoming.ts";
 /** After this the view is out of date, and the person opens the tab again. */
 const publishMs = 30_000;
 
-/** A vote whose form was opened in no conversation came from Home, which must no longer ask for it. */
+/** A vote form without a conversation was opened from Home, which is refreshed so that it stops asking for the vote. */
 export async function refreshHomeAfterVote(
   slack: SlackContext,
   { callbackId, metadata, userId }: Extract<Incoming, { kind: "submission" }>,
@@ -25,9 +25,9 @@ export async function refreshHomeAfterVote(
 }
 
 export async function handleHome(slack: SlackContext, userId: string): Promise<void> {
-  const shown = await withTimeout(slack.clock, 10_000, slack.surface.home(toAccount(userId, slack.home)), () => null);
-  if (shown === null) return slack.log.warn("the home tab was not ready in time", { user: userId });
-  const view = homeView(isRefusal(shown) ? refusalMessage(shown) : shown);
+  const content = await withTimeout(slack.clock, 10_000, slack.surface.home(toAccount(userId, slack.home)), () => null);
+  if (content === null) return slack.log.warn("the home tab was not ready in time", { user: userId });
+  const view = homeView(isRefusal(content) ? refusalMessage(content) : content);
   const problems = checkView(view);
   if (problems.length > 0) throw new Error(`home tab over Slack's limits: ${problems.join("; ")}`);
   try {

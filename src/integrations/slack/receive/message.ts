@@ -36,13 +36,13 @@ export async function handleMessage(slack: SlackContext, incoming: Message): Pro
 }
 
 function alreadyHandled(waiting: RequestId | undefined): Refusal {
-  const again = "Send a new message instead of editing this one.";
+  const hint = "Send a new message instead of editing this one.";
   if (waiting === undefined)
-    return refuse("already-so", "This message was already handled as it was before your edit.", again);
+    return refuse("already-so", "This message was already handled as it was before your edit.", hint);
   return refuse(
     "already-so",
     `Before your edit, this message requested ${waiting}, which is waiting for approval unchanged.`,
-    `${again} To cancel the first request: \`/ops cancel ${waiting}\``,
+    `${hint} To cancel the first request: \`/ops cancel ${waiting}\``,
   );
 }
 
@@ -60,7 +60,7 @@ export async function handleApplyMessage(
 ): Promise<void> {
   const { origin, source, trigger } = incoming;
   const found = await readDocument(slack, { ...source, text: source.text.trim() === "" ? null : source.text }, "apply");
-  const document = found ?? nothingThere;
+  const document = found ?? emptyMessageRefusal;
   if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, trigger);
   const input: CommandInput = { origin, text: "apply", document };
   await answer(slack, await withReplyTimeout(slack, slack.surface.command(input)), origin, trigger);
@@ -79,7 +79,7 @@ export async function handleAboutMessage(
   );
 }
 
-const nothingThere = refuse(
+const emptyMessageRefusal = refuse(
   "empty-manifest",
   "The message has no text and no file.",
   "Use the shortcut on a message with a YAML file, a snippet or a code block.",
@@ -106,7 +106,7 @@ async function readDocument(
 }
 
 /** An answer that comes within this time shows no status, which saves a call. */
-const quietMs = 700;
+const statusDelayMs = 700;
 
 /**
  * Shows "is working…" in a thread of the bot's direct messages, as the agent view has them, while an answer takes time.
@@ -115,14 +115,14 @@ const quietMs = 700;
 async function withThreadStatus<T>(slack: SlackContext, origin: Origin, work: Promise<T>): Promise<T> {
   const { channelId, threadTs } = origin;
   if (threadTs === null || !channelId.startsWith("D")) return work;
-  const early = await withTimeout(slack.clock, quietMs, Promise.all([work]), () => null);
+  const early = await withTimeout(slack.clock, statusDelayMs, Promise.all([work]), () => null);
   if (early !== null) return early[0];
-  const set = (status: string) =>
+  const setStatus = (status: string) =>
     slack.clients.urgent.call("assistant.threads.setStatus", { channel_id: channelId, thread_ts: threadTs, status });
   // Slack clears it when the bot posts a message, but an answer may be ephemeral.
-  void set("is working…")
+  void setStatus("is working…")
     .then(() => Promise.allSettled([work]))
-    .then(() => set(""))
+    .then(() => setStatus(""))
     .catch((error: unknown) => slack.log.debug("no status in a thread", { why: failureText(toFailure(error)) }));
   return work;
 }

@@ -11,15 +11,15 @@ export type Refused = Extract<Reply, { kind: "refusal" }>;
 
 /** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
 export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
-  const left = Promise.withResolvers<Refused>();
-  const leave = (): void => left.resolve({ kind: "refusal", refusal: stopped });
-  if (slack.leaving.aborted) leave();
-  slack.leaving.addEventListener("abort", leave);
+  const shutdown = Promise.withResolvers<Refused>();
+  const onShutdown = (): void => shutdown.resolve({ kind: "refusal", refusal: stoppedRefusal });
+  if (slack.leaving.aborted) onShutdown();
+  slack.leaving.addEventListener("abort", onShutdown);
   try {
-    const late = (): Refused => ({ kind: "refusal", refusal: tooSlow });
-    return await Promise.race([withTimeout(slack.clock, answerMs, reply, late), left.promise]);
+    const onTimeout = (): Refused => ({ kind: "refusal", refusal: timeoutRefusal });
+    return await Promise.race([withTimeout(slack.clock, answerMs, reply, onTimeout), shutdown.promise]);
   } finally {
-    slack.leaving.removeEventListener("abort", leave);
+    slack.leaving.removeEventListener("abort", onShutdown);
   }
 }
 
@@ -27,7 +27,7 @@ export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>
 export function orRefusal<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
   return reply.catch((error: unknown) => {
     slack.log.error("could not answer a form", { error: error instanceof Error ? error : null });
-    return { kind: "refusal", refusal: failed };
+    return { kind: "refusal", refusal: faultRefusal };
   });
 }
 
@@ -42,19 +42,19 @@ export function askWithTimeout(slack: SlackContext, question: Question, ask: () 
 
 const answerMs = 60_000;
 
-const tooSlow: Refusal = refuse(
+const timeoutRefusal: Refusal = refuse(
   "busy",
   "The command did not finish within a minute.",
   "Check `/ops approvals` for your request before you try again.",
 );
 
-const stopped: Refusal = refuse(
+const stoppedRefusal: Refusal = refuse(
   "busy",
   "The bot was stopped before the command finished.",
   "Check `/ops approvals` for your request before you try again.",
 );
 
-const failed: Refusal = refuse(
+const faultRefusal: Refusal = refuse(
   "busy",
   "The bot failed before it had an answer.",
   "Check `/ops approvals` for your request before you try again.",

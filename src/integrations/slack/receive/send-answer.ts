@@ -22,16 +22,16 @@ const ephemeralRetryMs = 10_000;
 const publicRetryMs = 60_000;
 
 /** Caches the rendering by message identity, because the same overview is requested many times a second. */
-const fittedFor = new WeakMap<Message, Fitted>();
+const fittedCache = new WeakMap<Message, Fitted>();
 
 /**
  * Sanitizes, fits and checks a private message. Safe to cache: messages are immutable, and all three steps are pure.
  */
 export function renderForRequester(message: Message): Fitted {
-  const kept = fittedFor.get(message);
-  if (kept !== undefined) return kept;
+  const cached = fittedCache.get(message);
+  if (cached !== undefined) return cached;
   const fitted = checkFitted(fit(sanitizeMessage(message), privateBudget));
-  fittedFor.set(message, fitted);
+  fittedCache.set(message, fitted);
   return fitted;
 }
 
@@ -44,24 +44,24 @@ export interface Question {
 type SendResult = Fitted | "not" | "unknown";
 
 /** Throws the last failure if every route failed. */
-export async function sendToRequester(slack: SlackContext, answer: Message, question: Question): Promise<void> {
-  const { origin } = question;
+export async function sendToRequester(slack: SlackContext, answer: Message, target: Question): Promise<void> {
+  const { origin } = target;
   const message = hasPlot(answer)
     ? withNote(answer, ["The plot follows in ", await directMessagesLink(slack, origin), "."])
     : answer;
-  const byUrl = await sendByUrl(slack, message, question);
+  const byUrl = await sendByUrl(slack, message, target);
   if (typeof byUrl !== "string") return sendFiles(slack, byUrl, origin);
-  const ephemeral = await sendEphemeral(slack, message, { ...question, mayBeSeen: byUrl === "unknown" });
+  const ephemeral = await sendEphemeral(slack, message, { ...target, mayBeSeen: byUrl === "unknown" });
   if (typeof ephemeral !== "string") return sendFiles(slack, ephemeral, origin);
   const mayBeSeen = byUrl === "unknown" || ephemeral === "unknown";
   await sendFiles(slack, await sendDirectly(slack, mayBeSeen ? repeatedMessage(message) : message, origin), origin);
 }
 
 /** Sends a short-lived notice with one attempt, since it must not arrive later or elsewhere. Never throws. */
-export async function sendTransientNotice(slack: SlackContext, message: Message, question: Question): Promise<void> {
-  const { origin } = question;
+export async function sendTransientNotice(slack: SlackContext, message: Message, target: Question): Promise<void> {
+  const { origin } = target;
   try {
-    if ((await sendByUrl(slack, message, question)) !== "not" || origin.channelId === "") return;
+    if ((await sendByUrl(slack, message, target)) !== "not" || origin.channelId === "") return;
     await postEphemeral(slack, renderForRequester(message), origin);
   } catch (error) {
     slack.log.warn("could not say that an answer takes longer", { why: failureText(toFailure(error)) });
@@ -131,24 +131,29 @@ async function reportVoteButtons(
 export async function sendToAll(
   slack: SlackContext,
   message: Message,
-  question: Question,
+  target: Question,
   announces?: RequestId,
 ): Promise<void> {
-  if (question.trigger.isMoved === true)
+  if (target.trigger.isMoved === true)
     return sendToRequester(
       slack,
       withNote(message, ["Only you see this. The bot can't post in this conversation."]),
-      question,
+      target,
     );
-  const { channelId, threadTs, deliveryKey } = question.origin;
+  const { channelId, threadTs, deliveryKey } = target.origin;
   // In an incident's channel everybody should see the plot without opening a thread.
   const isInChannel =
     threadTs === null &&
     hasPlot(message) &&
     (await slack.surface.incidentChannels?.isIncidentChannel(channelId)) === true;
-  const toAll = hasPlot(message) && !isInChannel ? withNote(message, ["The plot follows in this thread."]) : message;
-  const named = await withNames(toAll, slack.naming, channelId === slack.naming.quietChannel ? "everybody" : "marked");
-  const fitted = checkFitted(fit(sanitizeMessage(withoutButtonTokens(named)), messageBudget));
+  const publicMessage =
+    hasPlot(message) && !isInChannel ? withNote(message, ["The plot follows in this thread."]) : message;
+  const messageWithNames = await withNames(
+    publicMessage,
+    slack.naming,
+    channelId === slack.naming.quietChannel ? "everybody" : "marked",
+  );
+  const fitted = checkFitted(fit(sanitizeMessage(withoutButtonTokens(messageWithNames)), messageBudget));
   let ts: string;
   try {
     const posting = { channelId, threadTs, key: `answer:${deliveryKey}`, forMs: publicRetryMs };
@@ -162,7 +167,7 @@ export async function sendToAll(
             "Slack did not confirm that this was posted for everybody: check the conversation before you share it again.",
           ]
         : ["Only you see this. Slack did not post it for everybody: ", code(failureText(failure)), "."];
-    return sendToRequester(slack, withNote(message, why), question);
+    return sendToRequester(slack, withNote(message, why), target);
   }
   await reportVoteButtons(slack, message, { channelId, ts }, announces);
   await shareFiles(slack, fitted, { channelId, threadTs: isInChannel ? null : (threadTs ?? ts), deliveryKey });

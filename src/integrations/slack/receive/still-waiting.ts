@@ -21,17 +21,17 @@ export async function withSlowSourceNotice<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const dueAt = clock.now() + quietMs;
-  const open = new Map<AbortController, string>();
+  const openWaits = new Map<AbortController, string>();
   let notified: Promise<void> | undefined;
   let isOver = false;
   const onWait: OnWait = (source) => {
     const wait = new AbortController();
-    open.set(wait, source);
+    openWaits.set(wait, source);
     void clock.wait(Math.max(minMs, dueAt - clock.now()), wait.signal).then(() => {
-      if (open.has(wait) && !isOver) notified ??= say(waitingMessage(new Set(open.values())));
+      if (openWaits.has(wait) && !isOver) notified ??= say(waitingMessage(new Set(openWaits.values())));
     });
     return () => {
-      open.delete(wait);
+      openWaits.delete(wait);
       wait.abort("over");
     };
   };

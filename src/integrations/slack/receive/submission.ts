@@ -64,27 +64,27 @@ async function submit(slack: SlackContext, incoming: Submission, ack: Ack): Prom
   const sendAsMessage = (reply: Reply) => answer(slack, reply, origin, { ...incoming.trigger, triggerId: "" });
   const next = (form: Form): ModalView => nextForm(slack, form, outcome);
   slack.peopleFirst.during(reply);
-  const early = await withTimeout(
+  const earlyReply = await withTimeout(
     slack.clock,
     incoming.callbackId === callbacks.vote ? voteAckMs : ackMs,
     reply,
     () => null,
   );
-  if (early !== null) {
-    const isShown = early.kind === "form" || early.kind === "refusal" || fitsInForm(early, outcome);
-    const response = isShown ? ackFor(early, fieldOf, formTitle(incoming), next) : { response_action: "clear" };
-    if (!(await tryAck(slack, ack, response)) || !isShown) await sendAsMessage(early);
+  if (earlyReply !== null) {
+    const isShown = earlyReply.kind === "form" || earlyReply.kind === "refusal" || fitsInForm(earlyReply, outcome);
+    const response = isShown ? buildAck(earlyReply, fieldOf, formTitle(incoming), next) : { response_action: "clear" };
+    if (!(await tryAck(slack, ack, response)) || !isShown) await sendAsMessage(earlyReply);
     return;
   }
   const finish = await showProgress(slack, incoming.viewId, ack);
-  const late = await withReplyTimeout(slack, reply);
-  const errors = late.kind === "refusal" && outcome.byParams ? fieldErrors(late.refusal, fieldOf) : null;
-  const isElsewhere = late.kind === "message" && !fitsInForm(late, outcome);
-  const answered = isElsewhere ? null : viewFor(late, formTitle(incoming), next);
-  const view = errors === null ? answered : withErrors(incoming.view, errors);
+  const lateReply = await withReplyTimeout(slack, reply);
+  const errors = lateReply.kind === "refusal" && outcome.byParams ? fieldErrors(lateReply.refusal, fieldOf) : null;
+  const isElsewhere = lateReply.kind === "message" && !fitsInForm(lateReply, outcome);
+  const answerModal = isElsewhere ? null : replyView(lateReply, formTitle(incoming), next);
+  const view = errors === null ? answerModal : withErrors(incoming.view, errors);
   // An answer that the form can't show is sent like any other, even if the form was closed meanwhile.
-  if (view === null) await Promise.all([sendAsMessage(late), finish(answerView("Taken", taken))]);
-  else if (!(await finish(view))) await sendAsMessage(late);
+  if (view === null) await Promise.all([sendAsMessage(lateReply), finish(answerView("Taken", acceptedMessage))]);
+  else if (!(await finish(view))) await sendAsMessage(lateReply);
 }
 
 /** A form can't carry the files of a read, such as a long log or a plot. */
@@ -101,7 +101,7 @@ function fieldErrors(refusal: Refusal, fieldOf: Outcome["fieldOf"]): Readonly<Re
 }
 
 /** The view that replaces the form; null if the answer goes to the channel. */
-function viewFor(reply: Reply, title: string, next: (form: Form) => ModalView): ModalView | null {
+function replyView(reply: Reply, title: string, next: (form: Form) => ModalView): ModalView | null {
   if (reply.kind === "refusal") return refusalView(reply.refusal);
   if (reply.kind === "form") return next(reply.form);
   return reply.kind === "message" && reply.audience === "asker" ? answerView(title, reply.message) : null;
@@ -110,7 +110,7 @@ function viewFor(reply: Reply, title: string, next: (form: Form) => ModalView): 
 /** The title above an answer. It is neutral for a vote, which may need another step. */
 const formTitle = ({ callbackId }: Submission): string => (callbackId === callbacks.vote ? "Your vote" : "Answer");
 
-function ackFor(
+function buildAck(
   reply: Reply,
   fieldOf: Outcome["fieldOf"],
   title: string,
@@ -150,14 +150,18 @@ function beginVote(slack: SlackContext, incoming: Submission): Outcome {
   const fieldOf = (refusal: Refusal) =>
     refusal.code === "reason-required" || refusal.code === "reason-pattern" ? blockIds.reason : null;
   if (memo === null)
-    return { reply: Promise.resolve({ kind: "refusal", refusal: forged }), origin, fieldOf: () => null };
+    return { reply: Promise.resolve({ kind: "refusal", refusal: forgedRefusal }), origin, fieldOf: () => null };
   const reason = incoming.values.get(blockIds.reason)?.text.trim() ?? "";
   const { request, version, choice, token } = memo;
   const vote = { origin, request, version, choice, token, reason: reason === "" ? null : reason };
   return { reply: slack.surface.vote(vote), origin, fieldOf };
 }
 
-const forged = refuse("forged-vote", "This form was not created by the bot.", "Use the buttons on the request's card.");
+const forgedRefusal = refuse(
+  "forged-vote",
+  "This form was not created by the bot.",
+  "Use the buttons on the request's card.",
+);
 
 function beginForm(
   slack: SlackContext,
@@ -245,4 +249,4 @@ function formOrigin(
   };
 }
 
-const taken = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);
+const acceptedMessage = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);

@@ -26,11 +26,11 @@ export async function turnForward(
   const finish = await showProgress(slack, viewId, ack);
   const late = await withReplyTimeout(slack, page);
   if (await finish(pageView(late))) return;
-  const refusal = late.kind === "refusal" ? late.refusal : notShown;
+  const refusal = late.kind === "refusal" ? late.refusal : notShownRefusal;
   await answer(slack, { kind: "refusal", refusal }, formOrigin(slack, turn), { ...trigger, triggerId: "" });
 }
 
-const notShown = refuse(
+const notShownRefusal = refuse(
   "busy",
   "The next page could not be shown.",
   "No vote was cast. Press the button on the card again.",
@@ -64,11 +64,11 @@ function formOrigin(slack: SlackContext, { userId, metadata, deliveryKey }: Turn
   return { account: toAccount(userId, slack.home), channelId, threadTs, surface: "form", deliveryKey };
 }
 
-const noPages = refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card.");
+const noPagesRefusal = refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card.");
 
 async function loadPage(slack: SlackContext, turn: Turn, offset: -1 | 0 | 1): Promise<Page> {
   const memo = readVoteMemo(turn.metadata);
-  if (memo?.cardTs === undefined) return { kind: "refusal", refusal: noPages };
+  if (memo?.cardTs === undefined) return { kind: "refusal", refusal: noPagesRefusal };
   const { request, version, choice, channelId } = memo;
   const token = memo.privateValue?.split(":")[2];
   const card = { channelId, ts: memo.cardTs, ...(token === undefined ? {} : { isPrivate: true as const }) };

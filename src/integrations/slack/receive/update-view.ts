@@ -27,9 +27,9 @@ export async function showProgress(slack: SlackContext, viewId: string, ack: Ack
   return async (view) => {
     const leftMs = Math.min(settleMs, settledAt - slack.clock.now());
     if (leftMs > 0) await slack.clock.wait(leftMs);
-    const shown = await update(slack, { view_id: viewId, view });
-    if (shown === "failed") await update(slack, { view_id: viewId, view: notShownView() });
-    return shown === "shown";
+    const outcome = await update(slack, { view_id: viewId, view });
+    if (outcome === "failed") await update(slack, { view_id: viewId, view: notShownView() });
+    return outcome === "shown";
   };
 }
 

@@ -39,10 +39,10 @@ export function renderParts(parts: readonly Part[], place: BlockContainer): Know
 }
 
 function renderNewer(piece: Piece, layout: Layout): Rendered<KnownBlock> {
-  if (piece.kind === "details") return ownBlocks(containerBlocks(piece.title, childBlocks(piece.parts, layout)));
-  if (piece.kind === "table" && piece.caption !== undefined && piece.rows.length > 0 && takesTable(piece, layout))
-    return ownBlocks([dataTableBlock(piece, piece.caption)]);
-  if (piece.kind === "steps" && takesPlan(piece.steps.length, layout)) return ownBlocks([planBlock(piece)]);
+  if (piece.kind === "details") return asBlocks(containerBlocks(piece.title, childBlocks(piece.parts, layout)));
+  if (piece.kind === "table" && piece.caption !== undefined && piece.rows.length > 0 && claimTableSlot(piece, layout))
+    return asBlocks([dataTableBlock(piece, piece.caption)]);
+  if (piece.kind === "steps" && claimPlanSlot(piece.steps.length, layout)) return asBlocks([planBlock(piece)]);
   return renderOlder(piece, layout);
 }
 
@@ -53,17 +53,17 @@ function childBlocks(pieces: readonly Piece[], layout: Layout): ChildBlock[] {
 
 function renderOlder(leaf: Leaf, layout: Layout): Rendered {
   const index = layout.index++;
-  const asBlock = leaf.kind === "table" && layout.place === "message" && takesTable(leaf, layout);
-  return asBlock ? ownBlocks([tableBlock(leaf)]) : renderPiece(leaf, index);
+  const asBlock = leaf.kind === "table" && layout.place === "message" && claimTableSlot(leaf, layout);
+  return asBlock ? asBlocks([tableBlock(leaf)]) : renderPiece(leaf, index);
 }
 
-function takesTable(table: Table, layout: Layout): boolean {
+function claimTableSlot(table: Table, layout: Layout): boolean {
   if (layout.hasTable || !fitsTableBlock(table)) return false;
   layout.hasTable = true;
   return true;
 }
 
-function takesPlan(steps: number, layout: Layout): boolean {
+function claimPlanSlot(steps: number, layout: Layout): boolean {
   if (layout.hasPlan || layout.place !== "message" || steps === 0 || steps > limits.planTasks) return false;
   layout.hasPlan = true;
   return true;
@@ -97,7 +97,7 @@ function renderPiece(part: Leaf, index: number): Rendered {
       return section([...(part.icon === undefined ? [] : plain(`${icons[part.icon]} `)), ...richText(part.text)]);
     case "fields":
       // A separate block, because Slack puts space around it. That sets the requester and reason apart from the change.
-      return ownBlocks(
+      return asBlocks(
         fieldsBlock(
           part.fields.flatMap((field, at) => [
             ...plain(at === 0 ? "" : "\n"),
@@ -119,27 +119,27 @@ function renderPiece(part: Leaf, index: number): Rendered {
         ],
       };
     case "steps":
-      return ownBlocks([planText(planBlock(part))]);
+      return asBlocks([planText(planBlock(part))]);
     case "progress":
       return section(plain(`${progressBar(part.done, part.total)}${part.label === "" ? "" : ` ${part.label}`}`));
     case "buttons":
-      return ownBlocks(buttonBlocks(part, index));
+      return asBlocks(buttonBlocks(part, index));
     case "menu":
-      return ownBlocks(menuBlocks(part, index));
+      return asBlocks(menuBlocks(part, index));
     case "small": {
       const elements = contextElements(part.text);
       if (elements === null) return section(richText(part.text));
-      return ownBlocks(elements.length === 0 ? [] : [{ type: "context", elements }]);
+      return asBlocks(elements.length === 0 ? [] : [{ type: "context", elements }]);
     }
     case "line":
-      return ownBlocks([{ type: "divider" }]);
+      return asBlocks([{ type: "divider" }]);
     default:
       return part satisfies never;
   }
 }
 
 const plain = (text: string): RichTextElement[] => (text === "" ? [] : [{ type: "text", text }]);
-const ownBlocks = <Block>(blocks: readonly Block[]): Rendered<Block> => ({ kind: "blocks", blocks });
+const asBlocks = <Block>(blocks: readonly Block[]): Rendered<Block> => ({ kind: "blocks", blocks });
 
 function section(elements: RichTextElement[]): Rendered {
   return { kind: "flow", elements: elements.length === 0 ? [] : [{ type: "rich_text_section", elements }] };
@@ -159,7 +159,7 @@ function preformatted(text: string): Rendered {
 function heading(text: string): Rendered {
   const line = visibleLine(text);
   if (line.length > limits.headerChars) return section([{ type: "text", text: line, style: { bold: true } }]);
-  return ownBlocks([{ type: "header", text: { type: "plain_text", text: line || " ", emoji: true } }]);
+  return asBlocks([{ type: "header", text: { type: "plain_text", text: line || " ", emoji: true } }]);
 }
 
 /** Two sections in a row become one of two lines: Slack sets no line break between sections. */
@@ -180,7 +180,7 @@ function joinFlow(
   return all;
 }
 
-const cells = 10;
+const barCells = 10;
 
 /**
  * `▰▰▰▰▱▱▱▱▱▱ 4/10`, in characters that every phone has. It is full only when all is done, and starts only when
@@ -189,7 +189,8 @@ const cells = 10;
 export function progressBar(done: number, total: number): string {
   const whole = Math.max(0, total);
   const part = Math.min(Math.max(0, done), whole);
-  const share = whole === 0 ? 0 : (part / whole) * cells;
-  const full = part === whole && whole > 0 ? cells : Math.min(cells - 1, part > 0 ? Math.max(1, Math.floor(share)) : 0);
-  return `${"▰".repeat(full)}${"▱".repeat(cells - full)} ${part}/${whole}`;
+  const share = whole === 0 ? 0 : (part / whole) * barCells;
+  const filledCells =
+    part === whole && whole > 0 ? barCells : Math.min(barCells - 1, part > 0 ? Math.max(1, Math.floor(share)) : 0);
+  return `${"▰".repeat(filledCells)}${"▱".repeat(barCells - filledCells)} ${part}/${whole}`;
 }

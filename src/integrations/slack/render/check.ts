@@ -49,11 +49,14 @@ function checkBlock(block: Json): readonly string[] {
       return checkText(block, "text", limits.headerChars);
     case "context":
       return [
-        ...count(block, "elements", limits.contextElements),
+        ...checkCount(block, "elements", limits.contextElements),
         ...listAt(block, "elements").flatMap((element) => checkLength(element, "text", limits.textChars)),
       ];
     case "actions":
-      return [...count(block, "elements", limits.actionsElements), ...listAt(block, "elements").flatMap(checkElement)];
+      return [
+        ...checkCount(block, "elements", limits.actionsElements),
+        ...listAt(block, "elements").flatMap(checkElement),
+      ];
     case "input":
       return [
         ...checkText(block, "label", limits.inputLabel),
@@ -64,20 +67,20 @@ function checkBlock(block: Json): readonly string[] {
     case "container":
       return [
         ...checkText(block, "title", limits.containerTitle),
-        ...count(block, "child_blocks", limits.containerChildren),
+        ...checkCount(block, "child_blocks", limits.containerChildren),
       ];
     case "plan":
-      return count(block, "tasks", limits.planTasks);
+      return checkCount(block, "tasks", limits.planTasks);
     case "data_table":
     case "table":
       return [
-        ...count(block, "rows", limits.tableRows),
+        ...checkCount(block, "rows", limits.tableRows),
         ...listAt(block, "rows").flatMap((row) =>
           Array.isArray(row) && row.length > limits.tableColumns ? ["too many columns"] : [],
         ),
       ];
     case "rich_text":
-      return [...count(block, "elements", limits.richTextElements), ...checkLeaves(block)];
+      return [...checkCount(block, "elements", limits.richTextElements), ...checkLeaves(block)];
     case "divider":
       return [];
     default:
@@ -95,10 +98,10 @@ function checkElement(element: Json): readonly string[] {
       ];
     case "overflow":
     case "static_select":
-      if (at(element, "option_groups") !== undefined) return count(element, "option_groups", limits.selectOptions);
+      if (at(element, "option_groups") !== undefined) return checkCount(element, "option_groups", limits.selectOptions);
       return [
         ...checkText(element, "placeholder", limits.placeholder),
-        ...count(
+        ...checkCount(
           element,
           "options",
           textAt(element, "type") === "overflow" ? limits.overflowOptions : limits.selectOptions,
@@ -118,7 +121,7 @@ function checkElement(element: Json): readonly string[] {
 /** Slack refuses rich text whose text is empty. */
 function checkLeaves(block: Json): readonly string[] {
   return listAt(block, "elements").flatMap((part) => [
-    ...count(part, "elements", limits.richTextElements),
+    ...checkCount(part, "elements", limits.richTextElements),
     ...listAt(part, "elements").flatMap((leaf) =>
       textAt(leaf, "type") === "text" && textAt(leaf, "text") === "" ? ["empty text"] : [],
     ),
@@ -147,7 +150,7 @@ function checkLength(holder: Json, field: string, max: number): readonly string[
   return found.length > max ? [`${field} of ${found.length} characters, at most ${max}`] : [];
 }
 
-function count(holder: Json, field: string, max: number): readonly string[] {
+function checkCount(holder: Json, field: string, max: number): readonly string[] {
   const found = listAt(holder, field).length;
   if (found === 0) return [`${field} is empty`];
   return found > max ? [`${found} ${field}, at most ${max}`] : [];

@@ -9,13 +9,13 @@ const partChars = 8_000;
 /** The first message says what happened; `why` is Slack's code. */
 export function fileAsText(file: Attachment, why: string): readonly Message[] {
   const { parts, rest } = file.isLog === true ? lastParts(file.text) : inParts(file.text);
-  const follows = `Slack rejected the file ${file.name} (${why}). Its text follows in ${parts.length === 1 ? "one message" : `${parts.length} messages`}.`;
+  const notice = `Slack rejected the file ${file.name} (${why}). Its text follows in ${parts.length === 1 ? "one message" : `${parts.length} messages`}.`;
   const missing =
     rest === 0
       ? ""
       : ` The ${file.isLog === true ? "first" : "last"} ${rest} characters are missing. Request less, or send the command again to get the file.`;
   return [
-    message(`${file.name} comes as text`, [{ kind: "text", icon: "warn", text: [`${follows}${missing}`] }]),
+    message(`${file.name} comes as text`, [{ kind: "text", icon: "warn", text: [`${notice}${missing}`] }]),
     ...parts.map((text, index) =>
       message(`${file.name}, part ${index + 1} of ${parts.length}`, [{ kind: "code", text }]),
     ),
@@ -34,7 +34,7 @@ export function inParts(text: string): { readonly parts: readonly string[]; read
   return { parts, rest: text.length - from };
 }
 
-/** Like `inParts`, but leaves out the beginning. */
+/** Like `splitIntoParts`, but leaves out the beginning. */
 function lastParts(text: string): ReturnType<typeof inParts> {
   let from = Math.max(0, text.length - maxParts * partChars);
   for (;;) {

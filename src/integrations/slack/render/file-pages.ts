@@ -8,7 +8,7 @@ import { viewBudget } from "./views.ts";
 
 type Page = readonly KnownBlock[];
 
-/** If not all fits on one page, `first` gets its own, so that a vote that lengthens it moves no line to a page already read. */
+/** If one page is not enough, `first` gets its own page. A vote that lengthens it then moves no line to a page already read. */
 export function filePages(first: Page, files: readonly Attachment[]): readonly Page[] {
   const blocks = files.flatMap(({ name, title, text }) => [
     ...renderParts([{ kind: "text", text: [{ kind: "bold", text: name }, ` ${title}`] }], "modal"),

@@ -41,7 +41,7 @@ export const privateBudget: RenderBudget = { ...messageBudget, files: "direct" }
 /** Pure: the same message always gives the same blocks and the same files. */
 export function fit(message: Message, budget: RenderBudget): Fitted {
   for (let rows = Math.min(countRows(message.parts), maxListRows); rows > 0; rows -= 1) {
-    const blocks = blocksWithin(withRows(message.parts, rows), budget);
+    const blocks = renderIfFits(withRows(message.parts, rows), budget);
     if (blocks !== null)
       return { text: fallbackText(message.summary), blocks, attachments: message.attachments, whole: true };
   }
@@ -51,12 +51,12 @@ export function fit(message: Message, budget: RenderBudget): Fitted {
 type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] };
 
 function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
-  const shown = listLeaves(message.parts).map((part) => ({ part, step: 0 }));
+  const states = listLeaves(message.parts).map((part) => ({ part, step: 0 }));
   for (;;) {
-    const layouts = shown.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
-    const inOrder = layouts.values();
-    const blocks = blocksWithin(
-      mapLeaves(message.parts, () => inOrder.next().value?.parts ?? []),
+    const layouts = states.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
+    const layoutIterator = layouts.values();
+    const blocks = renderIfFits(
+      mapLeaves(message.parts, () => layoutIterator.next().value?.parts ?? []),
       budget,
     );
     if (blocks !== null) {
@@ -68,14 +68,14 @@ function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
         whole: true,
       };
     }
-    const largest = largestMovable(shown, layouts);
-    if (largest === null) return lastResort(message, budget);
+    const largest = largestMovable(states, layouts);
+    if (largest === null) return fitByTruncating(message, budget);
     largest.step += 1;
   }
 }
 
 /** Returns null unless the older blocks fit, since Slack may refuse the newer ones. The newer ones are used if they fit too. */
-function blocksWithin(parts: readonly Part[], budget: RenderBudget): readonly KnownBlock[] | null {
+function renderIfFits(parts: readonly Part[], budget: RenderBudget): readonly KnownBlock[] | null {
   const newer = renderParts(parts, budget.place);
   const older = olderBlocks(newer, budget.place);
   if (!fitsIn(older, budget)) return null;
@@ -93,12 +93,12 @@ interface PartState {
 }
 
 function largestMovable(
-  shown: readonly PartState[],
+  states: readonly PartState[],
   layouts: readonly { readonly parts: readonly Part[] }[],
 ): PartState | null {
   let largest: PartState | null = null;
   let max = 0;
-  for (const [index, entry] of shown.entries()) {
+  for (const [index, entry] of states.entries()) {
     if (entry.step >= 2 || !canMove(entry.part)) continue;
     const size = JSON.stringify(layouts[index]?.parts ?? []).length;
     if (size > max) {
@@ -110,7 +110,7 @@ function largestMovable(
 }
 
 /** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
-function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
+function fitByTruncating(message: WithoutLists, budget: RenderBudget): Fitted {
   const file: Attachment = {
     name: "whole-message.txt",
     title: "The whole message",
@@ -128,7 +128,7 @@ function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
   );
   for (let count = fixedParts.length; count >= 0; count -= 1) {
     const buttons = fixedParts.slice(count).filter((part) => part.kind === "buttons");
-    const blocks = blocksWithin([...fixedParts.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
+    const blocks = renderIfFits([...fixedParts.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
     if (blocks !== null) {
       const attachments = [...message.attachments, file];
       return { text: fallbackText(message.summary), blocks, attachments, whole: false };

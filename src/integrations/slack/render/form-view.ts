@@ -72,7 +72,14 @@ function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): 
     case "person": {
       const id = /^@?([UW][A-Z0-9]{2,})$/.exec(field.initial)?.[1];
       const chosen = id === undefined ? {} : { initial_user: id };
-      return [input(field, { type: "users_select", action_id: "text", placeholder: choose("a person"), ...chosen })];
+      return [
+        input(field, {
+          type: "users_select",
+          action_id: "text",
+          placeholder: choosePlaceholder("a person"),
+          ...chosen,
+        }),
+      ];
     }
     default:
       return field.kind satisfies never;
@@ -100,7 +107,7 @@ function textElement(initial: string) {
   } as const;
 }
 
-const choose = (what: string) => plain(`Choose ${what}`, limits.placeholder);
+const choosePlaceholder = (what: string) => plain(`Choose ${what}`, limits.placeholder);
 
 export function slackOption({ value, label, detail = "" }: FieldOption): PlainTextOption {
   return {
@@ -132,15 +139,15 @@ function searchBlocks(field: FormField, selects: Selects): KnownBlock[] {
     ...input(field, {
       type: "external_select",
       action_id: field.reloads ? actionId(reloadAction, 0, 0) : "text",
-      placeholder: choose("or type"),
+      placeholder: choosePlaceholder("or type"),
       min_query_length: 0,
       ...(initial === "" ? {} : { initial_option: slackOption(option) }),
     }),
     ...(field.reloads ? { dispatch_action: true } : {}),
   };
   if (selects === "work") return [select];
-  const typed = { name: blockIds.typedOf(name), label: "If the list stays empty, type it here", hint: "" };
-  return [{ ...select, optional: true }, input({ ...typed, optional: true }, textElement(""))];
+  const textField = { name: blockIds.typedOf(name), label: "If the list stays empty, type it here", hint: "" };
+  return [{ ...select, optional: true }, input({ ...textField, optional: true }, textElement(""))];
 }
 
 /** A verb or a command line, and the channel whose people should see it. */
@@ -155,7 +162,7 @@ export function newRequestView(command: string, verbs: readonly OptionGroup[]): 
   }));
   const list = input(
     { name: blockIds.verb, label: question, hint: "Its form comes next.", optional: true },
-    { type: "static_select", action_id: "list", placeholder: choose("a command"), option_groups: groups },
+    { type: "static_select", action_id: "list", placeholder: choosePlaceholder("a command"), option_groups: groups },
   );
   const line = {
     name: blockIds.command,
@@ -163,7 +170,7 @@ export function newRequestView(command: string, verbs: readonly OptionGroup[]): 
     hint: `As after /${command}, for example: rollback checkout --to 41`,
     optional: hasList,
   };
-  const where = input(
+  const channelInput = input(
     { name: blockIds.where, label: "In which channel?", hint: "", optional: false },
     {
       type: "conversations_select",
@@ -178,6 +185,6 @@ export function newRequestView(command: string, verbs: readonly OptionGroup[]): 
     title: plain("New request", limits.viewTitle),
     submit: plain("Continue", limits.viewButton),
     close: plain("Cancel", limits.viewButton),
-    blocks: [...(hasList ? [list] : []), input(line, { ...textElement(""), action_id: "line" }), where],
+    blocks: [...(hasList ? [list] : []), input(line, { ...textElement(""), action_id: "line" }), channelInput],
   };
 }

@@ -43,7 +43,7 @@ export function moveToFile(
   const lines = text.split("\n");
   const kept = move.step === 1 ? keptExcerpt(part, lines) : null;
   const count = counted(lines.length, "line");
-  const file = `the file ${name} ${where[move.files]} (sha256 ${digest}…).`;
+  const file = `the file ${name} ${locationTexts[move.files]} (sha256 ${digest}…).`;
   const message =
     kept !== null
       ? `Showing ${kept.which}. The full text is in ${file}`
@@ -56,7 +56,7 @@ export function moveToFile(
   };
 }
 
-const where: Readonly<Record<MovedTo, string>> = {
+const locationTexts: Readonly<Record<MovedTo, string>> = {
   thread: "in this thread",
   direct: "in your direct messages",
   request: "in the request's thread",
@@ -71,11 +71,11 @@ function keptExcerpt(part: Piece, lines: readonly string[]): { readonly part: Pi
     const { text, which } = logExcerpt(part.text, part.focus);
     return { part: { kind: "code", text }, which };
   }
-  const first = beginning(part, lines);
+  const first = leadingLines(part, lines);
   return first.part && { part: first.part, which: `the first ${first.lines} of ${counted(lines.length, "line")}` };
 }
 
-function beginning(part: Piece, lines: readonly string[]): { readonly part: Piece | null; readonly lines: number } {
+function leadingLines(part: Piece, lines: readonly string[]): { readonly part: Piece | null; readonly lines: number } {
   if (part.kind === "table") {
     const rows: (readonly string[])[] = [];
     let chars = part.columns.join("").length;

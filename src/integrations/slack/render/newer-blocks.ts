@@ -63,9 +63,11 @@ const pageSize = 10;
 
 /** Slack sorts a column by size only if all its cells are numbers. */
 export function dataTableBlock(table: Table, caption: string): DataTableBlock {
-  const isNumeric = table.columns.map((_, column) => table.rows.every((row) => amountOf(row[column] ?? "") !== null));
+  const isNumeric = table.columns.map((_, column) =>
+    table.rows.every((row) => parseAmount(row[column] ?? "") !== null),
+  );
   const cell = (text = "", isNumber = false): DataTableBlock["rows"][number][number] =>
-    isNumber ? { type: "raw_number", value: amountOf(text) ?? 0, text } : { type: "raw_text", text: text || "–" };
+    isNumber ? { type: "raw_number", value: parseAmount(text) ?? 0, text } : { type: "raw_text", text: text || "–" };
   return {
     type: "data_table",
     caption: visibleLine(caption).trim() || "List",
@@ -77,12 +79,12 @@ export function dataTableBlock(table: Table, caption: string): DataTableBlock {
   };
 }
 
-const secondsIn: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
+const secondsPerUnit: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
 /** Parses a number, a percentage, or an age such as `2d3h`. Returns null for anything else. */
-function amountOf(text: string): number | null {
+function parseAmount(text: string): number | null {
   if (/^-?\d{1,15}(?:\.\d+)?%?$/.test(text)) return Number.parseFloat(text);
   if (!/^(?:\d{1,9}[smhd] ?){1,4}$/.test(text)) return null;
   const parts = [...text.matchAll(/(\d+)([smhd])/g)];
-  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (secondsIn[unit] ?? 0), 0);
+  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (secondsPerUnit[unit] ?? 0), 0);
 }

@@ -1,5 +1,5 @@
 // Renders the Slack form for approving or denying a request.
-// Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
+// If Slack refuses files, the form holds the whole diff, and only its last page takes the vote.
 import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { Part } from "../../../core/messages/message.ts";
 import type { VoteForm } from "../../../core/ports/surface.ts";
@@ -21,7 +21,7 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
   // Pages are counted with everything open, so that they never shift.
   const folded =
     details === "open" || form.showsFiles === true ? [] : body.parts.filter(({ kind }) => kind === "details");
-  const shown = fit(
+  const fitted = fit(
     { ...body, parts: body.parts.filter((part) => !folded.includes(part)) },
     form.showsFiles === true ? { ...viewBudget, files: "form" } : viewBudget,
   );
@@ -33,8 +33,8 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
     close: plain("Close", limits.viewButton),
   } as const;
   // A body that could not be shown whole is not approved: without a submit button there is no vote.
-  if (form.choice === "approve" && !shown.whole) return { ...view, blocks: [...shown.blocks] };
-  const pages = form.showsFiles === true ? filePages(shown.blocks, shown.attachments) : [shown.blocks];
+  if (form.choice === "approve" && !fitted.whole) return { ...view, blocks: [...fitted.blocks] };
+  const pages = form.showsFiles === true ? filePages(fitted.blocks, fitted.attachments) : [fitted.blocks];
   const page = Math.min(memo.page ?? 0, pages.length - 1);
   const blocks = [...(pages[page] ?? []), ...foldedBlocks(folded), ...pageBlocks(page, pages.length)];
   if (page === pages.length - 1)
@@ -60,13 +60,16 @@ function foldedBlocks(folded: readonly Part[]): readonly KnownBlock[] {
 function pageBlocks(page: number, count: number): readonly KnownBlock[] {
   if (count === 1) return [];
   const next = page === count - 1 ? "This is the end of the diff." : "The diff goes on. You approve on the last page.";
-  const where: KnownBlock = {
+  const pageNumberBlock: KnownBlock = {
     type: "context",
     elements: [plain(`Page ${page + 1} of ${count}. ${next}`, limits.textChars)],
   };
-  if (page === 0) return [where];
+  if (page === 0) return [pageNumberBlock];
   const text = plain("Previous page", limits.buttonText);
-  return [where, { type: "actions", elements: [{ type: "button", action_id: actionId(previousPage, 0, 0), text }] }];
+  return [
+    pageNumberBlock,
+    { type: "actions", elements: [{ type: "button", action_id: actionId(previousPage, 0, 0), text }] },
+  ];
 }
 
 function reasonBlock(form: VoteForm): InputBlock {

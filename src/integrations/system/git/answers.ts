@@ -45,12 +45,12 @@ export function matchesGlob(pattern: string, name: string): boolean {
 
 /** Every reported check counts, required or not. `missing` are required checks that have not been reported. */
 export function blockOfChecks(checks: readonly CheckResult[], missing: readonly string[]): Block | null {
-  const named = (state: CheckResult["state"]) =>
+  const namesInState = (state: CheckResult["state"]) =>
     checks.filter((check) => check.state === state).map(({ name }) => name);
-  const listed = (names: readonly string[]) => [...new Set(names)].slice(0, 10).join(", ").slice(0, 300);
-  const [failed, waiting] = [named("failed"), [...named("pending"), ...missing]];
-  if (failed.length > 0) return { blockedBy: "failed", statusText: `checks failed: ${listed(failed)}` };
+  const formatNames = (names: readonly string[]) => [...new Set(names)].slice(0, 10).join(", ").slice(0, 300);
+  const [failed, waiting] = [namesInState("failed"), [...namesInState("pending"), ...missing]];
+  if (failed.length > 0) return { blockedBy: "failed", statusText: `checks failed: ${formatNames(failed)}` };
   return waiting.length > 0
-    ? { blockedBy: "checks", statusText: `checks have not finished: ${listed(waiting)}` }
+    ? { blockedBy: "checks", statusText: `checks have not finished: ${formatNames(waiting)}` }
     : null;
 }

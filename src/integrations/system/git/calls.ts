@@ -63,15 +63,15 @@ export class Calls {
   readonly api: JsonApi;
   readonly name: string;
   readonly #connection: Connection;
-  readonly #home: string;
+  readonly #basePath: string;
   readonly #pageSize: Query;
 
-  /** `home` is the repository's path in the API. `pageSize` is the query that asks for full pages. */
-  constructor(connection: Connection, home: string, pageSize: Query = { per_page: "100" }) {
+  /** `basePath` is the repository's path in the API. `pageSize` is the query that asks for full pages. */
+  constructor(connection: Connection, basePath: string, pageSize: Query = { per_page: "100" }) {
     this.api = connection.api;
     this.name = connection.name;
     this.#connection = connection;
-    this.#home = home;
+    this.#basePath = basePath;
     this.#pageSize = pageSize;
   }
 
@@ -80,7 +80,7 @@ export class Calls {
     const client = await this.#client();
     const answer = await client.send({
       ...request,
-      path: this.#home + request.path,
+      path: this.#basePath + request.path,
       maxBytes,
       timeoutMs,
       ...(signal && { signal }),
@@ -136,7 +136,7 @@ export class Calls {
   async download(path: string): Promise<Buffer> {
     const client = await this.#client();
     const limits = { maxBytes: maxArchiveBytes, timeoutMs: archiveTimeoutMs };
-    const url = new URL(`${client.base.href.replace(/\/+$/, "")}${this.#home}${path}`);
+    const url = new URL(`${client.base.href.replace(/\/+$/, "")}${this.#basePath}${path}`);
     let response = await client.file(url, limits);
     const next = isRefusal(response) || response.location === null ? null : URL.parse(response.location, url.href);
     if (next !== null && [url.protocol, "https:"].includes(next.protocol))

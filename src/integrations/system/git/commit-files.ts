@@ -19,14 +19,14 @@ export interface Budget {
 
 export function budgetFor(name: string, limits = treeLimits): Budget {
   const spent = { files: 0, bytes: 0, calls: 0 };
-  const time = AbortSignal.timeout(limits.ms);
+  const timeout = AbortSignal.timeout(limits.ms);
   const refused = (why: string) =>
     new Refused(refuse("unreadable-file", `The bot can't read ${name}: ${why}.`, "Make this change in Git by hand."));
   return {
     refuse: refused,
     spend(counter, amount) {
       spent[counter] += amount;
-      if (time.aborted) throw refused(`it takes more than ${limits.ms / 1_000} s`);
+      if (timeout.aborted) throw refused(`it takes more than ${limits.ms / 1_000} s`);
       if (counter === "bytes" && amount > limits.fileBytes)
         throw refused(`a file has more than ${limits.fileBytes} bytes`);
       if (spent[counter] <= limits[counter]) return;
@@ -41,23 +41,25 @@ export async function commitFiles(host: Host, commit: string, budget: Budget): P
   const archived = await archivedFiles(await host.archive(commit), commit, budget);
   const folderIds = await computeFolderIds(archived, commit, budget);
   const byPath = new Map(archived.map((file) => [file.path, file]));
-  const whole = new Set<string>();
-  const single: ArchivedFile[] = [];
+  const matchingFolders = new Set<string>();
+  const singleFiles: ArchivedFile[] = [];
   const folders = [rootEntry(commit)];
   for (const folder of folders) {
     budget.spend("calls", 1);
     for (const entry of await host.list(commit, folder)) {
-      const own = byPath.get(entry.path);
+      const archivedFile = byPath.get(entry.path);
       if (entry.mode === modes.submodule) continue;
       if (entry.mode !== modes.folder)
-        single.push(own?.id === entry.id ? { ...own, mode: entry.mode } : await fetchFile(host, entry, budget));
-      else if (folderIds.get(entry.path) === entry.id) whole.add(entry.path);
+        singleFiles.push(
+          archivedFile?.id === entry.id ? { ...archivedFile, mode: entry.mode } : await fetchFile(host, entry, budget),
+        );
+      else if (folderIds.get(entry.path) === entry.id) matchingFolders.add(entry.path);
       else folders.push(entry);
     }
   }
-  const isInWhole = (path: string): boolean =>
-    path !== "" && (whole.has(parentFolder(path)) || isInWhole(parentFolder(path)));
-  return [...single, ...archived.filter(({ path }) => isInWhole(path))];
+  const isInMatchingFolder = (path: string): boolean =>
+    path !== "" && (matchingFolders.has(parentFolder(path)) || isInMatchingFolder(parentFolder(path)));
+  return [...singleFiles, ...archived.filter(({ path }) => isInMatchingFolder(path))];
 }
 
 async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promise<readonly File[]> {
@@ -65,7 +67,7 @@ async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promi
   let unpausedBytes = 0;
   try {
     for await (const file of readArchiveFiles(zip)) {
-      count(file, budget);
+      checkAndCount(file, budget);
       files.push({ ...file, id: objectId("blob", await file.content(), commit) });
       unpausedBytes += file.size;
       if (unpausedBytes > 1_000_000) unpausedBytes = await setImmediate(0);
@@ -80,12 +82,12 @@ async function fetchFile(host: Host, entry: TreeEntry, budget: Budget): Promise<
   budget.spend("calls", 1);
   const content = await readContent(host, entry);
   const file = { ...entry, size: content.length, content: async () => content };
-  count(file, budget);
+  checkAndCount(file, budget);
   return file;
 }
 
 /** Git itself checks out no path with `..` or `.git`. */
-function count({ path, size }: ArchivedFile, budget: Budget): void {
+function checkAndCount({ path, size }: ArchivedFile, budget: Budget): void {
   const names = path.split("/");
   if (path.length > 1_000 || names.length > 50 || names.some((name) => /^(\.{0,2}|\.git)$|[\\\0]/i.test(name)))
     throw budget.refuse(`the path ${JSON.stringify(path.slice(0, 100))} is not allowed`);
@@ -98,19 +100,19 @@ async function computeFolderIds(
   commit: string,
   budget: Budget,
 ): Promise<ReadonlyMap<string, string>> {
-  const inside = new Map<string, TreeEntry[]>();
+  const entriesByFolder = new Map<string, TreeEntry[]>();
   for (const file of files) {
-    for (let path = parentFolder(file.path); !inside.has(path); path = parentFolder(path)) {
+    for (let path = parentFolder(file.path); !entriesByFolder.has(path); path = parentFolder(path)) {
       budget.spend("files", 1);
-      inside.set(path, []);
+      entriesByFolder.set(path, []);
     }
-    inside.get(parentFolder(file.path))?.push(file);
+    entriesByFolder.get(parentFolder(file.path))?.push(file);
   }
   const ids = new Map<string, string>();
   // The longest path first, so that a folder comes after those in it.
-  for (const [path, entries] of [...inside].sort(([a], [b]) => b.length - a.length)) {
+  for (const [path, entries] of [...entriesByFolder].sort(([a], [b]) => b.length - a.length)) {
     const id = treeId(entries, commit);
-    inside.get(parentFolder(path))?.push({ path, mode: modes.folder, id });
+    entriesByFolder.get(parentFolder(path))?.push({ path, mode: modes.folder, id });
     if (ids.set(path, id).size % 200 === 0) await setImmediate();
   }
   return ids;

@@ -22,13 +22,13 @@ export interface GitServer {
 }
 
 export function openServer(
-  hostOf: (connection: Connection) => Host,
+  createHost: (connection: Connection) => Host,
   { repositories }: HostSettings,
   api: JsonApi,
   credential: Credential = { client: async () => api },
 ): GitServer {
   const open = (name: string, deadlineMs?: number): Host =>
-    hostOf({ api, credential, name, ...(deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) }) });
+    createHost({ api, credential, name, ...(deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) }) });
   return {
     repositories: repositories.map((repository) =>
       createRepository(repository, (deadlineMs) => open(repository.name, deadlineMs)),
@@ -49,7 +49,7 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
   const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
   return {
     settings,
-    matches: (url) => urls.some((own) => isSameUrl(own, url)),
+    matches: (url) => urls.some((knownUrl) => isSameUrl(knownUrl, url)),
     commitUrl: (id) => `${page}${host.commitPath}${id}`,
     head: (name) =>
       catchRefusal(async () => {

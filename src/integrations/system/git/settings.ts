@@ -76,10 +76,10 @@ export function duplicateRepositories(servers: Json, section: string): readonly 
   const all = listAt(servers).flatMap((server, index) =>
     listAt(server, "repositories").map((entry, place) => {
       const [url, name] = [textAt(server, "url"), textAt(entry, "name")];
-      const own = cloneUrls(section.startsWith("github") ? githubWeb(url) : url, name);
-      const further = listAt(entry, "urls").map((address) => textAt(address));
+      const defaultUrls = cloneUrls(section.startsWith("github") ? githubWeb(url) : url, name);
+      const extraUrls = listAt(entry, "urls").map((address) => textAt(address));
 
-      return { path: [index, "repositories", place], name, urls: [...own, ...further] };
+      return { path: [index, "repositories", place], name, urls: [...defaultUrls, ...extraUrls] };
     }),
   );
   return all.flatMap(({ path, name, urls }, index) => {

@@ -9,7 +9,7 @@ import type { Folder } from "./tree-cache.ts";
 
 /** What a small file or a folder takes on disk. */
 const blockBytes = 4_096;
-const atOnce = 16;
+const batchSize = 16;
 
 export async function writeTree(host: Host, commit: string, folder: Folder, limits = treeLimits): Promise<void> {
   const budget = budgetFor(host.calls.name, limits);
@@ -20,19 +20,19 @@ export async function writeTree(host: Host, commit: string, folder: Folder, limi
   const blocks = files.reduce((sum, { size }) => sum + Math.ceil(size / blockBytes), folders.size + 1);
   await folder.reserve(blocks * blockBytes);
 
-  async function each<T>(items: readonly T[], write: (item: T) => Promise<unknown>): Promise<void> {
-    for (let start = 0; start < items.length; start += atOnce) {
+  async function writeInBatches<T>(items: readonly T[], write: (item: T) => Promise<unknown>): Promise<void> {
+    for (let start = 0; start < items.length; start += batchSize) {
       budget.spend("files", 0);
       // All must have ended before the cache removes a failed folder.
-      const ends = await Promise.allSettled(items.slice(start, start + atOnce).map(write));
-      const failed = ends.find((end) => end.status === "rejected");
+      const results = await Promise.allSettled(items.slice(start, start + batchSize).map(write));
+      const failed = results.find((result) => result.status === "rejected");
       if (failed !== undefined) throw budget.refuse(`its files can't be written (${failed.reason?.code})`);
     }
   }
 
   // All folders come first and nothing is overwritten, so no write can pass through a link.
-  await each([...folders], (path) => mkdir(join(folder.directory, path), { recursive: true, mode: 0o700 }));
-  await each(files, async ({ path, mode, content }) => {
+  await writeInBatches([...folders], (path) => mkdir(join(folder.directory, path), { recursive: true, mode: 0o700 }));
+  await writeInBatches(files, async ({ path, mode, content }) => {
     const [place, bytes] = [join(folder.directory, path), await content()];
     if (mode !== modes.link) await writeFile(place, bytes, { flag: "wx", mode: 0o600 });
     else if (staysInside(path, bytes.toString())) await symlink(bytes.toString(), place);

@@ -73,7 +73,7 @@ export async function withBlock(found: HostedPullRequest, settings: HostedSettin
   const { createdAtMs, block, ...pull } = found;
   if (pull.state !== "open") return { ...pull, ...unblocked };
   const blocked = await block();
-  // The host dates it by the real time, whichever clock the bot runs on.
+  // The host's creation time is real time, so it is compared with `Date.now()` and not with the bot's clock.
   const isOldEnough = Date.now() - createdAtMs >= settings.checksStartWithinMs;
   return { ...pull, ...(blocked.blockedBy === null && !isOldEnough ? notStarted : blocked) };
 }

@@ -14,15 +14,15 @@ export async function start(factory: Factory, spec: JsonObject, call: ApplyCall)
   if (call.isRepeat) return findEarlierRun(factory, spec, call);
   const path = `/pipelines/${encodeURIComponent(textAt(spec, "pipelineName"))}`;
   const request = await (spec.referencePipelineRunID === undefined
-    ? newRun(factory, spec, path, call)
-    : rerun(factory, spec));
+    ? newRunRequest(factory, spec, path, call)
+    : rerunRequest(factory, spec));
   if ("kind" in request) return request;
   const reply = await factory.ask({ method: "POST", path: `${path}/createRun`, ...request });
-  return reply.kind === "answer" ? startedAs(spec, textAt(reply.body, "runId")) : reply;
+  return reply.kind === "answer" ? toStarted(spec, textAt(reply.body, "runId")) : reply;
 }
 
 /** Refuses undeclared parameters, because a misspelt one would leave the real one at its default. */
-async function newRun(factory: Factory, spec: JsonObject, path: string, { key }: ApplyCall) {
+async function newRunRequest(factory: Factory, spec: JsonObject, path: string, { key }: ApplyCall) {
   const pipeline = await factory.ask({ method: "GET", path });
   if (pipeline.kind !== "answer") return refused(pipeline.says);
   const declared = Object.keys(mapAt(pipeline.body, "properties", "parameters"));
@@ -36,7 +36,7 @@ async function newRun(factory: Factory, spec: JsonObject, path: string, { key }:
   );
 }
 
-async function rerun(factory: Factory, spec: JsonObject) {
+async function rerunRequest(factory: Factory, spec: JsonObject) {
   const [runId, pipeline] = [textAt(spec, "referencePipelineRunID"), textAt(spec, "pipelineName")];
   const earlier = await factory.ask({ method: "GET", path: runPath(runId) });
   if (earlier.kind !== "answer") return refused(earlier.says);
@@ -62,13 +62,13 @@ async function findEarlierRun(factory: Factory, spec: JsonObject, { key }: Apply
     orderBy: [{ orderBy: "RunStart", order: "ASC" }],
   });
   if (listed.kind !== "all") return listed;
-  const own = listed.items.find((run) => textAt(run, "parameters", keyParameter) === key);
-  if (own !== undefined) return startedAs(spec, textAt(own, "runId"));
+  const ownRun = listed.items.find((run) => textAt(run, "parameters", keyParameter) === key);
+  if (ownRun !== undefined) return toStarted(spec, textAt(ownRun, "runId"));
   const ids = listed.items.map((run) => textAt(run, "runId"));
   return notFoundAgain(title, `pipeline ${pipeline}`, ids.toReversed());
 }
 
-function startedAs(spec: JsonObject, runId: string): Started | Unknown {
+function toStarted(spec: JsonObject, runId: string): Started | Unknown {
   const place = ["resourceGroupName", "factoryName", "pipelineName"].map((key) => [key, textAt(spec, key)]);
   return guid.test(runId) ? started({ ...Object.fromEntries(place), runId }) : noRunId(title);
 }

@@ -18,8 +18,8 @@ export async function readStatus(factory: Factory, handle: Handle): Promise<Obse
   const reply = await factory.ask({ method: "GET", path: runPath(runId) });
   if (reply.kind !== "answer") return reply;
   const run = reply.body;
-  const same = (key: string) => textAt(run, key).toLowerCase() === textAt(handle, key).toLowerCase();
-  if (!same("runId") || !same("pipelineName")) return anotherRun(title, runId);
+  const matchesHandle = (key: string) => textAt(run, key).toLowerCase() === textAt(handle, key).toLowerCase();
+  if (!matchesHandle("runId") || !matchesHandle("pipelineName")) return anotherRun(title, runId);
   const [state, message] = [textAt(run, "status"), textAt(run, "message")];
   const runtime = runtimes.get(state);
   if (runtime === undefined) return unknownState(title, state);
@@ -33,14 +33,14 @@ export async function readStatus(factory: Factory, handle: Handle): Promise<Obse
     return runtime === "failed"
       ? observed(runtime, message, facts)
       : unknown(`${title} reports success. ${listed.says}`);
-  const all = { ...facts, rowsCopied: rowsCopied(listed.items) };
+  const allFacts = { ...facts, rowsCopied: rowsCopied(listed.items) };
   const failure = lastAttempts(listed.items).find((activity) => textAt(activity, "status") === "Failed");
-  if (failure === undefined) return observed(runtime, message, all);
+  if (failure === undefined) return observed(runtime, message, allFacts);
   const why = `${textAt(failure, "activityName")} failed: ${textAt(failure, "error", "message") || message}`;
   return observed(
     "failed",
     runtime === "failed" ? `Activity ${why}` : `${title} reports success, but activity ${why}`,
-    all,
+    allFacts,
   );
 }
 

@@ -60,7 +60,7 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
   const { title, id, secret, scope, privateAddresses, ca } = client;
   const isInForm = client.sentIn === "form";
   const form = { grant_type: "client_credentials", scope, ...(isInForm && { client_id: id, client_secret: secret }) };
-  const called = await call(new URL(client.url), {
+  const response = await call(new URL(client.url), {
     method: "POST",
     maxBytes: 100_000,
     timeoutMs: 8_000,
@@ -72,11 +72,11 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
     },
     body: new URLSearchParams(form).toString(),
   });
-  if (called.kind !== "answer") return refused(noAnswer(title, called.why));
-  const body = parseBody(called.text, clientSecrets(client));
+  if (response.kind !== "answer") return refused(noAnswer(title, response.why));
+  const body = parseBody(response.text, clientSecrets(client));
   // Entra ID adds lines with trace ids.
   const [reason = ""] = (textAt(body, "error_description") || textAt(body, "error")).split(/\.?(?:\r?\n|$)/, 1);
-  if (called.status !== 200) return refused(formatHttpStatus(title, called.status, reason));
+  if (response.status !== 200) return refused(formatHttpStatus(title, response.status, reason));
   const token = textAt(body, "access_token");
   if (!/^[!-~]+$/.test(token)) return refused(`${title} answered without an access token.`);
   return { token, lastsMs: (Number(at(body, "expires_in")) || 300) * 1_000 };

@@ -22,11 +22,11 @@ export interface PlatformAdapter extends Adapter {
   open(env: ReadVariable, now?: () => number): Operator;
 }
 
-export function defineAdapter({ runs, ...described }: Definition): PlatformAdapter {
+export function defineAdapter({ runs, ...description }: Definition): PlatformAdapter {
   return {
-    ...described,
-    variables: { ...described.variables, ...networkVariables },
-    open: (env, now = Date.now) => createOperator(described, runs(env, now)),
+    ...description,
+    variables: { ...description.variables, ...networkVariables },
+    open: (env, now = Date.now) => createOperator(description, runs(env, now)),
   };
 }
 
@@ -69,14 +69,14 @@ function checkSpec(schema: JsonObject, spec: JsonObject): Refused | null {
   for (const [name, property] of Object.entries(mapAt(schema, "properties"))) {
     const value = at(spec, name);
     const pattern = textAt(property, "pattern");
-    const fits =
+    const isValid =
       value === undefined
         ? !listAt(schema, "required").includes(name)
         : textAt(property, "type") === "integer"
           ? Number.isSafeInteger(value)
           : pattern === "" || (typeof value === "string" && new RegExp(pattern, "u").test(value));
     const problem = value === undefined ? "is missing" : `can't be ${JSON.stringify(value).slice(0, 80)}`;
-    if (!fits) return refused(`spec.${name} ${problem}. ${textAt(property, "description")}`);
+    if (!isValid) return refused(`spec.${name} ${problem}. ${textAt(property, "description")}`);
   }
   const unknownKey = Object.keys(spec).find((name) => at(schema, "properties", name) === undefined);
   return unknownKey === undefined ? null : refused(`spec.${unknownKey} is not a key that this operator knows.`);

@@ -19,21 +19,21 @@ export function optionalVariable(env: ReadVariable, variable: string): string {
   return env(variable)?.trim() ?? "";
 }
 
-export function requiredVariable(env: ReadVariable, variable: string, holds: string, form = /^[!-~]+$/): string {
+export function requiredVariable(env: ReadVariable, variable: string, expected: string, pattern = /^[!-~]+$/): string {
   const value = optionalVariable(env, variable);
-  if (value === "") throw new Error(`${variable} is not set. It must hold ${holds}.`);
-  if (!form.test(value)) throw new Error(`${variable} has the wrong format. It must hold ${holds}.`);
+  if (value === "") throw new Error(`${variable} is not set. It must hold ${expected}.`);
+  if (!pattern.test(value)) throw new Error(`${variable} has the wrong format. It must hold ${expected}.`);
   return value;
 }
 
 /** The origin, with no slash at its end. A bare host name means https. */
 export function readOrigin(env: ReadVariable, variable: string, fallback = ""): string {
   const value = optionalVariable(env, variable) || fallback;
-  const holds = "It must hold an https address with no path and no password.";
-  if (value === "") throw new Error(`${variable} is not set. ${holds}`);
+  const expected = "It must hold an https address with no path and no password.";
+  if (value === "") throw new Error(`${variable} is not set. ${expected}`);
   const url = URL.parse(value.includes("://") ? value : `https://${value}`);
   if (url?.protocol !== "https:" || url.pathname !== "/" || url.username !== "" || url.password !== "")
-    throw new Error(`${variable} has the wrong format. ${holds}`);
+    throw new Error(`${variable} has the wrong format. ${expected}`);
   return url.origin;
 }
 
@@ -46,10 +46,11 @@ export function isFirstSet(env: ReadVariable, first: string, second: string): bo
 }
 
 export function readNetwork(env: ReadVariable): Network {
-  const allows = optionalVariable(env, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
-  if (!["", "true", "false"].includes(allows)) throw new Error("PLATFORM_ALLOW_PRIVATE_NETWORK must be true or false.");
+  const allowPrivate = optionalVariable(env, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
+  if (!["", "true", "false"].includes(allowPrivate))
+    throw new Error("PLATFORM_ALLOW_PRIVATE_NETWORK must be true or false.");
   const file = optionalVariable(env, "PLATFORM_CA_FILE");
-  return { privateAddresses: allows === "true", ...(file === "" ? {} : { ca: readCertificates(file) }) };
+  return { privateAddresses: allowPrivate === "true", ...(file === "" ? {} : { ca: readCertificates(file) }) };
 }
 
 function readCertificates(file: string): string {

@@ -15,7 +15,7 @@ interface Workspace {
 }
 
 /** Tasks in these states were left out on purpose, by a condition or a switch. */
-const leftOut = ["EXCLUDED", "DISABLED", "SKIPPED"];
+const skippedStates = ["EXCLUDED", "DISABLED", "SKIPPED"];
 
 export async function readStatus(workspace: Workspace, handle: Handle): Promise<Observed | Refused | Unknown> {
   const { ask, host, signal } = workspace;
@@ -61,10 +61,10 @@ export async function readStatus(workspace: Workspace, handle: Handle): Promise<
 
 /** Each retry of a task is listed. The task that caused the failure comes before those that waited for it. */
 function findFailedTask(tasks: readonly Json[]): Json | undefined {
-  const inOrder = tasks.toSorted((a, b) => numberAt(a, 0, "attempt_number") - numberAt(b, 0, "attempt_number"));
-  const failed = [...new Map(inOrder.map((task) => [textAt(task, "task_key"), task])).values()].filter((task) => {
+  const byAttempt = tasks.toSorted((a, b) => numberAt(a, 0, "attempt_number") - numberAt(b, 0, "attempt_number"));
+  const failed = [...new Map(byAttempt.map((task) => [textAt(task, "task_key"), task])).values()].filter((task) => {
     const { runtime, state } = parseRunStatus(task);
-    return runtime === "failed" && !leftOut.includes(state);
+    return runtime === "failed" && !skippedStates.includes(state);
   });
   return failed.find((task) => parseRunStatus(task).state !== "UPSTREAM_FAILED") ?? failed[0];
 }

@@ -17,7 +17,7 @@ export async function start(ask: Ask, spec: JsonObject, call: ApplyCall): Promis
     return refused("fullResync sends all rows, and resetCDC sends none. Remove one of them.");
   const syncId = spec.syncId === undefined ? await findSyncId(ask, textAt(spec, "syncSlug"), signal) : `${spec.syncId}`;
   if (typeof syncId !== "string") return syncId;
-  if (call.isRepeat) return runsSince(ask, syncId, call);
+  if (call.isRepeat) return reportRecentRuns(ask, syncId, call);
   const body = { fullResync: spec.fullResync === true, resetCDC: spec.resetCDC === true };
   const reply = await ask({ method: "POST", path: `/syncs/${syncId}/trigger`, body, signal });
   if (reply.kind !== "answer") return reply;
@@ -33,7 +33,11 @@ async function findSyncId(ask: Ask, slug: string, signal: AbortSignal): Promise<
   return readId(sync) || refused(`${title} shows no sync with the slug ${slug} in the workspace of the API key.`);
 }
 
-async function runsSince(ask: Ask, syncId: string, { startedAt, signal }: ApplyCall): Promise<Refused | Unknown> {
+async function reportRecentRuns(
+  ask: Ask,
+  syncId: string,
+  { startedAt, signal }: ApplyCall,
+): Promise<Refused | Unknown> {
   const query = { after: new Date(startedAt - skewMs).toISOString() };
   const reply = await ask({ method: "GET", path: `/syncs/${syncId}/runs`, query, signal });
   if (reply.kind !== "answer") return reply;

@@ -74,8 +74,8 @@ export const snowflake = defineAdapter({
 });
 
 function readAccount(env: ReadVariable, now: () => number) {
-  const holds = "the account identifier, such as myorg-myaccount, not its address";
-  const account = requiredVariable(env, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
+  const expected = "the account identifier, such as myorg-myaccount, not its address";
+  const account = requiredVariable(env, "SNOWFLAKE_ACCOUNT", expected, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
   const origin = readOrigin(env, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
   const hasKey = isFirstSet(env, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
   return {

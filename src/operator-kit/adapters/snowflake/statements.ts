@@ -38,13 +38,14 @@ export async function findInHistory(
   const statement = `select query_id, execution_status from ${history} where ${column} = ? order by start_time limit 1`;
   const body = { ...sessionFields(session), statement, bindings: toBindings([value]), timeout: 30 };
   const reply = await ask({ method: "POST", isRead: true, path: "/statements", body, signal });
-  const unread = "Could not read Snowflake's query history.";
-  if (reply.kind !== "answer") return unknown(`${unread} ${reply.says}`);
-  if (reply.status !== 200 || !Array.isArray(reply.body.data)) return unknown(`${unread} The answer has no result.`);
+  const errorPrefix = "Could not read Snowflake's query history.";
+  if (reply.kind !== "answer") return unknown(`${errorPrefix} ${reply.says}`);
+  if (reply.status !== 200 || !Array.isArray(reply.body.data))
+    return unknown(`${errorPrefix} The answer has no result.`);
   const [row] = listAt(reply.body, "data");
   if (row === undefined) return { kind: "none" };
   const queryId = textAt(row, 0);
   return queryIdForm.test(queryId)
     ? { kind: "found", queryId, status: textAt(row, 1) }
-    : unknown(`${unread} The answer has no query id.`);
+    : unknown(`${errorPrefix} The answer has no query id.`);
 }

@@ -25,10 +25,12 @@ export async function readStatus(account: Account, handle: Handle): Promise<Stat
     return counts.length === 0 ? undefined : counts.reduce((sum, count) => sum + Number(count), 0);
   };
   const facts = { queryId, ...Object.fromEntries(Object.keys(rowCountKeys).map((name) => [name, sumOf(name)])) };
-  const bad = all[index];
-  if (bad === undefined) return observed("succeeded", "", facts);
-  const message = `Statement ${index + 1} of ${all.length}: ${bad.says ?? "it has not ended."}`;
-  return bad.kind === "observed" && bad.runtime === "failed" ? observed("failed", message, facts) : unknown(message);
+  const failed = all[index];
+  if (failed === undefined) return observed("succeeded", "", facts);
+  const message = `Statement ${index + 1} of ${all.length}: ${failed.says ?? "it has not ended."}`;
+  return failed.kind === "observed" && failed.runtime === "failed"
+    ? observed("failed", message, facts)
+    : unknown(message);
 }
 
 /** `parts` holds the ids of a multi-statement request's statements, once the request has succeeded. */
@@ -37,21 +39,21 @@ async function readStatement(
   handle: Handle,
   queryId: string,
 ): Promise<{ seen: StatusResult; parts: string[] }> {
-  const only = (seen: StatusResult) => ({ seen, parts: [] });
+  const withoutParts = (seen: StatusResult) => ({ seen, parts: [] });
   const reply = await account.ask({ method: "GET", path: statementPath(queryId), signal: account.signal });
   const { status, body } = reply;
   if (reply.kind !== "answer" && status === 0 && reply.says.includes(tooLarge))
-    return only(await readFromHistory(account, handle, queryId));
+    return withoutParts(await readFromHistory(account, handle, queryId));
   const isFailure = (status === 408 || status === 422) && body.sqlState !== notFoundState;
-  if (reply.kind !== "answer" && !isFailure) return only(reply);
-  if (body.statementHandle !== queryId) return only(anotherRun(title, queryId));
+  if (reply.kind !== "answer" && !isFailure) return withoutParts(reply);
+  if (body.statementHandle !== queryId) return withoutParts(anotherRun(title, queryId));
   const code = textAt(body, "code");
-  if (status === 202) return only(observed("running", "", { queryId }));
+  if (status === 202) return withoutParts(observed("running", "", { queryId }));
   if (isFailure) {
     const runtime = status === 422 && code === canceledCode ? "stopped" : "failed";
-    return only(observed(runtime, textAt(body, "message"), { queryId, code, sqlState: body.sqlState }));
+    return withoutParts(observed(runtime, textAt(body, "message"), { queryId, code, sqlState: body.sqlState }));
   }
-  if (status !== 200 || !successCodes.includes(code)) return only(unknownState(title, code));
+  if (status !== 200 || !successCodes.includes(code)) return withoutParts(unknownState(title, code));
   return { seen: parseResult(body, queryId), parts: listAt(body, "statementHandles").map((part) => textAt(part)) };
 }
 
@@ -62,12 +64,12 @@ function parseResult(body: JsonObject, queryId: string): Observed | Unknown {
   const columns = listAt(body, "resultSetMetaData", "rowType").map((column) => textAt(column, "name"));
   if (!columns.includes("errors_seen")) return observed("succeeded", "", facts);
   const files = listAt(body, "data");
-  const bad = files.filter((file) => Number(textAt(file, columns.indexOf("errors_seen"))) > 0);
-  if (bad.length > 0) {
-    const first = textAt(bad[0], columns.indexOf("first_error"));
+  const failed = files.filter((file) => Number(textAt(file, columns.indexOf("errors_seen"))) > 0);
+  if (failed.length > 0) {
+    const first = textAt(failed[0], columns.indexOf("first_error"));
     return observed(
       "failed",
-      `${title} reports success, but ${bad.length} of its files had errors. First: ${first}`,
+      `${title} reports success, but ${failed.length} of its files had errors. First: ${first}`,
       facts,
     );
   }
