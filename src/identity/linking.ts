@@ -66,9 +66,9 @@ export function endLink(link: AccountLink, now: number): AccountLink {
 }
 
 /** Updates a link after a later sign-in of the same subject. It keeps `linkedAt` and the last step-up. */
-function refreshLink(before: AccountLink, now: Link): AccountLink {
+function refreshLink(before: AccountLink, fresh: Link): AccountLink {
   const { linkedAt, steppedUpAt } = before.link;
-  return { ...before, link: { ...now, linkedAt, steppedUpAt }, revision: before.revision + 1 };
+  return { ...before, link: { ...fresh, linkedAt, steppedUpAt }, revision: before.revision + 1 };
 }
 
 function buildLink({ issuer, subject, claims, groups, refreshToken }: Authentication, now: number): Link {

@@ -1,4 +1,4 @@
-// Computes a person's groups, where each comes from, and which are weakly known or outdated.
+// Computes a person's groups, where each comes from, and which are unverified or expired.
 
 import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
@@ -35,11 +35,11 @@ export function membership(
   const fromProvider = names((group) => idpGroupNames(group, link).length > 0);
   const fresh = isStale(facts) ? [] : fromProvider;
   const listed = names((group) => group.members.includes(userId));
-  const sure = new Set(groupsAbove(groups, [...listed, ...fresh]));
+  const verified = new Set(groupsAbove(groups, [...listed, ...fresh]));
   const counted = new Set(groupsAbove(groups, [...direct, ...fresh]));
-  const is = (group: GroupName): MembershipStrength =>
-    sure.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed";
-  return groupsAbove(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: is(group) }));
+  const strengthOf = (group: GroupName): MembershipStrength =>
+    verified.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed";
+  return groupsAbove(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: strengthOf(group) }));
 }
 
 /**

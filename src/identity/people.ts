@@ -37,13 +37,13 @@ export interface Overlay {
 /** Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for display. */
 function withLink(
   person: Person,
-  overlay: Omit<Overlay, "clock" | "groups">,
+  linkContext: Omit<Overlay, "clock" | "groups">,
   now: {
     readonly ms: number;
     readonly groups: readonly GroupConfig[];
   },
 ): Person {
-  const { linkCache, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = overlay;
+  const { linkCache, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = linkContext;
   const link = linkCache.forAccount(person.account)?.link ?? null;
   const facts = {
     groups: now.groups,
@@ -78,9 +78,11 @@ function withLink(
 }
 
 /** A person whom the directory refuses stays refused, so a link gives nothing to a deactivated account. */
-export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Overlay): D {
+export function linkedPeople<D extends CachingPeople>(directory: D, linkContext: Overlay): D {
   const addLink = (person: Person | Refusal): Person | Refusal =>
-    isRefusal(person) ? person : withLink(person, overlay, { ms: overlay.clock.now(), groups: overlay.groups() });
+    isRefusal(person)
+      ? person
+      : withLink(person, linkContext, { ms: linkContext.clock.now(), groups: linkContext.groups() });
   const person: People["person"] = async (userId) => addLink(await directory.person(userId));
   const several = async (userIds: readonly string[]): Promise<readonly (Person | Refusal)[]> =>
     (await (directory.several?.(userIds) ?? Promise.all(userIds.map(directory.person)))).map(addLink);
@@ -93,7 +95,7 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
       return cached === null ? null : addLink(cached);
     },
     members: async (group) => {
-      const userIds = await groupMemberIds(directory, overlay, group);
+      const userIds = await groupMemberIds(directory, linkContext, group);
       if (isRefusal(userIds)) return userIds;
       const found = await several([...userIds]);
       const unknown = found.find((entry) => isRefusal(entry) && entry.code === "identity-unknown");
@@ -111,17 +113,17 @@ export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Ove
 
 async function groupMemberIds(
   directory: People,
-  overlay: Overlay,
+  linkContext: Overlay,
   name: GroupName,
 ): Promise<ReadonlySet<string> | Refusal> {
-  const groups = overlay.groups();
+  const groups = linkContext.groups();
   const userIds = new Set<string>();
   for (const subgroup of groupsBelow(groups, name)) {
     const listed = await directory.members(subgroup);
     if (isRefusal(listed)) return listed;
     for (const { userId } of listed) userIds.add(userId);
     const idpGroups = groups.find((group) => group.name === subgroup)?.idpGroups ?? [];
-    for (const { userId } of overlay.linkCache.inGroups(idpGroups)) userIds.add(userId);
+    for (const { userId } of linkContext.linkCache.inGroups(idpGroups)) userIds.add(userId);
   }
   return userIds;
 }

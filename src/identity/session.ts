@@ -58,8 +58,8 @@ export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | 
   }
   const { from, to } = nextStates[event.kind];
   // A proof counts only after the browser came back, which uses up that visit's secrets.
-  const isTurn = signIn.state === from && signIn.half !== null && signIn.half.secrets === null;
-  return isTurn ? next({ state: to, half: progressAfter(event) }) : outOfOrderRefusal(signIn);
+  const isExpected = signIn.state === from && signIn.half !== null && signIn.half.secrets === null;
+  return isExpected ? next({ state: to, half: progressAfter(event) }) : outOfOrderRefusal(signIn);
 }
 
 const emptyProgress: SignInProgress = { secrets: null, proven: null, formToken: null };

@@ -11,16 +11,16 @@ import { makeOnCall, type Schedule } from "./schedules.ts";
 /** A rotation is computed, so it is never stale. It is only recomputed now and then. */
 const rotationAge = { refreshMs: hourMs, maxAgeMs: 7_200_000 };
 
-/** `sourceOf` returns the source of a schedule that an outside system provides. */
+/** `findSource` returns the source of a schedule that an outside system provides. */
 export function openOnCall(
   config: OnCallConfig,
-  sourceOf: (schedule: string) => ShiftSource | null,
+  findSource: (schedule: string) => ShiftSource | null,
   deps: { readonly clock: Clock; readonly log: Log },
 ): OnCall {
   const schedules = config.schedules.map((schedule): Schedule => {
     const { name } = schedule;
     if (schedule.kind === "static") return { name, source: rotation(schedule.rotation), ...rotationAge };
-    const source = sourceOf(name);
+    const source = findSource(name);
     if (source === null) throw new Error(`Nothing keeps the on-call schedule ${name}.`);
     return { name, source, refreshMs: schedule.refreshMs, maxAgeMs: schedule.maxAgeMs };
   });

@@ -23,10 +23,10 @@ async function onCallFields(
 ): Promise<Pick<Person, "onCall" | "unknownSchedules">> {
   const names = onCall.schedules();
   const found = await Promise.all(names.map((name) => onCall.onShift(name, at)));
-  const namesWhere = (fits: (shifts: OnCallShifts | Refusal) => boolean) =>
+  const namesWhere = (matches: (shifts: OnCallShifts | Refusal) => boolean) =>
     names.filter((_, index) => {
       const shifts = found[index];
-      return shifts !== undefined && fits(shifts);
+      return shifts !== undefined && matches(shifts);
     });
   const unknown = namesWhere(isRefusal);
   return {

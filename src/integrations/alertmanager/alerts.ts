@@ -26,7 +26,7 @@ export const alerts = system.read({
     if (isRefusal(found)) return found;
     const { view } = alertmanager;
     const { fitting = [], others = [] } = Object.groupBy(found, (alert) =>
-      matchers.length > 0 || hasText(alert, which) || isAbout(alert, which, view.scope) ? "fitting" : "others",
+      matchers.length > 0 || hasText(alert, which) || matchesTarget(alert, which, view.scope) ? "fitting" : "others",
     );
     if (!isNarrowed(view, matchers)) return { shown: fitting, elsewhere: [], others, view: { ...view, matcher: null } };
     const { shown = [], elsewhere = [] } = Object.groupBy(fitting, (alert) =>
@@ -52,12 +52,13 @@ function hasText({ labels, annotations }: Alert, text: string): boolean {
 }
 
 /** Other verbs take `production:shop/deploy/checkout` and `-n shop`, so people type those here too. */
-function isAbout({ labels }: Alert, target: string, scope: ClusterScope): boolean {
+function matchesTarget({ labels }: Alert, target: string, scope: ClusterScope): boolean {
   const { object, namespace, workload } = alertSubject(labels);
   const names = [clusterOfLabels([scope], labels), namespace, workload, object?.name, object?.kind.toLowerCase()];
   const words = target.toLowerCase().split(/[\s:/]+/);
-  const terms = words.filter((word) => !fillers.test(word));
+  const terms = words.filter((word) => !fillerWords.test(word));
   return terms.length > 0 && terms.every((word) => names.includes(word));
 }
 
-const fillers = /^(|-n|--namespace|ns|namespace|deploy|deployments?|sts|statefulsets?|ds|daemonsets?|ro|rollouts?)$/;
+const fillerWords =
+  /^(|-n|--namespace|ns|namespace|deploy|deployments?|sts|statefulsets?|ds|daemonsets?|ro|rollouts?)$/;

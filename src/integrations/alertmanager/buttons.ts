@@ -16,10 +16,12 @@ export function alertButtons(group: readonly Alert[], scope: ClusterScope, insta
   const [first] = fired;
   if (first === undefined) return [];
   const matchers = sharedMatchers(group, scope);
-  const on = first.cluster === null ? "" : ` --cluster ${first.cluster}`;
+  const clusterFlag = first.cluster === null ? "" : ` --cluster ${first.cluster}`;
   return [
     { ...button("Why?", diagnoseCommand(first, fired)), style: "primary" },
-    ...(matchers === null ? [] : [button("Silence", `silence ${matchers} --for 1h${on} --instance ${instance}`)]),
+    ...(matchers === null
+      ? []
+      : [button("Silence", `silence ${matchers} --for 1h${clusterFlag} --instance ${instance}`)]),
     declareButton(first),
   ];
 }
@@ -45,6 +47,6 @@ function declareButton(fired: FiredAlert): Button {
   const title = oneLine(alertTitle(fired), 140)
     .replaceAll(/["“”„‟«»″`]/g, "'")
     .replaceAll(/(^| )[\p{Pd}−]+(?=\p{L})/gu, "$1");
-  const on = `${cluster === null ? "" : `${cluster}:`}${namespace === null ? "" : `${namespace}/`}${workload ?? ""}`;
-  return button("Declare an incident", `incident "${title}"${on === "" ? "" : ` --on ${on}`}`);
+  const target = `${cluster === null ? "" : `${cluster}:`}${namespace === null ? "" : `${namespace}/`}${workload ?? ""}`;
+  return button("Declare an incident", `incident "${title}"${target === "" ? "" : ` --on ${target}`}`);
 }

@@ -37,21 +37,21 @@ async function checkServer({ ports, target }: CheckContext, server: SystemInstan
     (cluster !== null && silencesElsewhere(server.clusterScope, matchers, cluster)) ||
     (target.kind === "namespace" &&
       matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace));
-  return judgeAlerts(
+  return checkSilences(
     all.filter((silence) => silence.state === "active" && !isElsewhere(silence)),
     server,
   );
 }
 
-function judgeAlerts(active: readonly Silence[], { key, name, title }: SystemInstance): readonly Verdict[] {
+function checkSilences(active: readonly Silence[], { key, name, title }: SystemInstance): readonly Verdict[] {
   const list = { label: "Show silences", command: `silences --instance ${name}` };
   const byEnd = active.toSorted((a, b) => a.endsAt - b.endsAt || a.id.localeCompare(b.id));
   const last = new Map(byEnd.map((silence) => [matchersText(silence.matchers), silence]));
   const verdicts = byEnd.map((silence): Verdict => {
-    const on = matchersText(silence.matchers);
+    const matchers = matchersText(silence.matchers);
     const days = Math.ceil((silence.endsAt - silence.startsAt) / dayMs);
-    const wrong =
-      last.get(on) !== silence
+    const problem =
+      last.get(matchers) !== silence
         ? "repeats another one"
         : days > maxDays
           ? `lasts ${days} days (limit ${maxDays})`
@@ -59,8 +59,8 @@ function judgeAlerts(active: readonly Silence[], { key, name, title }: SystemIns
     const fix = /^\w[\w-]{3,63}$/.test(silence.id)
       ? { label: "End it", command: `unsilence ${silence.id} --instance ${name}` }
       : list;
-    const message = `The silence of ${on} by ${silence.createdBy} ${wrong}`;
-    return { key: `${key} ${silence.id}`, problem: wrong === null ? null : { message, fix } };
+    const message = `The silence of ${matchers} by ${silence.createdBy} ${problem}`;
+    return { key: `${key} ${silence.id}`, problem: problem === null ? null : { message, fix } };
   });
   const message = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
   return [{ key, problem: active.length > maxSilences ? { message, fix: list } : null }, ...verdicts];

@@ -6,8 +6,8 @@ import type { Matcher } from "./matchers.ts";
 import type { Alert } from "./port.ts";
 
 /** Whether the command is narrowed to a cluster: a label is configured, and the matchers don't choose by it themselves. */
-export const isNarrowed = ({ matcher }: ClusterView, typed: readonly Matcher[]): boolean =>
-  matcher !== null && !typed.some(({ name }) => name === matcher.label);
+export const isNarrowed = ({ matcher }: ClusterView, typedMatchers: readonly Matcher[]): boolean =>
+  matcher !== null && !typedMatchers.some(({ name }) => name === matcher.label);
 
 /** An alert of an unknown cluster may belong to this one, so it does not count as elsewhere. */
 export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert): boolean {
@@ -16,17 +16,17 @@ export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert)
 }
 
 /** Adds the cluster's matcher, so that a silence hides no other cluster's alerts. */
-export function narrowMatchers(view: ClusterView, typed: readonly Matcher[]): readonly Matcher[] {
+export function narrowMatchers(view: ClusterView, typedMatchers: readonly Matcher[]): readonly Matcher[] {
   const { matcher, scope } = view;
-  if (matcher === null || !isNarrowed(view, typed)) return typed;
+  if (matcher === null || !isNarrowed(view, typedMatchers)) return typedMatchers;
   // Where only one cluster is possible, an alert without the label belongs to it.
   const values = scope.clusters.length === 1 ? [...matcher.values, ""] : matcher.values;
   const [value = ""] = values;
-  const own: Matcher =
+  const clusterMatcher: Matcher =
     values.length === 1
       ? { name: matcher.label, how: "=", value }
       : { name: matcher.label, how: "=~", value: valuesPattern(values) };
-  return [...typed, own];
+  return [...typedMatchers, clusterMatcher];
 }
 
 /** Returns equivalent matchers that `narrowMatchers` will not narrow. */
@@ -41,8 +41,8 @@ export function silencesElsewhere(scope: ClusterScope, matchers: readonly Matche
     if (name !== (scope.label ?? defaultLabel) || how.startsWith("!")) return false;
     const values = how === "=" ? [value] : value.replaceAll("\\.", ".").split("|");
     return values.every((candidate) => {
-      const named = clusterOfLabels([scope], { [name]: candidate });
-      return typeof named === "string" && named !== cluster;
+      const labelCluster = clusterOfLabels([scope], { [name]: candidate });
+      return typeof labelCluster === "string" && labelCluster !== cluster;
     });
   });
 }

@@ -31,10 +31,12 @@ function createSilenceEffect(port: Alertmanager, { on, input }: EffectChange, ke
     async readState() {
       const found = await port.silences({ withExpired: true });
       if (isRefusal(found)) return found;
-      const own = found.filter((silence) => silence.key === key);
-      if (own.length === 0) return "undone";
+      const requestSilences = found.filter((silence) => silence.key === key);
+      if (requestSilences.length === 0) return "undone";
       // If somebody ended the silence in Alertmanager, it is not created again.
-      return own.some(({ state, matchers }) => state !== "expired" && matchersText(matchers) === on) ? "done" : "other";
+      return requestSilences.some(({ state, matchers }) => state !== "expired" && matchersText(matchers) === on)
+        ? "done"
+        : "other";
     },
     async send(deadlineMs, now) {
       const matchers = readMatchers(on);
@@ -62,14 +64,14 @@ function endOwnSilence(port: Alertmanager, key: EffectKey): Pick<Effect, "readSt
   };
   return {
     async readState() {
-      const own = await find();
-      if (own === undefined) return "done";
-      return isRefusal(own) ? own : "undone";
+      const silence = await find();
+      if (silence === undefined) return "done";
+      return isRefusal(silence) ? silence : "undone";
     },
     async send(deadlineMs, now) {
-      const own = await find();
-      if (own === undefined) return { kind: "done" };
-      return isRefusal(own) ? refusedOutcome(own) : endSilenceEffect(port, own.id).send(deadlineMs, now);
+      const silence = await find();
+      if (silence === undefined) return { kind: "done" };
+      return isRefusal(silence) ? refusedOutcome(silence) : endSilenceEffect(port, silence.id).send(deadlineMs, now);
     },
   };
 }

@@ -39,41 +39,43 @@ export interface AlertsView {
 
 export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others }: AlertsView): Message {
   const { active = [], harmless = [] } = Object.groupBy(
-    found.filter(({ state }) => state === "active").toSorted((a, b) => rank(b) - rank(a) || b.since - a.since),
+    found
+      .filter(({ state }) => state === "active")
+      .toSorted((a, b) => severityRank(b) - severityRank(a) || b.since - a.since),
     (alert) => (which === "" && reportsNoTrouble(parseFiredAlert(alert, [scope])) ? "harmless" : "active"),
   );
   const hidden = hiddenText(found);
-  const isFor = which === "" ? [] : [" for ", code(which)];
-  const folded = [hidden, formatHarmless(harmless), ...formatElsewhere(elsewhere, scope)]
+  const filterText = which === "" ? [] : [" for ", code(which)];
+  const footnotes = [hidden, formatHarmless(harmless), ...formatElsewhere(elsewhere, scope)]
     .filter((text) => text !== "")
     .map((text): Piece => ({ kind: "small", text: [text] }));
   const { length: unmatched } = others.filter((alert) => isTrouble(alert, scope));
-  // A word that is spelled differently in the alerts must not read as an all-clear.
+  // If the filter matches nothing while other alerts fire, the answer must not suggest that all is well.
   if (active.length === 0 && unmatched > 0) {
     const rest = `${counted(unmatched, "other is", "others are")} firing on ${on.title}.`;
     return message(`No alert matches, and ${rest}`, [
       { kind: "text", icon: "info", text: ["No alert matches ", code(which), `, and ${rest}`] },
       { kind: "small", text: ["To see all, type the command without ", code(which), "."] },
-      ...folded,
+      ...footnotes,
     ]);
   }
   if (active.length === 0)
     return message(`No alert is firing on ${on.title}.`, [
-      { kind: "text", icon: "ok", text: [`No alert is firing on ${on.title}`, ...isFor, "."] },
-      ...folded,
+      { kind: "text", icon: "ok", text: [`No alert is firing on ${on.title}`, ...filterText, "."] },
+      ...footnotes,
     ]);
   const keyOf = ({ labels }: Alert) =>
     JSON.stringify([labels.alertname, labels.severity, clusterOfLabels([scope], labels)]);
   const groups = [...Map.groupBy(active, keyOf).values()];
   const count = `${counted(active.length, "alert is", "alerts are")} firing`;
   return message(`${count} on ${on.title}`, [
-    { kind: "text", text: [bold(count), ...isFor, ` on ${on.title}`] },
+    { kind: "text", text: [bold(count), ...filterText, ` on ${on.title}`] },
     {
       kind: "list",
       rows: groups.map((group) => renderRow(group, scope, on.name)),
       toSee: "To see fewer, type for example: alerts severity=critical",
     },
-    ...folded,
+    ...footnotes,
   ]);
 }
 
@@ -108,7 +110,7 @@ function renderRow(group: readonly Alert[], scope: ClusterScope, instance: strin
   return [
     {
       kind: "text",
-      icon: icons[rank(first)] ?? "info",
+      icon: icons[severityRank(first)] ?? "info",
       text: [bold(alertname), severity === "" ? "" : ` ${severity}`, summary === "" ? "" : `: ${summary}`],
     },
     ...lines.map((text): Piece => ({ kind: "small", text })),
@@ -133,12 +135,12 @@ export function formatSubject({ labels }: Pick<Alert, "labels">, scope: ClusterS
 }
 
 /** Labels that are shown elsewhere, or that only describe the scrape. */
-const noSubject =
+const ignoredLabels =
   /^(alertname|severity|(exported_)?namespace|prometheus(_replica)?|job|service|pod|container|endpoint|instance|metrics_path)$/;
 
 const formatLabels = (labels: Alert["labels"]): string =>
   Object.entries(labels)
-    .filter(([name]) => !noSubject.test(name))
+    .filter(([name]) => !ignoredLabels.test(name))
     .map(([name, value]) => `${name}=${value}`)
     .join(", ");
 
@@ -154,6 +156,6 @@ function hiddenText(found: readonly Alert[]): string {
   return joined === "" ? "" : `Not shown: ${joined}.`;
 }
 
-function rank({ labels }: Alert): number {
+function severityRank({ labels }: Alert): number {
   return levels[(labels.severity ?? "").toLowerCase()] ?? 0;
 }

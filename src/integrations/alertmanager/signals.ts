@@ -28,11 +28,11 @@ async function candidateAlerts(
   namespace: string | null,
 ): Promise<readonly Alert[] | Refusal> {
   if (namespace === null) return port.alerts([]);
-  const is = (name: string, value: string) => port.alerts([{ name, how: "=", value }]);
+  const alertsWithLabel = (name: string, value: string) => port.alerts([{ name, how: "=", value }]);
   const lists = await Promise.all([
-    is("namespace", namespace),
-    is("exported_namespace", namespace),
-    is("namespace", ""),
+    alertsWithLabel("namespace", namespace),
+    alertsWithLabel("exported_namespace", namespace),
+    alertsWithLabel("namespace", ""),
   ]);
   const all = lists.flatMap((list) => (isRefusal(list) ? [] : list));
   return lists.find(isRefusal) ?? [...new Map(all.map((alert) => [JSON.stringify(alert.labels), alert])).values()];
@@ -64,8 +64,8 @@ const runningKinds = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonS
 
 function signalObject({ object, namespace, workload }: FiredAlert, place: SignalPlace): Signal["on"] {
   if (!object) return { kind: namespace === null ? "Cluster" : "Namespace", namespace: "", name: namespace ?? "" };
-  const isOfTarget = workload !== null && workload === place.workload && !runningKinds.includes(object.kind);
-  return isOfTarget ? null : { ...object, namespace: namespace ?? "" };
+  const isTargetWorkload = workload !== null && workload === place.workload && !runningKinds.includes(object.kind);
+  return isTargetWorkload ? null : { ...object, namespace: namespace ?? "" };
 }
 
 /**

@@ -17,7 +17,7 @@ import { formatSubject } from "./render.ts";
 import { matchersText } from "./silence-data.ts";
 import { system } from "./system.ts";
 
-const lasts = { usage: "DURATION", summary: "how long, from when it is approved: 30m, 2h" };
+const durationUsage = { usage: "DURATION", summary: "how long, from when it is approved: 30m, 2h" };
 const maxShown = 5;
 
 interface Facts {
@@ -42,16 +42,16 @@ export const silence = system.change({
     matchers: asTyped({ usage: "MATCHERS", summary: "labels of the alerts, as Alertmanager takes them" }),
     for: withKeyword(
       "for",
-      parsedWord(lasts, withExample("silence service=checkout for 2h because REASON", readDuration)),
+      parsedWord(durationUsage, withExample("silence service=checkout for 2h because REASON", readDuration)),
     ),
   },
-  observe: async (alertmanager, { matchers: typed, for: ms }): Promise<Facts | Refusal> => {
-    const given = readMatchers(typed);
-    if (isRefusal(given)) return given;
+  observe: async (alertmanager, { matchers: matchersArg, for: ms }): Promise<Facts | Refusal> => {
+    const parsedMatchers = readMatchers(matchersArg);
+    if (isRefusal(parsedMatchers)) return parsedMatchers;
     const { view } = alertmanager;
-    const matchers = narrowMatchers(view, given);
-    const wrong = checkNotTooWide(given) ?? checkLength(typed, ms, alertmanager.longestSilenceMs);
-    if (wrong !== null) return wrong;
+    const matchers = narrowMatchers(view, parsedMatchers);
+    const refusal = checkNotTooWide(parsedMatchers) ?? checkLength(matchersArg, ms, alertmanager.longestSilenceMs);
+    if (refusal !== null) return refusal;
     // Alertmanager validates the patterns, so one that it cannot read is refused here.
     const found = await alertmanager.alerts(matchers);
     return isRefusal(found) ? found : { matchers, view, hidden: found.filter(({ state }) => state === "active") };
@@ -84,13 +84,13 @@ function checkNotTooWide(matchers: readonly Matcher[]): Refusal | null {
   );
 }
 
-function checkLength(typed: string, ms: number, longestMs: number): Refusal | null {
+function checkLength(matchersArg: string, ms: number, longestMs: number): Refusal | null {
   if (ms > 0 && ms <= longestMs) return null;
   const longest = formatDuration(longestMs);
   return refuse(
     "bad-argument",
     `A silence can last up to ${longest} here.`,
-    `Give a shorter time. Example: \`/ops silence ${/[`\n]/.test(typed) ? "MATCHERS" : typed} for ${formatDurationArg(longestMs)} because REASON\``,
+    `Give a shorter time. Example: \`/ops silence ${/[`\n]/.test(matchersArg) ? "MATCHERS" : matchersArg} for ${formatDurationArg(longestMs)} because REASON\``,
   );
 }
 

@@ -29,12 +29,12 @@ export const silences = system.read({
 
 function renderRow(silence: Silence): readonly Piece[] {
   const { matchers, state, startsAt, endsAt, createdBy, why } = silence;
-  const from = state === "pending" ? [" from ", time(startsAt)] : [];
+  const startText = state === "pending" ? [" from ", time(startsAt)] : [];
   return [
     {
       kind: "text",
       icon: state === "pending" ? "wait" : "run",
-      text: [code(matchersText(matchers)), ...from, " until ", time(endsAt)],
+      text: [code(matchersText(matchers)), ...startText, " until ", time(endsAt)],
     },
     { kind: "small", text: [code(shortId(silence)), ` by ${createdBy}${why === "" ? "" : `: ${why}`}`] },
   ];

@@ -34,7 +34,7 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
     return {
       alerts: (matchers) => fetchAlerts(api, matchers),
       silences: (which) => fetchSilences(api, which?.withExpired === true),
-      startedAt: () => startedAt(api),
+      startedAt: () => fetchStartTime(api),
       send: (request, deadlineMs) => send(api, { ...request, signal: AbortSignal.timeout(deadlineMs) }),
       longestSilenceMs,
       view: emptyView,
@@ -66,17 +66,17 @@ async function fetchAlerts(api: JsonApi, matchers: readonly Matcher[]): Promise<
   return (answer.body as readonly Json[]).map(parseAlert);
 }
 
-async function startedAt(api: JsonApi): Promise<number | Refusal> {
+async function fetchStartTime(api: JsonApi): Promise<number | Refusal> {
   const status = await api.read("/api/v2/status");
   if (isRefusal(status)) return status;
   return Date.parse(textAt(status, "uptime")) || api.unreachable("its answer is not understood");
 }
 
 async function fetchSilences(api: JsonApi, withExpired: boolean): Promise<readonly Silence[] | Refusal> {
-  const read = await api.read("/api/v2/silences");
-  if (isRefusal(read)) return read;
-  if (!Array.isArray(read)) return api.unreachable("its answer is not understood");
-  const all = (read as readonly Json[]).map(parseSilence);
+  const body = await api.read("/api/v2/silences");
+  if (isRefusal(body)) return body;
+  if (!Array.isArray(body)) return api.unreachable("its answer is not understood");
+  const all = (body as readonly Json[]).map(parseSilence);
   return withExpired ? all : all.filter(({ state }) => state !== "expired");
 }
 

@@ -27,35 +27,35 @@ export const unsilence = system.change({
   },
   decide: ({ silence, view }, _args, { requestedAt }) => {
     const { id, matchers, endsAt, createdBy, why } = silence;
-    const on = matchersText(matchers);
-    const left = Math.floor((endsAt - requestedAt) / minRemainingMs) * minRemainingMs;
-    const again = {
+    const matchersLabel = matchersText(matchers);
+    const remainingMs = Math.floor((endsAt - requestedAt) / minRemainingMs) * minRemainingMs;
+    const undoInvocation = {
       verb: "silence",
-      args: { matchers: matchersText(widenMatchers(view, matchers)), for: formatDurationArg(left) },
+      args: { matchers: matchersText(widenMatchers(view, matchers)), for: formatDurationArg(remainingMs) },
     };
     return {
-      title: `End the silence of ${on}`,
+      title: `End the silence of ${matchersLabel}`,
       effect: endSilence,
       on: `silence ${shortId(silence)}`,
       input: { id },
-      before: { matchers: on, until: new Date(endsAt).toISOString(), by: createdBy, why },
+      before: { matchers: matchersLabel, until: new Date(endsAt).toISOString(), by: createdBy, why },
       notes: [],
       undo:
-        left < minRemainingMs
+        remainingMs < minRemainingMs
           ? { kind: "none", because: "It would have ended within a minute." }
-          : { kind: "command", invocation: again, says: "Silence it again, until the same time" },
+          : { kind: "command", invocation: undoInvocation, says: "Silence it again, until the same time" },
     };
   },
 });
 
 function findSilence(silences: readonly Silence[], id: string): Silence | Refusal {
-  const fitting = silences.filter(
+  const matches = silences.filter(
     (silence) => shortId(silence) === id || (id.length >= 4 && silence.id.startsWith(id)),
   );
-  const [only] = fitting;
-  if (only !== undefined && fitting.length === 1) return only;
-  const see = "To see all: `/ops silences`.";
+  const [only] = matches;
+  if (only !== undefined && matches.length === 1) return only;
+  const listHint = "To see all: `/ops silences`.";
   return only === undefined
-    ? refuse("no-such-target", `No silence ${id} is in force.`, see)
-    : refuse("ambiguous-target", `${fitting.length} silences begin with ${id}.`, `Give more of the id. ${see}`);
+    ? refuse("no-such-target", `No silence ${id} is in force.`, listHint)
+    : refuse("ambiguous-target", `${matches.length} silences begin with ${id}.`, `Give more of the id. ${listHint}`);
 }

@@ -30,7 +30,7 @@ export interface Source {
 }
 
 const deadlineMs = 15_000;
-const metadataMs = 5_000;
+const metadataTimeoutMs = 5_000;
 const maxBytes = 256_000;
 
 /** How long before its expiry a cloud's credential is renewed. Google's metadata server has a new token only then. */
@@ -40,7 +40,7 @@ export const renewEarlyMs = 3 * 60_000;
 export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), deadlineMs);
-  const late = new Promise<never>((_, reject) => controller.signal.addEventListener("abort", reject));
+  const deadline = new Promise<never>((_, reject) => controller.signal.addEventListener("abort", reject));
   let reason: string | null = null;
   const track = async ({ host }: URL, send: Promise<CloudAnswer | string>): Promise<CloudAnswer> => {
     const answer = await send;
@@ -56,7 +56,7 @@ export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) 
     toMetadataService: (cloudCall) => track(cloudCall.url, callMetadataService(cloudCall, controller.signal)),
   };
   try {
-    return await Promise.race([work(calls), late]);
+    return await Promise.race([work(calls), deadline]);
   } catch (error) {
     if (error instanceof CredentialError) throw error;
     const why = reason ?? (controller.signal.aborted ? `no answer within ${deadlineMs / 1000} s` : localReason(error));
@@ -84,7 +84,7 @@ async function callTokenEndpoint(cloudCall: CloudCall, signal: AbortSignal): Pro
 }
 
 async function callMetadataService(cloudCall: CloudCall, cancelled: AbortSignal): Promise<CloudAnswer | string> {
-  const signal = AbortSignal.any([cancelled, AbortSignal.timeout(metadataMs)]);
+  const signal = AbortSignal.any([cancelled, AbortSignal.timeout(metadataTimeoutMs)]);
   const dispatcher = new Agent({ connect: { signal }, maxResponseSize: maxBytes });
   try {
     const sent = { method: cloudCall.method, headers: plainHeaders(cloudCall), body: cloudCall.body || null };

@@ -37,7 +37,7 @@ const rereadMs = 15 * 60_000;
 
 export function awsCredentials(identity: AwsIdentity, clock: Pick<Clock, "now">): RenewingCache<AwsCredentials> {
   const obtain = async () => {
-    const value = await assumeRole(identity, await ownCredentials(identity));
+    const value = await assumeRole(identity, await baseCredentials(identity));
     return { value, expiresAt: value.expiration?.getTime() ?? clock.now() + rereadMs };
   };
   return createRenewingCache(obtain, clock, renewEarlyMs);
@@ -48,11 +48,11 @@ export async function defaultRegion({
   profile,
   env = process.env,
 }: Omit<AwsIdentity, "region">): Promise<string | null> {
-  const named = env.AWS_REGION || env.AWS_DEFAULT_REGION;
-  return named || (await readProfiles(env))[profile ?? (env.AWS_PROFILE || "default")]?.region || null;
+  const envRegion = env.AWS_REGION || env.AWS_DEFAULT_REGION;
+  return envRegion || (await readProfiles(env))[profile ?? (env.AWS_PROFILE || "default")]?.region || null;
 }
 
-async function ownCredentials({ region, profile, env = process.env }: AwsIdentity): Promise<AwsCredentials> {
+async function baseCredentials({ region, profile, env = process.env }: AwsIdentity): Promise<AwsCredentials> {
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN: token } = env;
   if (profile === undefined && (accessKeyId || secretAccessKey)) {
     if (accessKeyId && secretAccessKey)
@@ -65,12 +65,12 @@ async function ownCredentials({ region, profile, env = process.env }: AwsIdentit
 }
 
 function chooseSource(profiles: Profiles, explicit: string | undefined, env: NodeJS.ProcessEnv): AwsSource {
-  const named = explicit ?? (env.AWS_PROFILE || undefined);
-  const name = named ?? "default";
+  const chosenName = explicit ?? (env.AWS_PROFILE || undefined);
+  const name = chosenName ?? "default";
   const profile = profiles[name];
-  if (named !== undefined && profile === undefined)
+  if (chosenName !== undefined && profile === undefined)
     throw new CredentialError(
-      `there is no AWS profile ${named} on this machine. Create it, or remove AWS_PROFILE or --profile to use the pod's role`,
+      `there is no AWS profile ${chosenName} on this machine. Create it, or remove AWS_PROFILE or --profile to use the pod's role`,
     );
   const { AWS_WEB_IDENTITY_TOKEN_FILE: webIdentityTokenFile, AWS_ROLE_ARN: roleArn } = env;
   if (explicit === undefined && profile?.role_arn === undefined && webIdentityTokenFile && roleArn) {
@@ -82,43 +82,45 @@ function chooseSource(profiles: Profiles, explicit: string | undefined, env: Nod
         fromTokenFile({ webIdentityTokenFile, roleArn, roleSessionName, clientConfig })(),
     };
   }
-  if (Object.keys(profile ?? {}).some((key) => signsIn.test(key))) return profileSource(profiles, name, env);
+  if (Object.keys(profile ?? {}).some((key) => credentialKeys.test(key))) return profileSource(profiles, name, env);
   if (env.AWS_CONTAINER_CREDENTIALS_FULL_URI || env.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI)
     return {
       what: "the EKS Pod Identity agent or the ECS task role",
       advice: "Check that the agent runs, and that the bot's service account has a pod identity association",
       obtain: ({ fromHttp }) => fromHttp({ maxRetries: 1, timeout: 3_000 })(),
     };
-  if (isMetadataOff(env)) throw new CredentialError(`no AWS credentials are set up. ${setUp}`);
+  if (isMetadataOff(env)) throw new CredentialError(`no AWS credentials are set up. ${setupAdvice}`);
   return {
     what: "the EC2 metadata service, and no other AWS credentials are set up",
-    advice: setUp,
+    advice: setupAdvice,
     obtain: ({ fromInstanceMetadata }) => fromInstanceMetadata({ timeout: 1_000, maxRetries: 0 })(),
   };
 }
 
-const signsIn = /^(aws_access_key_id|role_arn|credential_process|sso_session|sso_start_url|login_session)$/;
-const setUp =
+const credentialKeys = /^(aws_access_key_id|role_arn|credential_process|sso_session|sso_start_url|login_session)$/;
+const setupAdvice =
   "In a pod, give the service account a role by IRSA or Pod Identity. Elsewhere, set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
 const isMetadataOff = (env: NodeJS.ProcessEnv): boolean => env.AWS_EC2_METADATA_DISABLED?.toLowerCase() === "true";
 
 function profileSource(profiles: Profiles, name: string, env: NodeJS.ProcessEnv): AwsSource {
   const chain = new Set([name]);
-  for (const link of chain) {
-    const profile = profiles[link] ?? {};
+  for (const profileName of chain) {
+    const profile = profiles[profileName] ?? {};
     // The library would run it in a shell, with all of the bot's secrets in its environment.
     if (profile.credential_process !== undefined)
       throw new CredentialError(
-        `the AWS profile ${link} has credential_process, a program that the bot does not run. Export its keys first: eval "$(aws configure export-credentials --profile ${name} --format env)"`,
+        `the AWS profile ${profileName} has credential_process, a program that the bot does not run. Export its keys first: eval "$(aws configure export-credentials --profile ${name} --format env)"`,
       );
     if (profile.credential_source === "Ec2InstanceMetadata" && isMetadataOff(env))
       throw new CredentialError(
-        `the AWS profile ${link} needs the metadata service, but AWS_EC2_METADATA_DISABLED is set`,
+        `the AWS profile ${profileName} needs the metadata service, but AWS_EC2_METADATA_DISABLED is set`,
       );
     if (profile.source_profile !== undefined) chain.add(profile.source_profile);
   }
-  const isSso = [...chain].some((link) => Object.keys(profiles[link] ?? {}).some((key) => key.startsWith("sso_")));
+  const isSso = [...chain].some((profileName) =>
+    Object.keys(profiles[profileName] ?? {}).some((key) => key.startsWith("sso_")),
+  );
   return {
     what: `the AWS profile ${name}`,
     advice: isSso ? `Run: aws sso login --profile ${name}` : `Try: aws sts get-caller-identity --profile ${name}`,

@@ -34,7 +34,7 @@ export async function signatureV4(region: string, service: string, credentials: 
 }
 
 export function toSign({ method, url, headers, body }: AwsRequest): Parameters<SignatureV4["presign"]>[0] {
-  const given = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]);
+  const headerEntries = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]);
   const query = [...url.searchParams.keys()].map((name) => [name, url.searchParams.getAll(name)]);
   return {
     method,
@@ -42,7 +42,7 @@ export function toSign({ method, url, headers, body }: AwsRequest): Parameters<S
     hostname: url.hostname,
     path: url.pathname,
     query: Object.fromEntries(query),
-    headers: { ...Object.fromEntries(given), host: url.host },
+    headers: { ...Object.fromEntries(headerEntries), host: url.host },
     body,
   };
 }

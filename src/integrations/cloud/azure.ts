@@ -39,7 +39,7 @@ export function detectAzureLogin(env: NodeJS.ProcessEnv): AzureLogin | null {
   return env.AZURE_CLIENT_SECRET || env.AZURE_CLIENT_CERTIFICATE_PATH ? "service-principal" : null;
 }
 
-const inTurn = createSerialRunner();
+const runSerially = createSerialRunner();
 
 export function azureTokens(
   { scope, login, env = process.env }: AzureIdentity,
@@ -50,12 +50,12 @@ export function azureTokens(
     const library = await import("@azure/identity");
     return await attempt(sources[chosen], async (calls) => {
       // Create a new credential each time, because it would keep a rejected token and an old token file.
-      const got = await createCredential(library, chosen, env, calls).getToken(scope);
-      if (got === null) throw new Error("no token");
-      return { value: got.token, expiresAt: got.expiresOnTimestamp };
+      const accessToken = await createCredential(library, chosen, env, calls).getToken(scope);
+      if (accessToken === null) throw new Error("no token");
+      return { value: accessToken.token, expiresAt: accessToken.expiresOnTimestamp };
     });
   };
-  return createRenewingCache(chosen === "managed-identity" ? () => inTurn(obtain) : obtain, clock, renewEarlyMs);
+  return createRenewingCache(chosen === "managed-identity" ? () => runSerially(obtain) : obtain, clock, renewEarlyMs);
 }
 
 /** Avoids `DefaultAzureCredential`, which runs az, azd and PowerShell. */
@@ -70,7 +70,7 @@ function createCredential(library: Library, login: AzureLogin, env: NodeJS.Proce
       ...(env.AZURE_CLIENT_ID ? { clientId: env.AZURE_CLIENT_ID } : {}),
     });
   }
-  const needed = (name: string): string => {
+  const requireEnv = (name: string): string => {
     if (env[name]) return env[name];
     const hint =
       login === "workload-identity" ? '. AKS sets it in a pod with the label azure.workload.identity/use: "true"' : "";
@@ -82,14 +82,14 @@ function createCredential(library: Library, login: AzureLogin, env: NodeJS.Proce
     // Otherwise the library would ask the public cloud about any other authority.
     disableInstanceDiscovery: true,
   };
-  const tokenFilePath = login === "workload-identity" ? needed("AZURE_FEDERATED_TOKEN_FILE") : null;
-  const [tenantId, clientId] = [needed("AZURE_TENANT_ID"), needed("AZURE_CLIENT_ID")];
+  const tokenFilePath = login === "workload-identity" ? requireEnv("AZURE_FEDERATED_TOKEN_FILE") : null;
+  const [tenantId, clientId] = [requireEnv("AZURE_TENANT_ID"), requireEnv("AZURE_CLIENT_ID")];
   if (tokenFilePath !== null)
     return new library.WorkloadIdentityCredential({ ...options, tenantId, clientId, tokenFilePath });
   const certificatePath = env.AZURE_CLIENT_CERTIFICATE_PATH;
   return certificatePath && !env.AZURE_CLIENT_SECRET
     ? new library.ClientCertificateCredential(tenantId, clientId, { certificatePath }, options)
-    : new library.ClientSecretCredential(tenantId, clientId, needed("AZURE_CLIENT_SECRET"), options);
+    : new library.ClientSecretCredential(tenantId, clientId, requireEnv("AZURE_CLIENT_SECRET"), options);
 }
 
 /** The library keeps the HTTP client of the process's first managed identity, so that client follows this variable. */

@@ -15,24 +15,24 @@ const lifetimeMs = 14 * 60_000;
 
 export function eksTokens(identity: EksIdentity, clock: Pick<Clock, "now">): TokenSource {
   let credentials: RenewingCache<AwsCredentials> | null = null;
-  let used: AwsCredentials | null = null;
+  let lastCredentials: AwsCredentials | null = null;
   const tokens = createRenewingCache(async () => {
     const region = identity.region ?? (await defaultRegion(identity)) ?? "us-east-1";
     // The region becomes part of a host name.
     if (!/^[a-z]+(-[a-z]+)+-\d+$/.test(region)) throw new CredentialError(`“${region}” is not an AWS region`);
     credentials ??= awsCredentials({ ...identity, region }, clock);
-    used = await credentials.get();
+    lastCredentials = await credentials.get();
     const now = clock.now();
-    const value = await presignedToken(identity.cluster, region, used, now);
+    const value = await presignedToken(identity.cluster, region, lastCredentials, now);
     // A token ends with the credentials that signed it. Asking a minute before that starts their renewal.
-    const endsAt = used.expiration?.getTime() ?? Infinity;
+    const endsAt = lastCredentials.expiration?.getTime() ?? Infinity;
     return { value, expiresAt: Math.min(now + lifetimeMs, Math.max(endsAt - 60_000, now + 1_000)) };
   }, clock);
   return {
     get: tokens.get,
     reject(token) {
       const isDropped = tokens.reject(token);
-      if (isDropped && used !== null) credentials?.reject(used);
+      if (isDropped && lastCredentials !== null) credentials?.reject(lastCredentials);
       return isDropped;
     },
   };

@@ -14,13 +14,13 @@ const source: Source = {
     "In a pod, turn on Workload Identity Federation for GKE. Elsewhere, run `gcloud auth application-default login`, or set GOOGLE_APPLICATION_CREDENTIALS",
 };
 
-const inTurn = createSerialRunner();
+const runSerially = createSerialRunner();
 
 export function googleTokens(identity: GoogleIdentity, clock: Pick<Clock, "now">): TokenSource {
-  return createRenewingCache(() => inTurn(() => obtain(identity, clock)), clock, renewEarlyMs);
+  return createRenewingCache(() => runSerially(() => fetchToken(identity, clock)), clock, renewEarlyMs);
 }
 
-async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<ExpiringValue<string>> {
+async function fetchToken({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<ExpiringValue<string>> {
   const { GoogleAuth, gaxios, gcpMetadata } = await import("./libraries/google.ts");
   // With this variable, a credentials file may name a program, which would get all of the bot's secrets in its environment.
   if (process.env.GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES === "1")
@@ -41,22 +41,22 @@ async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Pr
 
 type Gaxios = typeof import("./libraries/google.ts")["gaxios"];
 
-let ownRequest: Gaxios["Gaxios"]["prototype"]["request"] | undefined;
+let originalRequest: Gaxios["Gaxios"]["prototype"]["request"] | undefined;
 
 /**
  * Several kinds of credentials create HTTP clients that take no options and follow other proxy rules. So this patches the
  * class, which nothing else in the process uses. Its shared instance is used only for the metadata server.
  */
 function routeCalls({ Gaxios, instance }: Gaxios, calls: Calls): void {
-  ownRequest ??= Gaxios.prototype.request;
-  const request = ownRequest;
+  originalRequest ??= Gaxios.prototype.request;
+  const request = originalRequest;
   Gaxios.prototype.request = function (this: unknown, options) {
-    const fetchImplementation = fetchBy(this === instance ? calls.toMetadataService : calls.toTokenEndpoint);
+    const fetchImplementation = createFetch(this === instance ? calls.toMetadataService : calls.toTokenEndpoint);
     return Reflect.apply(request, this, [{ ...options, fetchImplementation, noProxy: [/./] }]);
   };
 }
 
-function fetchBy(send: Calls["toTokenEndpoint"]): typeof fetch {
+function createFetch(send: Calls["toTokenEndpoint"]): typeof fetch {
   return async (input, { method = "GET", headers, body } = {}) => {
     const answer = await send({
       method,

@@ -33,7 +33,7 @@ export function createRenewingCache<T>(
   clock: Pick<Clock, "now">,
   earlyMs = 0,
 ): RenewingCache<T> {
-  let held: (ExpiringValue<T> & { readonly renewAt: number }) | null = null;
+  let cached: (ExpiringValue<T> & { readonly renewAt: number }) | null = null;
   let running: Promise<T> | null = null;
   let failure: { readonly error: unknown; readonly at: number } | null = null;
   let rejectedAt = -Infinity;
@@ -42,10 +42,13 @@ export function createRenewingCache<T>(
 
   async function run(): Promise<T> {
     try {
-      const got = await obtain();
-      held = { ...got, renewAt: got.expiresAt - Math.min(earlyMs, Math.max(0, got.expiresAt - clock.now()) / 2) };
+      const fresh = await obtain();
+      cached = {
+        ...fresh,
+        renewAt: fresh.expiresAt - Math.min(earlyMs, Math.max(0, fresh.expiresAt - clock.now()) / 2),
+      };
       failure = null;
-      return got.value;
+      return fresh.value;
     } catch (error) {
       failure = { error, at: clock.now() };
       throw error;
@@ -62,16 +65,16 @@ export function createRenewingCache<T>(
 
   return {
     async get() {
-      if (held === null || clock.now() >= held.expiresAt) return await renew();
-      const { value, renewAt } = held;
+      if (cached === null || clock.now() >= cached.expiresAt) return await renew();
+      const { value, renewAt } = cached;
       // If this keeps failing, the first call after the expiry reports it.
       if (clock.now() >= renewAt) renew().catch(() => undefined);
       return value;
     },
     reject(value) {
-      if (held?.value !== value) return true;
+      if (cached?.value !== value) return true;
       if (isWithin(rejectionPauseMs, rejectedAt)) return false;
-      [held, rejectedAt] = [null, clock.now()];
+      [cached, rejectedAt] = [null, clock.now()];
       return true;
     },
   };

@@ -9,26 +9,30 @@ import { listLeaves, maskedPaths } from "./resource.ts";
 
 type Errors = readonly string[];
 
-const common = ["name", "version", "type", "tags", "description", "owner", "layer"];
+const commonKeys = ["name", "version", "type", "tags", "description", "owner", "layer"];
 const versions = ["v1", "v1beta", "v1alpha", "v2alpha", "v1beta1"];
 
 /** Quotes values only from fields that hold no secret. DataOS validates the settings of a stack. */
 export function findErrors(resource: JsonObject): Errors {
   const type = textAt(resource, "type");
   const section = type === "instance-secret" && resource.instanceSecret !== undefined ? "instanceSecret" : type;
-  const known = [...common, section];
-  const isTyped = types.includes(type);
+  const knownKeys = [...commonKeys, section];
+  const hasKnownType = types.includes(type);
   return [
-    ...checkRequired(resource.name, "name", `a name of ${nameRule}`, checkText(isName)),
+    ...checkRequired(resource.name, "name", `a name of ${nameRule}`, textValidator(isName)),
     ...checkOneOf(resource.version, "version", versions),
     ...checkOneOf(resource.type, "type", types),
     ...checkOptional(resource.layer, (layer) => checkOneOf(layer, "layer", ["user", "system"])),
-    ...checkOptional(resource.owner, (owner) => checkRequired(owner, "owner", "a user id", checkText())),
+    ...checkOptional(resource.owner, (owner) => checkRequired(owner, "owner", "a user id", textValidator())),
     ...checkOptional(resource.tags, (tags) =>
-      checkRequired(tags, "tags", "a list of texts", (all) => Array.isArray(all) && all.every(checkText())),
+      checkRequired(tags, "tags", "a list of texts", (all) => Array.isArray(all) && all.every(textValidator())),
     ),
-    ...(isTyped && !isJsonObject(resource[section]) ? [`${section}: this section is missing, or has no keys`] : []),
-    ...Object.keys(resource).flatMap((key) => (!isTyped || known.includes(key) ? [] : [unknownKeyText(key, known)])),
+    ...(hasKnownType && !isJsonObject(resource[section])
+      ? [`${section}: this section is missing, or has no keys`]
+      : []),
+    ...Object.keys(resource).flatMap((key) =>
+      !hasKnownType || knownKeys.includes(key) ? [] : [unknownKeyText(key, knownKeys)],
+    ),
     ...(type === "workflow" && isJsonObject(resource.workflow) ? checkWorkflow(resource) : []),
     ...(type === "cluster" && isJsonObject(resource.cluster) ? checkCluster(resource) : []),
     ...maskedPaths(resource).map((path) => `${path}: this is a mask, which would replace the secret`),
@@ -44,20 +48,20 @@ export function findPlaceholders(resource: JsonObject): Errors {
   );
 }
 
-const checkText =
-  (fits: (text: string) => boolean = (text) => text !== "") =>
+const textValidator =
+  (isValid: (text: string) => boolean = (text) => text !== "") =>
   (value: Json) =>
-    typeof value === "string" && fits(value);
+    typeof value === "string" && isValid(value);
 
 function checkRequired(
   value: Json | undefined,
   path: string,
   expected: string,
-  fits: (value: Json) => boolean,
+  isValid: (value: Json) => boolean,
 ): Errors {
   if (value === undefined) return [`${path}: it is missing; write ${expected}`];
   const actual = typeof value === "object" ? "it" : `“${oneLine(String(value), 60)}”`;
-  return fits(value) ? [] : [`${path}: ${actual} is not ${expected}`];
+  return isValid(value) ? [] : [`${path}: ${actual} is not ${expected}`];
 }
 
 const checkOptional = (value: Json | undefined, check: (value: Json) => Errors): Errors =>
@@ -68,22 +72,24 @@ const checkOneOf = (value: Json | undefined, path: string, all: readonly string[
     value,
     path,
     `one of ${all.join(", ")}`,
-    checkText((text) => all.includes(text)),
+    textValidator((text) => all.includes(text)),
   );
 
-function unknownKeyText(key: string, known: readonly string[], above = ""): string {
-  const [near] = nearest(key, known);
-  return `${above}${oneLine(key, 60)}: unknown key${near === undefined ? "" : `; did you mean ${near}?`}`;
+function unknownKeyText(key: string, knownKeys: readonly string[], pathPrefix = ""): string {
+  const [near] = nearest(key, knownKeys);
+  return `${pathPrefix}${oneLine(key, 60)}: unknown key${near === undefined ? "" : `; did you mean ${near}?`}`;
 }
 
 const checkCount = (value: Json | undefined, path: string): Errors =>
   checkRequired(value, path, "a whole number from 0", (number) => Number.isInteger(number) && Number(number) >= 0);
 
 const checkZone = (value: Json | undefined, path: string): Errors =>
-  checkOptional(value, (zone) => checkRequired(zone, path, "a time zone like Europe/Berlin", checkText(isZoneName)));
+  checkOptional(value, (zone) =>
+    checkRequired(zone, path, "a time zone like Europe/Berlin", textValidator(isZoneName)),
+  );
 
 const checkCron = (value: Json | undefined, path: string): Errors =>
-  checkRequired(value, path, "a cron of five fields", checkText(isCron));
+  checkRequired(value, path, "a cron of five fields", textValidator(isCron));
 
 function checkWorkflow(resource: JsonObject): Errors {
   const jobs = listAt(resource, "workflow", "dag");
@@ -96,15 +102,15 @@ function checkWorkflow(resource: JsonObject): Errors {
         at(job, "name"),
         `${path}.name`,
         "a name that no other job has",
-        checkText((text) => text !== "" && names.indexOf(text) === index),
+        textValidator((text) => text !== "" && names.indexOf(text) === index),
       ),
-      ...checkRequired(at(job, "spec", "stack"), `${path}.spec.stack`, "a stack like flare:6.0", checkText()),
-      ...listAt(job, "dependencies").flatMap((dependency, place) =>
+      ...checkRequired(at(job, "spec", "stack"), `${path}.spec.stack`, "a stack like flare:6.0", textValidator()),
+      ...listAt(job, "dependencies").flatMap((dependency, position) =>
         checkRequired(
           dependency,
-          `${path}.dependencies[${place}]`,
+          `${path}.dependencies[${position}]`,
           "another job's name",
-          checkText((name) => names.includes(name) && name !== names[index]),
+          textValidator((name) => names.includes(name) && name !== names[index]),
         ),
       ),
     ];

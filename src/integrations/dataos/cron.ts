@@ -10,8 +10,8 @@ export const schedulePath = ["workflow", "schedule"] as const;
 export const scalingPath = ["cluster", "maintenance", "scalingCrons"] as const;
 
 const ranges = ["0-59", "0-23", "1-31", "1-12", "0-6"];
-const part = /^(\*|\?|(\d{1,2}|[a-z]{3})(-(\d{1,2}|[a-z]{3}))?)(\/\d{1,2})?$/i;
-const named: ReadonlyMap<string, string> = new Map([
+const fieldPattern = /^(\*|\?|(\d{1,2}|[a-z]{3})(-(\d{1,2}|[a-z]{3}))?)(\/\d{1,2})?$/i;
+const cronMacros: ReadonlyMap<string, string> = new Map([
   ["@hourly", "0 * * * *"],
   ["@daily", "0 0 * * *"],
   ["@weekly", "0 0 * * 0"],
@@ -21,11 +21,11 @@ const named: ReadonlyMap<string, string> = new Map([
 
 /** Returns up to `count` times after `afterMs`, or none if the cron or the zone is invalid. */
 function nextTimes(cron: string, zone: string, afterMs: number, count = 3): readonly number[] {
-  const fields = (named.get(cron) ?? cron).trim().split(/\s+/);
+  const fields = (cronMacros.get(cron) ?? cron).trim().split(/\s+/);
   if (
     fields.length !== 5 ||
     !isZone(zone) ||
-    !fields.every((field) => field.split(",").every((piece) => part.test(piece)))
+    !fields.every((field) => field.split(",").every((piece) => fieldPattern.test(piece)))
   )
     return [];
   // DataOS' own examples write 5/10 for 5-59/10.

@@ -72,7 +72,7 @@ function deleteEffect(api: JsonApi, ref: Ref, change: EffectChange): Effect {
 
 const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
   canonicalJson(a ?? null) === canonicalJson(b ?? null);
-const inPlace = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
+const workspaceField = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
 
 /** The value shown for a field that `apply` removes. */
 export const removed = "(removed)";
@@ -83,14 +83,16 @@ function applyEffect(
   { change, key }: { readonly change: EffectChange; readonly key: string },
 ): Effect {
   const resource = mapAt(change.unshown, "resource");
-  const body = { ...resource, ...inPlace(ref), tags: [...listAt(resource, "tags"), requestMark(key)] };
+  const body = { ...resource, ...workspaceField(ref), tags: [...listAt(resource, "tags"), requestMark(key)] };
   const isDone = (live: JsonObject | null): boolean => {
     if (live === null || !listAt(live, "tags").includes(requestMark(key))) return false;
     const stored = new Map(listLeaves(withoutSecrets(resourceDefinition(live))));
-    const isThere = listLeaves(withoutSecrets(resource)).every(
+    const hasAllValues = listLeaves(withoutSecrets(resource)).every(
       ([path, value]) => value === hidden || isSame(stored.get(path), value),
     );
-    return isThere && Object.entries(change.input).every(([path, value]) => value !== removed || !stored.has(path));
+    return (
+      hasAllValues && Object.entries(change.input).every(([path, value]) => value !== removed || !stored.has(path))
+    );
   };
   const call = (live: JsonObject | null): JsonRequest =>
     live === null
@@ -99,14 +101,14 @@ function applyEffect(
   const effect = writeEffect(api, ref, { change, isDone, call });
   // DataOS may repeat a value that it refuses.
   const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, value]) => value === hidden);
-  const next = change.before === null && runsAtOnce(resource) ? runEnd(api, ref, "") : null;
+  const pollRun = change.before === null && runsAtOnce(resource) ? runEnd(api, ref, "") : null;
   return {
     ...effect,
     send: async (deadlineMs, now) => {
       const sent = await effect.send(deadlineMs, now);
       return hasSecrets ? withoutServerText(sent) : sent;
     },
-    follow: watchByPolling(() => pollSettled(api, ref, { isDone, next })),
+    follow: watchByPolling(() => pollSettled(api, ref, { isDone, next: pollRun })),
   };
 }
 
@@ -131,7 +133,7 @@ function editEffect(api: JsonApi, ref: Ref, change: EffectChange): Effect {
   const call = (live: JsonObject | null): JsonRequest => ({
     method: "PUT",
     path: resourcePath(ref),
-    body: withValue({ ...resourceDefinition(live ?? {}), ...inPlace(ref) }, path, value),
+    body: withValue({ ...resourceDefinition(live ?? {}), ...workspaceField(ref) }, path, value),
   });
   const replicas = change.effect === "scale" ? Number(value) : undefined;
   return {

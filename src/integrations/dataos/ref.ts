@@ -12,10 +12,10 @@ export interface Ref {
   readonly workspace: string;
 }
 
-const inWorkspaces = "workflow service worker secret database cluster volume resource monitor pager lakehouse lens";
-const ofInstance = "policy depot compute dataplane stack operator bundle instance-secret grant";
-export const types: readonly string[] = `${inWorkspaces} ${ofInstance}`.split(" ");
-export const hasWorkspace = (type: string): boolean => inWorkspaces.split(" ").includes(type);
+const workspaceTypes = "workflow service worker secret database cluster volume resource monitor pager lakehouse lens";
+const instanceTypes = "policy depot compute dataplane stack operator bundle instance-secret grant";
+export const types: readonly string[] = `${workspaceTypes} ${instanceTypes}`.split(" ");
+export const hasWorkspace = (type: string): boolean => workspaceTypes.split(" ").includes(type);
 export const isName = (text: string): boolean => text.length <= 48 && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text);
 export const nameRule = "at most 48 small letters, digits and dashes";
 
@@ -42,8 +42,8 @@ export interface DataosRefSpec {
 }
 
 /** The name is "" if it is optional and left out. */
-export function parseRef(named: DataosRefInput, { verb, only, isNameOptional }: DataosRefSpec): Ref | Refusal {
-  const full = expandIdentifier(named);
+export function parseRef(input: DataosRefInput, { verb, only, isNameOptional }: DataosRefSpec): Ref | Refusal {
+  const full = expandIdentifier(input);
   if (isRefusal(full)) return full;
   const { name = "", workspace } = full;
   const type = full.type?.toLowerCase() ?? only?.[0] ?? "";
@@ -68,25 +68,31 @@ export function parseRef(named: DataosRefInput, { verb, only, isNameOptional }: 
       `dataos ${verb} needs a name.`,
       `Add -n NAME. To list them: \`/ops dataos get -t ${type} -a\``,
     );
-  const wrong = [name, workspace ?? ""].find((text) => text !== "" && !isName(text));
-  if (wrong !== undefined)
-    return refuse("bad-argument", `“${wrong}” is not a name in DataOS.`, `A name has ${nameRule}.`);
+  const invalidName = [name, workspace ?? ""].find((text) => text !== "" && !isName(text));
+  if (invalidName !== undefined)
+    return refuse("bad-argument", `“${invalidName}” is not a name in DataOS.`, `A name has ${nameRule}.`);
   return { type, name, workspace: hasWorkspace(type) ? workspace || "public" : "" };
 }
 
 /** A row of `get` may be pasted whole: columns after the workspace are left out. */
-function expandIdentifier({ identifier, id, ...named }: DataosRefInput): DataosRefInput | Refusal {
+function expandIdentifier({ identifier, id, ...input }: DataosRefInput): DataosRefInput | Refusal {
   const text = identifier ?? id;
-  if (text === undefined) return named;
+  if (text === undefined) return input;
   const [first, version, third, workspace] = text.split(text.includes("|") ? "|" : ":").map((part) => part.trim());
   const [name, type] = identifier === undefined ? [third, first] : [first, third];
   const forms = 'Write -i "NAME | VERSION | TYPE | WORKSPACE" or --id TYPE:VERSION:NAME:WORKSPACE.';
   if (!name || !type || !/^v\d/.test(version ?? ""))
     return refuse("bad-argument", `“${text}” is not an identifier.`, forms);
-  const read = { name, type, workspace: workspace || named.workspace };
-  const other = (["name", "type", "workspace"] as const).find((key) => (named[key] ?? read[key]) !== read[key]);
-  if (other === undefined && (identifier === undefined || id === undefined)) return read;
-  return refuse("bad-argument", `“${text}” and --${other ?? "id"} name different resources.`, "Keep one of the two.");
+  const parsed = { name, type, workspace: workspace || input.workspace };
+  const conflictingKey = (["name", "type", "workspace"] as const).find(
+    (key) => (input[key] ?? parsed[key]) !== parsed[key],
+  );
+  if (conflictingKey === undefined && (identifier === undefined || id === undefined)) return parsed;
+  return refuse(
+    "bad-argument",
+    `“${text}” and --${conflictingKey ?? "id"} name different resources.`,
+    "Keep one of the two.",
+  );
 }
 
 /** Formats a reference for people, locks and a rule's `names`: `public/workflow/nightly`, `depot/lakehouse`. */

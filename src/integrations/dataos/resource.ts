@@ -34,11 +34,11 @@ export const looksSecret = (name: string): boolean =>
     name,
   );
 
-const assigned =
+const secretAssignment =
   /((?:password|passwd|pwd|secret|api_?key|access_?key|private_?key|auth_?token|access_?token)=["']?)[^ \t\n\f\r"'&;,[][^ \t\n\f\r"'&;,]{3,}/gi;
 
-const withoutShapes = (text: string): string =>
-  maskShapes(text, redactedMask).replace(assigned, "$1[redacted: assigned secret]");
+const maskKnownSecrets = (text: string): string =>
+  maskShapes(text, redactedMask).replace(secretAssignment, "$1[redacted: assigned secret]");
 
 /**
  * The result is part of plans and their digests, so these rules are fixed: a change would void the votes of waiting requests.
@@ -48,21 +48,21 @@ export function withoutSecrets(resource: JsonObject): JsonObject {
   return hide(resource, "", "open") as JsonObject;
 }
 
-/** `within` is true below a secret-related key, where `data` and `files` hold secrets. */
+/** `place` is "within" below a secret-related key, where `data` and `files` hold secrets. */
 function hide(value: Json, key: string, place: "open" | "within" | "secret"): Json {
   if (Array.isArray(value))
     return (value as readonly Json[]).map((item) => hide(item, isNameList(key) ? "" : key, place));
   if (!isJsonObject(value)) {
     const isSecret = place === "secret" || (looksSecret(key) && typeof value !== "boolean");
-    return isSecret ? hidden : typeof value === "string" ? withoutShapes(value) : value;
+    return isSecret ? hidden : typeof value === "string" ? maskKnownSecrets(value) : value;
   }
-  const inner = (name: string) => {
+  const childPlace = (name: string) => {
     const isValues =
       (place === "within" && ["data", "files"].includes(name)) ||
       (name === "value" && looksSecret(textAt(value, "name")));
     return place === "secret" || isValues ? "secret" : looksSecret(name) ? "within" : place;
   };
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, hide(item, name, inner(name))]));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, hide(item, name, childPlace(name))]));
 }
 
 /** Every value by its path, such as `workflow.dag[0].name`. */

@@ -28,22 +28,24 @@ export function asPerson(resource: JsonObject, { user, live }: ActorContext): Js
   const owner = textAt(live, "owner") || user;
   const owned = { ...resource, ...(resource.owner === undefined && owner !== null && { owner }) };
   if (user === null) return owned;
-  const running = (part: Json | undefined): Json => ({ runAsUser: user, ...(isJsonObject(part) ? part : {}) });
+  const withRunAsUser = (part: Json | undefined): Json => ({ runAsUser: user, ...(isJsonObject(part) ? part : {}) });
   const type = textAt(resource, "type");
-  if (["service", "worker", "cluster"].includes(type)) return { ...owned, [type]: running(resource[type]) };
+  if (["service", "worker", "cluster"].includes(type)) return { ...owned, [type]: withRunAsUser(resource[type]) };
   if (type !== "workflow") return owned;
-  const dag = listAt(resource, "workflow", "dag").map((job) => withValue(job, ["spec"], running(at(job, "spec"))));
+  const dag = listAt(resource, "workflow", "dag").map((job) =>
+    withValue(job, ["spec"], withRunAsUser(at(job, "spec"))),
+  );
   return { ...owned, workflow: withValue(resource.workflow, ["dag"], dag) };
 }
 
 /** Refuses grants and access policies: they would bypass the rules, limits and expiry of `grant`. */
 export function checkGrantsNoAccess(resource: JsonObject): Refusal | null {
-  const gives = listLeaves(resource).some(
+  const grantsAccess = listLeaves(resource).some(
     ([path, value]) =>
       /(^|\.)(grant\.(policy_use_case_id|subjects)|policy\.access)\b/i.test(path) ||
       (path === "type" && value === "grant"),
   );
-  if (!gives) return null;
+  if (!grantsAccess) return null;
   const hint = "For access with an end: `/ops grant me ROLE for 1h because REASON`. To end it: `/ops grants`";
   return refuse("bad-argument", "Grants and access policies of DataOS can't be applied or deleted here.", hint);
 }

@@ -13,36 +13,36 @@ export type RunAction = "run" | "pause" | "resume" | "stop";
 
 export const isPaused = ({ status }: Runtime): boolean => status === "paused" || status === "suspended";
 
-/** A run that ended by itself was not paused or stopped. */
-const ends: Readonly<Record<RunAction, (now: Runtime, earlier: string) => boolean>> = {
-  run: (now, earlier) => ![earlier, ""].includes(runIdentity(now)),
+/** Whether each action has taken effect. A run that ended by itself does not count as paused or stopped. */
+const hasTakenEffect: Readonly<Record<RunAction, (current: Runtime, previousRun: string) => boolean>> = {
+  run: (current, previousRun) => ![previousRun, ""].includes(runIdentity(current)),
   pause: isPaused,
-  resume: (now) => isUnderWay(now) || /^(succeeded|failed|next:)/.test(now.status),
+  resume: (current) => isUnderWay(current) || /^(succeeded|failed|next:)/.test(current.status),
   stop: ({ status }) => status === "stopped",
 };
 
-const isRunAction = (effect: string): effect is RunAction => Object.hasOwn(ends, effect);
+const isRunAction = (effect: string): effect is RunAction => Object.hasOwn(hasTakenEffect, effect);
 
 /**
  * Returns the part of a runtime that is approved. A running workflow gains pods, so only its start time identifies it.
  */
-export function approvedState(action: RunAction, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
+export function approvedState(action: RunAction, current: Runtime): Readonly<Record<"runtime" | "last run", string>> {
   return {
-    runtime: isUnderWay(now) ? "running" : now.status,
-    "last run": action === "run" ? runIdentity(now) : now.started,
+    runtime: isUnderWay(current) ? "running" : current.status,
+    "last run": action === "run" ? runIdentity(current) : current.started,
   };
 }
 
 export function runControlEffect(api: JsonApi, ref: Ref, { effect: action, before }: EffectChange): Effect | null {
   if (!isRunAction(action)) return null;
-  const earlier = textAt(before, "last run");
+  const previousRun = textAt(before, "last run");
   const pollRuntime = async () => {
-    const now = await readRuntime(api, ref);
-    if (isRefusal(now)) return waitingResult(now.message);
-    const message = `The runtime of the ${formatRefPhrase(ref)} is ${now.status || "unknown"}.`;
-    if (ends[action](now, earlier)) return { kind: "reached", message } as const;
-    const isOver = action !== "resume" && ["succeeded", "failed"].includes(now.status);
-    return isOver && now.status !== textAt(before, "runtime")
+    const current = await readRuntime(api, ref);
+    if (isRefusal(current)) return waitingResult(current.message);
+    const message = `The runtime of the ${formatRefPhrase(ref)} is ${current.status || "unknown"}.`;
+    if (hasTakenEffect[action](current, previousRun)) return { kind: "reached", message } as const;
+    const isOver = action !== "resume" && ["succeeded", "failed"].includes(current.status);
+    return isOver && current.status !== textAt(before, "runtime")
       ? ({ kind: "aborted", message } as const)
       : waitingResult(message);
   };
@@ -50,13 +50,13 @@ export function runControlEffect(api: JsonApi, ref: Ref, { effect: action, befor
     // A second call could start a second run, or hit the next one.
     retry: "never",
     async readState() {
-      const [live, now] = await Promise.all([findResource(api, ref), readRuntime(api, ref)]);
+      const [live, current] = await Promise.all([findResource(api, ref), readRuntime(api, ref)]);
       if (isRefusal(live)) return live;
-      if (isRefusal(now)) return now;
+      if (isRefusal(current)) return current;
       if (live === null) return "other";
-      if (ends[action](now, earlier)) return "done";
-      const { runtime, "last run": run } = approvedState(action, now);
-      const isSame = runtime === textAt(before, "runtime") && run === earlier;
+      if (hasTakenEffect[action](current, previousRun)) return "done";
+      const { runtime, "last run": run } = approvedState(action, current);
+      const isSame = runtime === textAt(before, "runtime") && run === previousRun;
       return isSame && fingerprintOf(live) === textAt(before, "fingerprint") ? "undone" : "other";
     },
     send: (deadlineMs) =>
@@ -65,6 +65,6 @@ export function runControlEffect(api: JsonApi, ref: Ref, { effect: action, befor
         path: `${resourcePath(ref)}/runtime/${action === "run" ? "re-run" : action}`,
         signal: AbortSignal.timeout(deadlineMs),
       }),
-    follow: watchByPolling(action === "run" ? runEnd(api, ref, earlier) : pollRuntime),
+    follow: watchByPolling(action === "run" ? runEnd(api, ref, previousRun) : pollRuntime),
   };
 }

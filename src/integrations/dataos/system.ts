@@ -34,12 +34,12 @@ export const system = defineSystem<Dataos, ResourceSettings>({
   name: "dataos",
   title: "DataOS",
   settings,
-  open: (api, own) => ({
-    ...own,
+  open: (api, config) => ({
+    ...config,
     api,
     async userOf(person) {
-      if (own.claim === undefined) return null;
-      const user = await findUser(api, { claim: own.claim }, person);
+      if (config.claim === undefined) return null;
+      const user = await findUser(api, { claim: config.claim }, person);
       return isRefusal(user) ? user : user.id;
     },
   }),

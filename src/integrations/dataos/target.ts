@@ -18,7 +18,7 @@ export interface DataosSettings {
   readonly useCases: readonly UseCase[];
 }
 
-const grants = "/poros/api/v1/resources/grant";
+const grantsPath = "/poros/api/v1/resources/grant";
 
 export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarget {
   const { name, useCases } = settings;
@@ -40,12 +40,12 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
         : { kind: "done" };
     },
     async remove(member, role, deadlineMs): Promise<MembershipOutcome> {
-      const path = `${grants}/${grantName(member, role)}`;
+      const path = `${grantsPath}/${grantName(member, role)}`;
       const answer = await api.send({ method: "DELETE", path, signal: AbortSignal.timeout(deadlineMs) });
       return answer.kind === "answer" ? { kind: "done" } : answer;
     },
     async examine() {
-      const read = await api.read(`${grants}/countersign-doctor`);
+      const read = await api.read(`${grantsPath}/countersign-doctor`);
       return isRefusal(read) ? read : null;
     },
   };
@@ -56,8 +56,8 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
  * people or roles never share one, however their names are written.
  */
 export function grantName(member: Member, role: string): string {
-  const mark = createHash("sha256").update(`${member.id}\n${role}`, "utf8").digest("hex").slice(0, 32);
-  return `countersign-${mark}`;
+  const hash = createHash("sha256").update(`${member.id}\n${role}`, "utf8").digest("hex").slice(0, 32);
+  return `countersign-${hash}`;
 }
 
 /** `approve: true` activates the grant. Without it, DataOS would ask its own approvers again. */
@@ -80,7 +80,7 @@ function grantResource(name: string, member: Member, useCase: UseCase): Json {
 
 async function observe(api: JsonApi, member: Member, role: string): Promise<Membership | Refusal> {
   const name = grantName(member, role);
-  const read = await api.read(`${grants}/${name}`);
+  const read = await api.read(`${grantsPath}/${name}`);
   if (isRefusal(read)) return read;
   const isInForce = read !== null && at(read, "grant", "approve") === true && textAt(read, "status") !== "deleted";
   if (!isInForce) return { isMember: false, otherwise: "" };

@@ -1,4 +1,4 @@
-// Builds the filters by which an index finds the lines that may have a text or a level. The bot then reads each of them.
+// Builds the filters that find candidate lines for a text or a level. The bot then checks each candidate itself.
 import { at, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
 import type { LogLevel, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { levelLetters, levelValues, levelWords, lowerLevelValues } from "../system/log-levels.ts";
@@ -40,13 +40,13 @@ export function searchedFields(
     stringTypesOf(field).length === typesOf(field).length
       ? null
       : stringTypesOf(field).flatMap(([, capability]) => listAt(capability, "indices").map(String));
-  const isTwin = (field: string) => field.endsWith(".keyword") && isValue(field.replace(/\.keyword$/, ""));
+  const isKeywordSubfield = (field: string) => field.endsWith(".keyword") && isValue(field.replace(/\.keyword$/, ""));
   const fromShipper = shipperFields(layout);
-  const own = Object.keys(fields).filter(
-    (field) => !field.startsWith("_") && !isTwin(field) && !isAmong(field, fromShipper),
+  const lineFields = Object.keys(fields).filter(
+    (field) => !field.startsWith("_") && !isKeywordSubfield(field) && !isAmong(field, fromShipper),
   );
   const texts = [...new Set([...textFields, "msg"])].filter(isValue);
-  const ranked = [...new Set([...texts, ...seen, ...own.filter(isString), ...own])].filter(isValue);
+  const ranked = [...new Set([...texts, ...seen, ...lineFields.filter(isString), ...lineFields])].filter(isValue);
   const all = ranked.slice(0, maxFields);
   const strings = new Map(all.filter(isString).map((field) => [field, indexesOf(field)]));
   return { texts, all, strings, areAll: all.length === ranked.length };
@@ -63,14 +63,14 @@ export function candidateFilters(
   const unindexed = { bool: { must_not: fields.all.filter((field) => !levels.includes(field)).map(exists) } };
   const words = splitWords(text);
   const byText = hasPatterns
-    ? { bool: { filter: words.map((word) => anyOf(partFilters(word, fields))) } }
+    ? { bool: { filter: words.map((word) => anyOf(substringFilters(word, fields))) } }
     : matchQuery(fields.all, text.toWellFormed(), "phrase");
   const byLevel = (minLevel: LogLevel): JsonObject => {
     const inText = anyOf([...levelFilters(minLevel, fields, hasPatterns), unindexed]);
-    const among = (values: readonly string[]) =>
+    const matchLevels = (values: readonly string[]) =>
       levels.length === 0 ? [] : values.map((value) => matchQuery(levels, value));
     const lower = lowerLevelValues(minLevel).filter((value) => /^(info|debug|warn)$/i.test(value));
-    return anyOf([...among(levelValues(minLevel)), { bool: { filter: [inText], must_not: among(lower) } }]);
+    return anyOf([...matchLevels(levelValues(minLevel)), { bool: { filter: [inText], must_not: matchLevels(lower) } }]);
   };
   return [...(words.length === 0 ? [] : [anyOf([byText, unindexed])]), ...(level === null ? [] : [byLevel(level)])];
 }
@@ -86,14 +86,14 @@ function splitWords(text: string): readonly string[] {
 const matchQuery = (fields: readonly string[], query: string, type = "best_fields"): JsonObject =>
   fields.length === 0 ? { match_none: {} } : { multi_match: { fields, query, type, lenient: true } };
 
-function onString({ strings }: SearchedFields, field: string, kind: "wildcard" | "regexp", value: string) {
+function patternFilters({ strings }: SearchedFields, field: string, kind: "wildcard" | "regexp", value: string) {
   const indexes = strings.get(field);
   if (indexes === undefined) return [];
   const query = { [kind]: { [field]: { value, case_insensitive: true } } };
   return [indexes === null ? query : { bool: { filter: [{ terms: { _index: indexes } }, query] } }];
 }
 
-function partFilters(word: string, fields: SearchedFields): readonly JsonObject[] {
+function substringFilters(word: string, fields: SearchedFields): readonly JsonObject[] {
   const { all, strings, texts } = fields;
   // The server ignores the case of ASCII letters only.
   const inAnyCase = [...word].map((letter) => `[${letter}${letter.toLowerCase()}${letter.toUpperCase()}]`).join("");
@@ -101,11 +101,12 @@ function partFilters(word: string, fields: SearchedFields): readonly JsonObject[
     ? (["wildcard", `*${word}*`] as const)
     : (["regexp", `.*${inAnyCase}.*`] as const);
   const others = all.filter((field) => strings.get(field) !== null);
-  const isNamedSo = (field: string) => !texts.includes(field) && field.toLowerCase().includes(word.toLowerCase());
+  const nameContainsWord = (field: string) =>
+    !texts.includes(field) && field.toLowerCase().includes(word.toLowerCase());
   return [
-    ...all.flatMap((field) => onString(fields, field, kind, value)),
+    ...all.flatMap((field) => patternFilters(fields, field, kind, value)),
     matchQuery(others, word),
-    ...all.filter(isNamedSo).map(exists),
+    ...all.filter(nameContainsWord).map(exists),
   ];
 }
 
@@ -116,7 +117,7 @@ function levelFilters(level: LogLevel, fields: SearchedFields, hasPatterns: bool
   // Word boundaries, and words that begin with another, would make the pattern slow to compile.
   const starts = words.filter((word) => !words.some((other) => other !== word && word.startsWith(other)));
   const value = `.*(${starts.join("|")}).*|[${letters}${letters.toLowerCase()}][0-9]{4}( .*)?`;
-  const byPattern = hasPatterns ? fields.texts.flatMap((field) => onString(fields, field, "regexp", value)) : [];
+  const byPattern = hasPatterns ? fields.texts.flatMap((field) => patternFilters(fields, field, "regexp", value)) : [];
   // The text of a JSON line is all its keys and values.
   const byKey = fields.all.filter((field) => field.split(".").some((key) => words.includes(key.toLowerCase())));
   return [matchQuery(fields.all, words.join(" ")), ...byKey.map(exists), ...byPattern];

@@ -42,31 +42,31 @@ export function forbidsPatterns(answer: LogSearchResult<unknown> | Refusal): boo
 
 export function createClient(api: JsonApi, layout: Layout, textFields: readonly string[]): Client {
   const { pattern, time } = layout;
-  const ask = async ({ scope, filters }: Search, more: JsonObject): Promise<Json | Refusal> => {
+  const runSearch = async ({ scope, filters }: Search, more: JsonObject): Promise<Json | Refusal> => {
     const body = { timeout, track_total_hits: false, query: buildQuery(scope, layout, filters), ...more };
     // With one `preference`, all pages of a search come from the same copies, so lines of the same time keep their order.
     const query = { ignore_unavailable: "true", preference: `from-${scope.fromMs}` };
     const answer = await api.send({ method: "POST", isRead: true, path: `/${pattern}/_search`, query, body });
     if (answer.kind === "refused") return answer.refusal;
     if (answer.kind === "answer" && answer.status === 404) return noIndex(api.system, pattern);
-    const isWhole = answer.kind === "answer" && at(answer.body ?? null, "_shards") !== undefined;
-    return isWhole && answer.body !== null ? answer.body : api.unreachable("its answer is not understood");
+    const isValid = answer.kind === "answer" && at(answer.body ?? null, "_shards") !== undefined;
+    return isValid && answer.body !== null ? answer.body : api.unreachable("its answer is not understood");
   };
   const fields = [{ field: time, format: "epoch_millis" }, ...placeFields(layout).map((field) => ({ field }))];
-  const linesIn = (answer: Json) => mapInSlices(listAt(answer, "hits", "hits"), lineReader(layout, textFields));
+  const parseLines = (answer: Json) => mapInSlices(listAt(answer, "hits", "hits"), lineReader(layout, textFields));
   return {
     title: api.system,
     async lines(search, page) {
       const sort = [{ [time]: { order: "desc", unmapped_type: "date", numeric_type: "date" } }];
-      const answer = await ask(search, { ...page, sort, fields, _source: true });
+      const answer = await runSearch(search, { ...page, sort, fields, _source: true });
       return isRefusal(answer)
         ? answer
-        : { found: await linesIn(answer), warnings: responseWarnings(answer, api.system) };
+        : { found: await parseLines(answer), warnings: responseWarnings(answer, api.system) };
     },
     async perMinute(search) {
       const minutes = { date_histogram: { field: time, fixed_interval: "1m" } };
       const exact = exactPlace(search.scope, layout);
-      const answer = await ask(search, {
+      const answer = await runSearch(search, {
         aggs: { exact: { filter: exact, aggs: { minutes } }, unsure: { filter: { bool: { must_not: [exact] } } } },
         // Grouping by a field fails in every index that maps it as text, so the origin is taken from a sample of the
         // counted lines.
@@ -78,11 +78,11 @@ export function createClient(api: JsonApi, layout: Layout, textFields: readonly 
       if (isRefusal(answer)) return answer;
       const buckets = listAt(answer, "aggregations", "exact", "minutes", "buckets");
       const counts = buckets.map((bucket) => [numberAt(bucket, 0, "key"), numberAt(bucket, 0, "doc_count")] as const);
-      const isShort = numberAt(answer, 0, "aggregations", "unsure", "doc_count") > 0;
-      const short = `The count may be too low: an index of ${api.system} has no keyword field for the namespace, pod or cluster.`;
+      const mayUndercount = numberAt(answer, 0, "aggregations", "unsure", "doc_count") > 0;
+      const undercountWarning = `The count may be too low: an index of ${api.system} has no keyword field for the namespace, pod or cluster.`;
       return {
-        found: [{ origins: await linesIn(answer), counts }],
-        warnings: [...responseWarnings(answer, api.system), ...(isShort ? [short] : [])],
+        found: [{ origins: await parseLines(answer), counts }],
+        warnings: [...responseWarnings(answer, api.system), ...(mayUndercount ? [undercountWarning] : [])],
       };
     },
     async podNames(scope, pods) {
@@ -91,7 +91,7 @@ export function createClient(api: JsonApi, layout: Layout, textFields: readonly 
           pods: { terms: { field, include: pods, size: maxPods } },
           unlisted: { filter: { bool: { must_not: [{ exists: { field } }] } } },
         };
-        const answer = await ask({ scope: { ...scope, pods: null }, filters: [] }, { size: 0, aggs });
+        const answer = await runSearch({ scope: { ...scope, pods: null }, filters: [] }, { size: 0, aggs });
         if (isRefusal(answer) || responseWarnings(answer, api.system).length > 0) continue;
         const names = listAt(answer, "aggregations", "pods", "buckets").map((bucket) => textAt(bucket, "key"));
         if (names.length < maxPods && numberAt(answer, 1, "aggregations", "unlisted", "doc_count") === 0) return names;

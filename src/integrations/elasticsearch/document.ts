@@ -16,7 +16,7 @@ export interface StoredLine extends LogLine, Origin {
 
 const commonFields = ["kubernetes", "@timestamp", "stream", "data_stream"];
 /** What each shipper adds to a line, by its namespace field. */
-const added: readonly (readonly [RegExp, readonly string[]])[] = [
+const shipperAdditions: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^kubernetes[._]namespace_name$/, ["_p", "logtag", "docker", "tag"]],
   [/^kubernetes\.pod_namespace$/, ["file", "source_type", "timestamp_end"]],
   [
@@ -30,19 +30,19 @@ const added: readonly (readonly [RegExp, readonly string[]])[] = [
 
 /** The fields that are no part of the line. */
 export function shipperFields({ namespace, pod, cluster, time }: Layout): readonly string[] {
-  const own = added.flatMap(([pattern, fields]) => (pattern.test(namespace) ? fields : []));
+  const own = shipperAdditions.flatMap(([pattern, fields]) => (pattern.test(namespace) ? fields : []));
   return [...commonFields, ...own, namespace, pod, time, cluster ?? "cluster"];
 }
 
-const isBelow = (field: string, above: string): boolean => field[above.length] === "." && field.startsWith(above);
+const isBelow = (field: string, parent: string): boolean => field[parent.length] === "." && field.startsWith(parent);
 
 export const isAmong = (field: string, fields: readonly string[]): boolean =>
   fields.some((other) => field === other || isBelow(field, other));
 
 /** A field `a.b` may be written as one key or as two. */
-function without(object: JsonObject, fields: readonly string[], above = ""): JsonObject {
+function without(object: JsonObject, fields: readonly string[], parent = ""): JsonObject {
   const entries = Object.entries(object).flatMap(([key, value]): (readonly [string, Json])[] => {
-    const path = `${above}${key}`;
+    const path = `${parent}${key}`;
     if (isAmong(path, fields)) return [];
     if (!isJsonObject(value) || !fields.some((field) => isBelow(field, path))) return [[key, value]];
     const rest = without(value, fields, `${path}.`);
@@ -58,7 +58,7 @@ export function listLeaves(value: Json, path = ""): readonly (readonly [string, 
   return Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, path === "" ? key : `${path}.${key}`));
 }
 
-/** The fields that a hit must come with. */
+/** Returns the fields to request with each hit: its namespace, pod, cluster and level. */
 export function placeFields({ namespace, otherNamespaces, pod, cluster, levels }: Layout): readonly string[] {
   return [namespace, ...otherNamespaces, pod, ...(cluster === null ? [] : [cluster]), ...levels].map(baseField);
 }
@@ -76,17 +76,17 @@ export function lineReader(layout: Layout, textFields: readonly string[]): (hit:
 function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: readonly string[]): StoredLine {
   const values = (field: string) => listAt(hit, "fields", baseField(field)).map(String);
   // A line that names two namespaces belongs to neither.
-  const whole = (field: string): string =>
+  const joinedValue = (field: string): string =>
     [...new Set([field, ...(field === layout.namespace ? layout.otherNamespaces : [])].flatMap(values))].join();
   const leaves = listLeaves(own);
   const [field, text] =
     textFields.flatMap((name) => leaves.filter(([path, value]) => path === name && typeof value === "string"))[0] ?? [];
   const isEmpty = Object.keys(own).length === 0;
   return {
-    ...readOrigin(whole, layout),
+    ...readOrigin(joinedValue, layout),
     id: `${textAt(hit, "_index")}/${textAt(hit, "_id")}`,
     atMs: Math.floor(Number(at(hit, "fields", layout.time, 0))),
-    pod: whole(layout.pod),
+    pod: joinedValue(layout.pod),
     levels: layout.levels.flatMap(values),
     // A shipper that merges a JSON line into the document leaves no field with all of it.
     text: field === undefined ? (isEmpty ? "" : JSON.stringify(own)) : String(text),
@@ -96,16 +96,16 @@ function toStoredLine(hit: Json, own: JsonObject, layout: Layout, textFields: re
   };
 }
 
-/** Returns a function that gives a line in a form that shows `typed`, or null if the line does not have it. */
-export function lineMatcher(typed: string): (line: StoredLine) => StoredLine | null {
-  const text = typed.trim();
+/** Returns a matcher. It gives the line with a text in which `search` is visible, or null if the line does not match. */
+export function lineMatcher(search: string): (line: StoredLine) => StoredLine | null {
+  const text = search.trim();
   const patternOf = (literal: string) => new RegExp(literalPattern(literal), "iu");
   // The blanks between the keys of a JSON line are not kept.
   const [asTyped, asJson] = [patternOf(text), patternOf(text.replaceAll('": ', '":').replaceAll(', "', ',"'))];
   return (line) => {
     if (asTyped.test(line.text) || asJson.test(line.text)) return line;
     if (Object.keys(line.keys).length === 0) return null;
-    // The name of the text's own field is mostly the shipper's, so it counts only where JSON is typed.
+    // The shipper usually names the text's field, so that name is searched only if the search looks like JSON.
     const json = JSON.stringify(text.includes('"') ? line.own : line.keys);
     return asTyped.test(json) || asJson.test(json) ? { ...line, text: JSON.stringify(line.own) } : null;
   };

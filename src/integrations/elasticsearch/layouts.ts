@@ -46,18 +46,18 @@ export function detectLayouts(
   const perIndex = [...types]
     .filter(([, fields]) => fields.size > 0)
     .map(([index, fields]) => ({ index, layouts: layoutsOfIndex(fields, layoutQuery) }));
-  const unfit = perIndex.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
-  const fit = perIndex.flatMap(({ index, layouts }) =>
+  const refusals = perIndex.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
+  const searchable = perIndex.flatMap(({ index, layouts }) =>
     isRefusal(layouts) ? [] : layouts.map((layout) => ({ index, layout })),
   );
-  const found = [...Map.groupBy(fit, ({ layout }) => JSON.stringify(layout)).values()].flatMap((same) => {
-    const indexes = same.length === all.length ? null : same.map(({ index }) => index);
-    return same.slice(0, 1).map(({ layout }) => ({ ...layout, levels, pattern, indexes }));
+  const found = [...Map.groupBy(searchable, ({ layout }) => JSON.stringify(layout)).values()].flatMap((group) => {
+    const indexes = group.length === all.length ? null : group.map(({ index }) => index);
+    return group.slice(0, 1).map(({ layout }) => ({ ...layout, levels, pattern, indexes }));
   });
-  // An index that lacks only the time is the nearest to being searched.
-  const nearest = unfit.find(({ hint }) => hint.includes("timeField")) ?? unfit[0];
+  // Prefer the refusal of an index that lacks only a time field, because that is the easiest to fix.
+  const nearest = refusals.find(({ hint }) => hint.includes("timeField")) ?? refusals[0];
   if (found.length === 0) return nearest ?? noIndex(title, pattern);
-  return { found, warnings: [...Map.groupBy(unfit, ({ message }) => message).values()].map(unsearchedWarning) };
+  return { found, warnings: [...Map.groupBy(refusals, ({ message }) => message).values()].map(unsearchedWarning) };
 }
 
 /** Index → field → type. */
@@ -97,10 +97,10 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
 }
 
 /** Names no index, because an index may be named after another team's namespace. */
-function unsearchedWarning(same: readonly Refusal[]): string {
-  const { message = "", hint = "" } = same[0] ?? {};
+function unsearchedWarning(group: readonly Refusal[]): string {
+  const { message = "", hint = "" } = group[0] ?? {};
   const why = message.replace(/ in its logs\.$/, " there.");
-  const indexes = same.length === 1 ? "1 index was" : `${same.length} indexes were`;
+  const indexes = group.length === 1 ? "1 index was" : `${group.length} indexes were`;
   return `${indexes} not searched: ${why} ${hint.replace(/\.$/, ", or narrows index.")}`;
 }
 

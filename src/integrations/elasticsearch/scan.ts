@@ -19,7 +19,7 @@ const candidateLines = 3_000;
 /** With a shipper's fields, a line takes up to some 5 kB of the 4 MB that an answer may have. */
 const pageSize = 500;
 const maxCalls = 12;
-/** A slow server gets no further call for the same lines after this time. */
+/** After this time, no further page of a search is requested, so that a slow server can't prolong it. */
 const maxReadMs = 30_000;
 /** The server's count replaces the bot's own if at least this share of its lines matched. */
 const minPrecision = 0.9;
@@ -36,7 +36,7 @@ export interface ScanResult extends LogSearchResult<readonly StoredLine[]> {
   readonly rest: { readonly search: Search; readonly isCountable: boolean } | null;
 }
 
-interface Read extends LogSearchResult<readonly StoredLine[]> {
+interface ReadResult extends LogSearchResult<readonly StoredLine[]> {
   /** The time of the oldest line that was read; null if there are no more. */
   readonly stoppedAtMs: number | null;
 }
@@ -64,10 +64,10 @@ async function scanOlder(
   hasPatterns: boolean,
 ): Promise<ScanResult> {
   const { title } = client;
-  const before = `before ${formatTime(scope.untilMs)}`;
+  const beforeText = `before ${formatTime(scope.untilMs)}`;
   const unsearched = (why: string): ScanResult => ({
     found: [],
-    warnings: [`Lines ${before} were not searched. ${why}`],
+    warnings: [`Lines ${beforeText} were not searched. ${why}`],
     rest: { search: { scope, filters: [] }, isCountable: false },
   });
   const capabilities = await client.fields();
@@ -87,8 +87,8 @@ async function scanOlder(
     isRefusal(first.read) || (!isRefusal(second.read) && `${second.read.warnings}` !== `${first.read.warnings}`);
   const { search, withPatterns, read } = isBetter ? second : first;
   if (isRefusal(read)) return unsearched(read.message);
-  const known = new Set(newest.map(({ id }) => id));
-  const fresh = read.found.filter(({ id }) => !known.has(id));
+  const newestIds = new Set(newest.map(({ id }) => id));
+  const fresh = read.found.filter(({ id }) => !newestIds.has(id));
   const found = matchingLines(query, fresh);
   const isForbidden = !hasPatterns || forbidsPatterns(first.read);
   const why = isForbidden ? "has search.allow_expensive_queries off" : "did not finish the search for parts of words";
@@ -97,37 +97,38 @@ async function scanOlder(
     ...read.warnings,
     ...(withPatterns || !hasFilters
       ? []
-      : [`In lines ${before} only whole words were found: ${title} ${why}. ${narrow}`]),
-    ...(read.stoppedAtMs === null ? [] : [`Lines before ${formatTime(read.stoppedAtMs)} were not read. ${narrow}`]),
+      : [`In lines ${beforeText} only whole words were found: ${title} ${why}. ${narrowHint}`]),
+    ...(read.stoppedAtMs === null ? [] : [`Lines before ${formatTime(read.stoppedAtMs)} were not read. ${narrowHint}`]),
   ];
   const misses = `parts of numbers and very long values${fields.areAll ? "" : ", and rare keys of JSON lines"}`;
-  const notes = withPatterns && hasFilters ? [`Lines ${before} were found by the index, which misses ${misses}.`] : [];
+  const notes =
+    withPatterns && hasFilters ? [`Lines ${beforeText} were found by the index, which misses ${misses}.`] : [];
   if (read.stoppedAtMs === null) return { found, warnings, notes, rest: null };
   const rest = { ...search, scope: { ...scope, untilMs: read.stoppedAtMs } };
   const isCountable = fresh.length > 0 && found.length >= minPrecision * fresh.length;
   return { found, warnings, notes, rest: { search: rest, isCountable } };
 }
 
-const narrow = "To search all, name a workload or give a shorter --since.";
+const narrowHint = "To search all, name a workload or give a shorter --since.";
 const formatTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
 function matchingLines({ text, level, pods }: LogSearchQuery, lines: readonly StoredLine[]): readonly StoredLine[] {
-  const [grep, isOfLevel] = [lineMatcher(text), level === null ? () => true : levelTest(level)];
+  const [grep, hasLevel] = [lineMatcher(text), level === null ? () => true : levelTest(level)];
   // The server may not have been able to choose by pod.
   const pattern = new RegExp(`^(?:${pods ?? ".*"})$`);
   return lines
-    .filter((line) => pattern.test(line.pod) && isOfLevel(line.levels, line.text))
+    .filter((line) => pattern.test(line.pod) && hasLevel(line.levels, line.text))
     .flatMap((line) => grep(line) ?? []);
 }
 
 /** Reads page after page, and smaller pages where the lines are long. */
-async function readUpTo(client: Client, search: Search, max: number): Promise<Read | Refusal> {
+async function readUpTo(client: Client, search: Search, max: number): Promise<ReadResult | Refusal> {
   // A line that arrives meanwhile moves the others, so some come twice.
   const lines = new Map<string, StoredLine>();
   const warnings = new Set<string>();
   let [from, size, stoppedAtMs]: [number, number, number | null] = [0, pageSize, search.scope.untilMs - 1];
-  const time = AbortSignal.timeout(maxReadMs);
-  for (let calls = 0; calls < maxCalls && !time.aborted && from < max && stoppedAtMs !== null; calls += 1) {
+  const deadline = AbortSignal.timeout(maxReadMs);
+  for (let calls = 0; calls < maxCalls && !deadline.aborted && from < max && stoppedAtMs !== null; calls += 1) {
     const page = await client.lines(search, { from, size });
     if (isRefusal(page)) {
       if (size === 1 || !page.message.includes(tooLarge)) return page;
@@ -150,7 +151,7 @@ export async function fetchCounts(
   const groups = found.map((line): CountedGroup => ({ origins: [line], counts: [[line.atMs, 1]] }));
   if (rest === null) return { found: groups, warnings };
   // A count without the older lines would look like a rise.
-  if (!rest.isCountable) return refuse("target-refuses", "The lines could not be counted.", narrow);
+  if (!rest.isCountable) return refuse("target-refuses", "The lines could not be counted.", narrowHint);
   const older = await client.perMinute(rest.search);
   if (isRefusal(older)) return older;
   const { untilMs } = rest.search.scope;

@@ -39,7 +39,7 @@ export const system = defineSystem<Logs, Settings>({
   // The token is an API key as Elasticsearch shows it at creation, or `user:password` if it has a colon.
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `ApiKey ${token}`,
-  open: (api, given) => searchIn(createLogSystem(api, given), given.fields),
+  open: (api, config) => searchIn(createLogSystem(api, config), config.fields),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -48,7 +48,7 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
   const client = (layout: Layout) => createClient(api, layout, textFields);
   // The lines and the counts of one search share one scan.
   const scans = new WeakMap<LogSearchQuery, Map<Layout, Promise<ScanResult | Refusal>>>();
-  const scanned = (query: LogSearchQuery, layout: Layout): Promise<ScanResult | Refusal> => {
+  const cachedScan = (query: LogSearchQuery, layout: Layout): Promise<ScanResult | Refusal> => {
     const cache = scans.get(query) ?? new Map<Layout, Promise<ScanResult | Refusal>>();
     const found = cache.get(layout) ?? scan({ client: client(layout), layout, textFields, query });
     scans.set(query, cache.set(layout, found));
@@ -62,11 +62,12 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
       const times = timeField === undefined ? [...usualTimes, lastTime] : [timeField];
       const fields = [...candidateFields(named), ...times, ...textFields].join(",");
       const query = { fields, ignore_unavailable: "true", include_unmapped: "true" };
-      const ask = (pattern: string) => api.send({ method: "GET", path: `/${pattern}/_field_caps`, query });
-      const first = await ask(index);
+      const fetchCapabilities = (pattern: string) =>
+        api.send({ method: "GET", path: `/${pattern}/_field_caps`, query });
+      const first = await fetchCapabilities(index);
       // OpenSearch refuses a whole pattern if the credential may not read one of its indexes.
       const pattern = index === usualIndexes && first.status === 403 ? elasticIndexes : index;
-      const answer = pattern === index ? first : await ask(pattern);
+      const answer = pattern === index ? first : await fetchCapabilities(pattern);
       if (answer.kind === "refused") return answer.refusal;
       const body = answer.kind === "answer" ? answer.body : null;
       const isKnown = at(body, "fields") !== undefined || at(body, "error", "type") === "index_not_found_exception";
@@ -76,8 +77,9 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
         : api.unreachable("its answer is not understood");
     },
     async lines(query, layout, max) {
-      const all = isPlain(query) && (await client(layout).lines({ scope: query, filters: [] }, { from: 0, size: max }));
-      const read = all === false || forbidsPatterns(all) ? await scanned(query, layout) : all;
+      const all =
+        isUnfiltered(query) && (await client(layout).lines({ scope: query, filters: [] }, { from: 0, size: max }));
+      const read = all === false || forbidsPatterns(all) ? await cachedScan(query, layout) : all;
       if (isRefusal(read)) return read;
       // The rest of a document is dropped here.
       const found = read.found.map(({ atMs, namespace, cluster, pod, text }) => ({
@@ -90,9 +92,9 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
       return { ...read, found: found.slice(0, max) };
     },
     async perMinute(query, layout) {
-      const all = isPlain(query) && (await client(layout).perMinute({ scope: query, filters: [] }));
+      const all = isUnfiltered(query) && (await client(layout).perMinute({ scope: query, filters: [] }));
       if (all !== false && !forbidsPatterns(all)) return all;
-      const read = await scanned(query, layout);
+      const read = await cachedScan(query, layout);
       return isRefusal(read) ? read : fetchCounts(client(layout), read);
     },
     // Elasticsearch groups lines only with a licence, OpenSearch only in another language.
@@ -101,4 +103,4 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
 }
 
 /** Whether the search wants every line in the scope, which the server can find by itself. */
-const isPlain = ({ text, level }: LogSearchQuery): boolean => text.trim() === "" && level === null;
+const isUnfiltered = ({ text, level }: LogSearchQuery): boolean => text.trim() === "" && level === null;

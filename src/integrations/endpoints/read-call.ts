@@ -35,8 +35,10 @@ export function readPath(text: string): string | Refusal {
   const [path = ""] = text.split("?");
   const [, why] = faults.find(([pattern]) => pattern.test(path)) ?? [];
   if (why !== undefined) return refuseCall(`The path “${text}” ${why}.`);
-  const [odd] = /[^!-~]|[#\\]/u.exec(text) ?? [];
-  return odd === undefined ? text : refuseCall(`“${odd}” in the query of “${text}” must be percent-encoded.`);
+  const [badCharacter] = /[^!-~]|[#\\]/u.exec(text) ?? [];
+  return badCharacter === undefined
+    ? text
+    : refuseCall(`“${badCharacter}” in the query of “${text}” must be percent-encoded.`);
 }
 
 /** `/` is the configured URL itself, which may end without a slash. */

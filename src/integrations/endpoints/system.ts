@@ -21,7 +21,7 @@ export const system = defineSystem<Endpoint, Settings>({
   name: "endpoints",
   title: "Endpoint",
   settings,
-  open: (api, own) => ({ ...own, api }),
+  open: (api, config) => ({ ...config, api }),
   examine: checkHealth,
   // Some webhooks act on a GET.
   isExamined: ({ checkPath }) => checkPath !== undefined,

@@ -33,10 +33,10 @@ export function giteaHost(connection: Connection): Host {
     async commitsBetween(from, to) {
       const query = { sha: to, not: from, stat: "false", files: "false", verification: "false" };
       const commits = (await calls.all("/commits", { query, maxPages: maxCommitPages })).map(toCommitInfo);
-      const further = { ...query, limit: "1", page: String(commits.length + 1) };
+      const nextPageQuery = { ...query, limit: "1", page: String(commits.length + 1) };
       return {
         commits,
-        isComplete: commits.length === 0 || listAt(await calls.read("/commits", further)).length === 0,
+        isComplete: commits.length === 0 || listAt(await calls.read("/commits", nextPageQuery)).length === 0,
       };
     },
     async needsPullRequest(branch) {

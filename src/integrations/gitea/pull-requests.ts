@@ -24,7 +24,7 @@ const methods = [
 ] as const;
 
 export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
-  const pullOf = (pull: Json): HostedPullRequest => {
+  const parsePullRequest = (pull: Json): HostedPullRequest => {
     const isMerged = at(pull, "merged") === true;
     return {
       number: numberAt(pull, 0, "number"),
@@ -37,7 +37,7 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
       block: () => findBlocker(calls, list, pull),
     };
   };
-  const pullRequest = async (number: number) => pullOf(await calls.read(`/pulls/${number}`));
+  const pullRequest = async (number: number) => parsePullRequest(await calls.read(`/pulls/${number}`));
   return {
     pullRequest,
     openPullRequest: ({ branch, ...rest }) =>
@@ -46,7 +46,7 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
         path: "/pulls",
         body: { ...rest, head: branch },
         moved: /^409/,
-        value: (body) => (numberAt(body, 0, "number") > 0 ? pullOf(body) : null),
+        value: (body) => (numberAt(body, 0, "number") > 0 ? parsePullRequest(body) : null),
       }),
     // Gitea can't filter by branch, so the newest are searched. `label` keeps the name of a deleted branch; `ref` does not.
     async findPullRequest(branch) {
@@ -113,8 +113,8 @@ async function hasConflict(calls: Calls, list: Host["list"], pull: Json, base: s
   const start = textAt(pull, "merge_base");
   if (start === base) return false;
   for await (const file of calls.each(`/pulls/${numberAt(pull, 0, "number")}/files`, { maxPages: 1 })) {
-    const idIn = async (commit: string) => (await entryAt({ list }, commit, textAt(file, "filename")))?.id;
-    if ((await idIn(start)) !== (await idIn(base))) return true;
+    const blobIdAt = async (commit: string) => (await entryAt({ list }, commit, textAt(file, "filename")))?.id;
+    if ((await blobIdAt(start)) !== (await blobIdAt(base))) return true;
   }
   return false;
 }

@@ -32,11 +32,13 @@ const maxPages = 10;
 
 export const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 
-export function chooseRepository(github: GitHub, typed: string | undefined): Repository | Refusal {
+export function chooseRepository(github: GitHub, requested: string | undefined): Repository | Refusal {
   const { repositories } = github;
-  const [name, other] = repositories.filter((repository) => typed === undefined || isSameName(repository, typed));
+  const [name, other] = repositories.filter(
+    (repository) => requested === undefined || isSameName(repository, requested),
+  );
   const hint = `Add --repo with one of ${repositories.join(", ")}.`;
-  if (name === undefined) return refuse("no-such-target", `The repository “${typed}” is not configured.`, hint);
+  if (name === undefined) return refuse("no-such-target", `The repository “${requested}” is not configured.`, hint);
   return other === undefined
     ? findRepository(github, name)
     : refuse("ambiguous-target", "Several repositories are configured.", hint);

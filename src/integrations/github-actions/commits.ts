@@ -6,14 +6,14 @@ import { safeLine, shortSha } from "./params.ts";
 import type { FoundRun } from "./runs.ts";
 import { readStatuses } from "./waiting.ts";
 
-const searched = 30;
-const shown = 10;
+const maxDeployments = 30;
+const maxCommits = 10;
 
 export async function sinceLastDeployment(
   { repo, run }: FoundRun,
   environment: string,
 ): Promise<{ readonly sha: string | null; readonly lines: readonly string[] } | Refusal> {
-  const deployments = await repo.read("/deployments", "deployments", { environment, per_page: `${searched}` });
+  const deployments = await repo.read("/deployments", "deployments", { environment, per_page: `${maxDeployments}` });
   if (isRefusal(deployments)) return deployments;
   for (const deployment of listAt(deployments)) {
     const statuses = await readStatuses(repo, deployment);
@@ -31,7 +31,9 @@ export async function sinceLastDeployment(
   }
   return {
     sha: null,
-    lines: [`No commits are listed: there is no successful deployment among the last ${searched} to ${environment}.`],
+    lines: [
+      `No commits are listed: there is no successful deployment among the last ${maxDeployments} to ${environment}.`,
+    ],
   };
 }
 
@@ -40,7 +42,7 @@ const formatCommitCount = (count: number): string => counted(count, "commit");
 /** Without paging GitHub lists 250 commits at most, and the newest last. */
 function commitLines(compared: Json): readonly string[] {
   const [ahead, behind] = [numberAt(compared, 0, "ahead_by"), numberAt(compared, 0, "behind_by")];
-  const newest = listAt(compared, "commits").slice(-shown).toReversed();
+  const newest = listAt(compared, "commits").slice(-maxCommits).toReversed();
   return [
     ...(behind > 0 ? [`It removes ${formatCommitCount(behind)} that the last deployment had.`] : []),
     `${formatCommitCount(ahead)} since the last deployment${ahead === 0 ? "." : ":"}`,

@@ -51,7 +51,7 @@ export const deploy = system.change({
     const { environment, triggeredBy, key } = deployment;
     const draft = onRun({ repo, run }, "workflow deploy", { environment });
     const logins = [...new Set([run.triggeringActor, run.actor])];
-    const strangers = logins.filter((login) => findUserId(repo.github, login) === null && !login.endsWith("[bot]"));
+    const unknownLogins = logins.filter((login) => findUserId(repo.github, login) === null && !login.endsWith("[bot]"));
     return {
       ...draft,
       title: `Deploy ${shortSha(run.sha)} by ${deploymentName(deployment)}`,
@@ -61,7 +61,7 @@ export const deploy = system.change({
       before: { "last deployment": since.sha ?? "not found" },
       notes: [
         `${logins.join(" and ")} triggered ${safeLine(run.workflow)} on ${safeLine(run.branch)} in GitHub (${run.event}).`,
-        ...strangers.map((login) => `The bot does not know who ${login} is. Do not approve if that is you.`),
+        ...unknownLogins.map((login) => `The bot does not know who ${login} is. Do not approve if that is you.`),
         ...(isSameName(run.source, repo.name)
           ? []
           : [`The commit comes from another repository: ${run.source || "a deleted one"}.`]),

@@ -37,7 +37,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     if (run === undefined) return repo.github.api.hasNo(`run with ${key} in its name`);
     if (isRefusal(run)) return run;
     foundId = run.id;
-    return run.sha === commit ? run : stop(repo, run, commit);
+    return run.sha === commit ? run : cancelUnapprovedRun(repo, run, commit);
   };
   return {
     retry: "never",
@@ -57,9 +57,9 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
             ? head
             : repo.github.api.message(`${ref} has moved from the approved ${shortSha(commit)} to ${shortSha(head)}`),
         };
-      const given = Object.entries(input).filter(([name]) => name.startsWith(inputPrefix));
+      const inputEntries = Object.entries(input).filter(([name]) => name.startsWith(inputPrefix));
       const inputs = {
-        ...Object.fromEntries(given.map(([name, value]) => [name.slice(inputPrefix.length), value])),
+        ...Object.fromEntries(inputEntries.map(([name, value]) => [name.slice(inputPrefix.length), value])),
         ...(marker && { [marker]: key }),
       };
       const sent = await repo.post(
@@ -76,7 +76,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
 }
 
 /** Cancels a run that started on another commit, because somebody pushed between the last check and the call. */
-async function stop(repo: Repository, run: Run, approved: string): Promise<GoalOutcome> {
+async function cancelUnapprovedRun(repo: Repository, run: Run, approved: string): Promise<GoalOutcome> {
   const isCancelled = run.isOver
     ? run.state === "cancelled"
     : (await repo.post(`/actions/runs/${run.id}/cancel`, {})).kind === "done";

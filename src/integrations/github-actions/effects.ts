@@ -73,8 +73,8 @@ function buildRunCall(repo: Repository, { effect, input, foundBy }: EffectChange
         },
         async judge(run) {
           if (run.attempt !== attempt) return "other";
-          const waits = await stillWaits({ repo, run }, foundBy);
-          return isRefusal(waits) ? waits : waits ? "undone" : "done";
+          const isWaiting = await stillWaits({ repo, run }, foundBy);
+          return isRefusal(isWaiting) ? isWaiting : isWaiting ? "undone" : "done";
         },
       };
     default:

@@ -24,25 +24,26 @@ const maxInputs = 25;
 const maxFileLength = 200_000;
 
 export async function parseInputs(text: string, file: string): Promise<readonly Input[] | Refusal> {
-  const wrong = (why: string) =>
+  const refuseFile = (why: string) =>
     refuse("bad-argument", `${file} can't be started: ${why}.`, "Change the file, or name another branch with --ref.");
-  if (text === "" || text.length > maxFileLength) return wrong("it is empty or larger than 200 kB");
+  if (text === "" || text.length > maxFileLength) return refuseFile("it is empty or larger than 200 kB");
   const { parse } = await import("yaml");
-  let on: Json | undefined;
+  let triggers: Json | undefined;
   try {
     // Every value but null stays text, so that the option 1.10 does not become 1.1.
-    on = at(
+    triggers = at(
       parse(text, { schema: "failsafe", customTags: ["null"], logLevel: "error", uniqueKeys: false }) as Json,
       "on",
     );
   } catch {
-    return wrong("it is not valid YAML");
+    return refuseFile("it is not valid YAML");
   }
-  if (![on, ...listAt(on), ...Object.keys(mapAt(on))].includes("workflow_dispatch"))
-    return wrong("it has no trigger workflow_dispatch");
-  const inputs = Object.entries(mapAt(on, "workflow_dispatch", "inputs"));
-  if (inputs.length > maxInputs) return wrong(`it has more than ${maxInputs} inputs`);
-  if (inputs.some(([name]) => !/^[A-Za-z_][\w-]{0,63}$/.test(name))) return wrong("the name of an input is not valid");
+  if (![triggers, ...listAt(triggers), ...Object.keys(mapAt(triggers))].includes("workflow_dispatch"))
+    return refuseFile("it has no trigger workflow_dispatch");
+  const inputs = Object.entries(mapAt(triggers, "workflow_dispatch", "inputs"));
+  if (inputs.length > maxInputs) return refuseFile(`it has more than ${maxInputs} inputs`);
+  if (inputs.some(([name]) => !/^[A-Za-z_][\w-]{0,63}$/.test(name)))
+    return refuseFile("the name of an input is not valid");
   return inputs.map(([name, declared]) => parseInput(name, declared));
 }
 
@@ -72,8 +73,8 @@ export function parseGivenValues(
   const pairs = text === "" ? [] : text.split(/ (?=[\w-]{1,64}=)/);
   // `reset_password=true` only looks like a secret.
   const offered = inputs.flatMap(({ name, choices }) => choices?.map((choice) => `${name}=${choice}`) ?? []);
-  const free = pairs.filter((pair) => !offered.includes(pair)).join(" ");
-  if (redact(free) !== free)
+  const freeText = pairs.filter((pair) => !offered.includes(pair)).join(" ");
+  if (redact(freeText) !== freeText)
     return refuse(
       "contains-credential",
       "An input seems to contain a credential.",
@@ -124,8 +125,8 @@ export function inputField(
   given: string | undefined,
 ): FormField {
   // Slack's menus hold 100 options of 75 characters.
-  const fits = choices !== null && choices.length <= 100 && choices.every(({ length }) => length <= 75);
-  const menu = fits ? choices.filter((choice) => choice !== "") : [];
+  const fitsMenu = choices !== null && choices.length <= 100 && choices.every(({ length }) => length <= 75);
+  const menu = fitsMenu ? choices.filter((choice) => choice !== "") : [];
   return {
     name: `${name}=`,
     label: name,

@@ -27,7 +27,7 @@ export function pipelines(github: GitHub): Pipelines {
 }
 
 /** Other events test a merge or a fork, or take inputs that can skip the tests. */
-const testsTheCommit = ["push", "merge_group", "schedule"];
+const trustedEvents = ["push", "merge_group", "schedule"];
 
 async function readCiResult(
   github: GitHub,
@@ -42,7 +42,7 @@ async function readCiResult(
   if (isRefusal(sha) || sha === "") return null;
   const runs = await readRuns(repo, file, { head_sha: sha, per_page: "50", ...(branch && { branch }) });
   if (isRefusal(runs)) return null;
-  const newest = runs.find((run) => run.sha === sha && testsTheCommit.includes(run.event));
+  const newest = runs.find((run) => run.sha === sha && trustedEvents.includes(run.event));
   return newest?.state === "success" ? "passed" : "not-passed";
 }
 
@@ -64,9 +64,9 @@ async function reject(
   why: string,
 ): Promise<SendOutcome> {
   const run = await readRun(repo, id);
-  const waits = isRefusal(run) ? run : await stillWaits({ repo, run }, key);
-  if (waits !== true)
-    return { kind: "refused", refusal: waits || repo.github.api.message("the deployment no longer waits") };
+  const isWaiting = isRefusal(run) ? run : await stillWaits({ repo, run }, key);
+  if (isWaiting !== true)
+    return { kind: "refused", refusal: isWaiting || repo.github.api.message("the deployment no longer waits") };
   return repo.post(`/actions/runs/${id}/deployment_protection_rule`, {
     environment_name: environment,
     state: "rejected",

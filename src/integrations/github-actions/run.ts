@@ -28,11 +28,11 @@ export const run = system.change({
   examples: ["workflow run deploy.yml version=1.4.2", "workflow run deploy.yml --ref main --form"],
   params,
   async observe(github, args) {
-    const read = await readAll(github, args);
-    if (isRefusal(read)) return read;
-    if (args.form) return refuse("missing-argument", "The inputs must be entered in a form.", read.hint);
-    const values = resolveValues(read.inputs, read.given, read.hint);
-    return isRefusal(values) ? values : { ...read, values };
+    const loaded = await loadWorkflow(github, args);
+    if (isRefusal(loaded)) return loaded;
+    if (args.form) return refuse("missing-argument", "The inputs must be entered in a form.", loaded.hint);
+    const values = resolveValues(loaded.inputs, loaded.given, loaded.hint);
+    return isRefusal(values) ? values : { ...loaded, values };
   },
   decide: ({ repo, name, ref, sha, values, isMarked }, { workflow }) => ({
     title: `Run ${workflow} of ${repo.name} on ${name} at ${shortSha(sha)}`,
@@ -60,14 +60,14 @@ export const run = system.change({
     },
   }),
   async form(github, args, { reason }) {
-    const read = await readAll(github, args);
-    if (isRefusal(read)) return read;
+    const loaded = await loadWorkflow(github, args);
+    if (isRefusal(loaded)) return loaded;
     return {
       title: "Run a workflow",
-      intro: `${args.workflow} of ${read.repo.name} on ${read.name}`,
-      text: read.command,
+      intro: `${args.workflow} of ${loaded.repo.name} on ${loaded.name}`,
+      text: loaded.command,
       fields: [
-        ...read.inputs.map((input) => inputField(input, read.given.get(input.name))),
+        ...loaded.inputs.map((input) => inputField(input, loaded.given.get(input.name))),
         {
           name: "reason",
           label: "Reason",
@@ -82,7 +82,7 @@ export const run = system.change({
   },
 });
 
-async function readAll(github: GitHub, args: ArgsOf<typeof params>) {
+async function loadWorkflow(github: GitHub, args: ArgsOf<typeof params>) {
   const repo = chooseRepository(github, args.repo);
   if (isRefusal(repo)) return repo;
   const head = await resolveRef(repo, args.ref);
@@ -101,17 +101,17 @@ async function readAll(github: GitHub, args: ArgsOf<typeof params>) {
 /** A branch takes precedence over a tag of the same name. */
 async function resolveRef(
   repo: Repository,
-  typed: string | undefined,
+  requested: string | undefined,
 ): Promise<Record<"name" | "ref" | "sha", string> | Refusal> {
-  const details = typed === undefined ? await repo.read("", "default branch") : null;
+  const details = requested === undefined ? await repo.read("", "default branch") : null;
   if (isRefusal(details)) return details;
-  const name = typed ?? textAt(details, "default_branch");
-  const at = async (ref: string) => {
+  const name = requested ?? textAt(details, "default_branch");
+  const lookUp = async (ref: string) => {
     const sha = await resolveCommit(repo, ref);
     return isRefusal(sha) ? sha : { name, ref, sha };
   };
-  const branch = await at(`refs/heads/${name}`);
-  return isRefusal(branch) && branch.code === "no-such-target" ? at(`refs/tags/${name}`) : branch;
+  const branch = await lookUp(`refs/heads/${name}`);
+  return isRefusal(branch) && branch.code === "no-such-target" ? lookUp(`refs/tags/${name}`) : branch;
 }
 
 async function readInputs(repo: Repository, workflow: string, sha: string): Promise<readonly Input[] | Refusal> {

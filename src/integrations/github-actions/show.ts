@@ -44,7 +44,7 @@ export const show = system.read({
     const rows = jobs
       .toSorted((a, b) => Number(hasFailed(b)) - Number(hasFailed(a)))
       .map(({ name, state }) => [name, state]);
-    const again: Piece = {
+    const rerunHint: Piece = {
       kind: "small",
       text: ["To run the failed jobs again: ", code(`/ops workflow rerun ${run.id} --failed --repo ${repo.name}`)],
     };
@@ -54,7 +54,7 @@ export const show = system.read({
       rows.length === 0
         ? { kind: "text", text: ["It has no jobs."] }
         : phoneTable({ caption: "Jobs", columns: ["Job", "State"], rows }, { verdict: ["State"] }),
-      ...(run.isOver && failures.length > 0 ? [again] : []),
+      ...(run.isOver && failures.length > 0 ? [rerunHint] : []),
     ]);
   },
 });
@@ -82,18 +82,20 @@ async function readLog({ github, name }: Repository, { id, failedStep }: RunJob)
   return isRefusal(log) ? log : endOfStep(log, failedStep?.endedAt ?? Number.NaN);
 }
 
-const stamp = /^\uFEFF?(\d{4}-\d\d-\d\dT[\d:.]+Z) ?/;
+const timestampPattern = /^\uFEFF?(\d{4}-\d\d-\d\dT[\d:.]+Z) ?/;
 
 /** A job has one log, and clean-up follows the failed step. Steps have whole seconds, so the last error marks the exact end. */
 function endOfStep(log: string, endedAt: number): string {
   const all = log.trimEnd().split(/\r?\n/);
-  const later = all.findIndex((line) => Date.parse(stamp.exec(line)?.[1] ?? "") >= endedAt + 1_000);
-  const until = later === -1 ? all : all.slice(0, later);
-  const end = until.findLastIndex((line) => line.includes("##[error]")) + 1 || until.length;
-  const searched = until
+  const firstLaterIndex = all.findIndex(
+    (line) => Date.parse(timestampPattern.exec(line)?.[1] ?? "") >= endedAt + 1_000,
+  );
+  const stepLines = firstLaterIndex === -1 ? all : all.slice(0, firstLaterIndex);
+  const end = stepLines.findLastIndex((line) => line.includes("##[error]")) + 1 || stepLines.length;
+  const searched = stepLines
     .slice(0, end)
     .slice(-searchedLines)
-    .map((line) => line.slice(0, 2_000).replace(stamp, ""));
+    .map((line) => line.slice(0, 2_000).replace(timestampPattern, ""));
   const lines = withoutLogSecrets(withoutColours(searched.join("\n"))).split("\n");
   const shown = [...earlierException(lines), ...lines.slice(-shownLines)];
   return visibleLines(
@@ -105,8 +107,10 @@ function endOfStep(log: string, endedAt: number): string {
 function earlierException(lines: readonly string[]): readonly string[] {
   const error = findLogError(lines);
   if (error?.kind !== "uncaught" && error?.kind !== "exception") return [];
-  const between = lines.length - shownLines - error.at - 1;
-  return between < 0 ? [] : [lines[error.at] ?? "", ...(between === 0 ? [] : [`… (${counted(between, "line")})`])];
+  const skippedLines = lines.length - shownLines - error.at - 1;
+  return skippedLines < 0
+    ? []
+    : [lines[error.at] ?? "", ...(skippedLines === 0 ? [] : [`… (${counted(skippedLines, "line")})`])];
 }
 
 const secretWord = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";

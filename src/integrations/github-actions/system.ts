@@ -15,19 +15,19 @@ export const system = defineSystem<GitHub, Settings>({
   title: "GitHub Actions",
   settings,
   headers: githubHeaders,
-  open(api, own, named) {
-    const { app, protects } = own;
+  open(api, config, readSecret) {
+    const { app, protects } = config;
     const secretEnv = protects?.webhookSecretEnv;
     const credential =
       app === undefined
         ? { client: async () => api }
-        : appCredential(api, { ...app, pem: named?.(app.privateKeyEnv) ?? "" }, Date.now);
+        : appCredential(api, { ...app, pem: readSecret?.(app.privateKeyEnv) ?? "" }, Date.now);
     return {
-      ...own,
+      ...config,
       api,
       credential,
       isSigned:
-        secretEnv === undefined ? null : signatureCheck(secretEnv, named?.(secretEnv, "incoming")?.trim() ?? ""),
+        secretEnv === undefined ? null : signatureCheck(secretEnv, readSecret?.(secretEnv, "incoming")?.trim() ?? ""),
     };
   },
   examine: checkHealth,

@@ -18,7 +18,7 @@ export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<r
   const isUnattended = run.event === "schedule" && run.attempt === 1;
   // One workflow can start another, and GitHub then names a bot or the starter of the first.
   const mayBeChained = run.event === "workflow_run" || run.actor.endsWith("[bot]");
-  const only = mayBeChained ? {} : { workflow: `${name}/${run.workflow}` };
+  const workflowFilter = mayBeChained ? {} : { workflow: `${name}/${run.workflow}` };
   const waiting: WaitingDeployment[] = [];
   for (const environment of github.protects?.environments ?? []) {
     if (!listAt(pending).some((entry) => isSameName(textAt(entry, "environment", "name"), environment))) continue;
@@ -31,7 +31,7 @@ export async function listWaitingDeployments({ repo, run }: FoundRun): Promise<r
       environment,
       login: run.triggeringActor,
       userId: isUnattended ? null : findUserId(github, run.triggeringActor),
-      triggeredBy: { userIds, requests: startKey(repo, run.sha), ...only },
+      triggeredBy: { userIds, requests: startKey(repo, run.sha), ...workflowFilter },
       command: `workflow deploy ${run.id} ${environment.includes(" ") ? `"${environment}"` : environment} --repo ${name}`,
     });
   }
@@ -49,7 +49,7 @@ export async function readStatuses(repo: Repository, deployment: Json): Promise<
   return isRefusal(read) ? read : listAt(read);
 }
 
-/** Tells apart the jobs of one run that wait for the same environment in turn. 0 where no deployment links to the run. */
+/** Returns an id that separates a run's jobs that wait for the same environment in turn, or 0 if none links to the run. */
 async function deploymentId({ repo, run }: FoundRun, environment: string): Promise<number | Refusal> {
   const deployments = await repo.read("/deployments", "deployments", { environment, sha: run.sha, per_page: "30" });
   if (isRefusal(deployments)) return deployments;

@@ -35,9 +35,9 @@ export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonN
         if (run.isOver)
           return { kind: run.state === wanted ? "reached" : "failed", message: formatRunEnd(repo, run, jobs) };
         const done = jobs.filter(({ isOver }) => isOver).length;
-        const now = `Run ${run.id} is ${run.state}${jobs.length === 0 ? "" : `: ${done} of ${jobs.length} jobs have ended`}.`;
-        if (now !== last) progress({ done, total: Math.max(jobs.length, 1), message: now });
-        last = now;
+        const status = `Run ${run.id} is ${run.state}${jobs.length === 0 ? "" : `: ${done} of ${jobs.length} jobs have ended`}.`;
+        if (status !== last) progress({ done, total: Math.max(jobs.length, 1), message: status });
+        last = status;
       }
       return null;
     });

@@ -19,8 +19,8 @@ export const workflows = system.read({
     failed: onOff("only runs that failed"),
     repo: repoParam,
   },
-  async observe(github, { workflow, branch, failed, repo: typed }) {
-    const repo = chooseRepository(github, typed);
+  async observe(github, { workflow, branch, failed, repo: repoName }) {
+    const repo = chooseRepository(github, repoName);
     if (isRefusal(repo)) return repo;
     const runs = await readRuns(repo, workflow, {
       per_page: "10",
@@ -29,12 +29,12 @@ export const workflows = system.read({
     });
     return isRefusal(runs) ? runs : { name: repo.name, runs };
   },
-  answer({ name, runs }, _args, on) {
+  answer({ name, runs }, _args, server) {
     const title = runs.length === 0 ? `No such runs in ${name}.` : `The newest runs in ${name}`;
     if (runs.length === 0) return message(title, [{ kind: "text", text: [title] }]);
     const choices = runs.map(({ id, state }) => ({
       label: `${id}: ${state}`,
-      command: `${showCommand(name, id)} --instance ${on.name}`,
+      command: `${showCommand(name, id)} --instance ${server.name}`,
     }));
     return message(title, [
       { kind: "text", text: [bold(title)] },
@@ -46,12 +46,12 @@ export const workflows = system.read({
 
 export function runRow(run: Run): readonly Piece[] {
   const { id, url, state } = run;
-  const otherwise = run.isOver ? "info" : "wait";
+  const defaultIcon = run.isOver ? "info" : "wait";
   const name = url.startsWith("https://") ? ({ kind: "link", url, text: `Run ${id}` } as const) : `Run ${id}`;
   return [
     {
       kind: "text",
-      icon: state === "success" ? "ok" : hasFailed(run) ? "stop" : otherwise,
+      icon: state === "success" ? "ok" : hasFailed(run) ? "stop" : defaultIcon,
       text: [bold(`${safeLine(run.workflow)}: ${state}`), ` · ${safeLine(run.title)}`],
     },
     {

@@ -9,7 +9,7 @@ import type { CheckedCommit, Host } from "../system/git/host.ts";
 import { readProtection } from "./protection.ts";
 import { pullRequests } from "./pull-requests.ts";
 
-export function githubHost(connection: Connection, as: "app" | "token"): Host {
+export function githubHost(connection: Connection, authKind: "app" | "token"): Host {
   const { api, name } = connection;
   const calls = new Calls(connection, `/repos/${name}`);
   return {
@@ -19,7 +19,8 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
     commitPath: "/commit/",
     async checkWritable() {
       const found = await calls.read("");
-      const mayPush = as === "app" ? await isInstalled(connection, found) : at(found, "permissions", "push") === true;
+      const mayPush =
+        authKind === "app" ? await isInstalled(connection, found) : at(found, "permissions", "push") === true;
       return mayPush && at(found, "archived") !== true ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
@@ -73,11 +74,11 @@ async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<Co
     const blob = await store("/git/blobs", { content: base64, encoding: "base64" });
     tree.push({ path, mode, type: "blob", sha: textAt(blob, "sha") });
   }
-  const before = textAt(await calls.read(`/git/commits/${parent}`), "tree", "sha");
+  const baseTree = textAt(await calls.read(`/git/commits/${parent}`), "tree", "sha");
   // Without a base tree, the commit would delete every other file.
-  if (before === "") throw calls.notUnderstood();
-  const after = textAt(await store("/git/trees", { base_tree: before, tree }), "sha");
-  const created = toCommitInfo(await store("/git/commits", { message, tree: after, parents: [parent] }));
+  if (baseTree === "") throw calls.notUnderstood();
+  const newTree = textAt(await store("/git/trees", { base_tree: baseTree, tree }), "sha");
+  const created = toCommitInfo(await store("/git/commits", { message, tree: newTree, parents: [parent] }));
   return calls.write({
     ...(input.isNewBranch
       ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: created.id } }

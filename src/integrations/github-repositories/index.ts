@@ -22,13 +22,13 @@ export const githubRepositories = defineSystem<GitServer, s.ValueOf<typeof setti
   title: "GitHub repositories",
   settings,
   headers: githubHeaders,
-  open(api, own, named) {
-    const { app } = own;
+  open(api, config, readSecret) {
+    const { app } = config;
     const credential =
-      app && appCredential(api, { ...app, permissions, pem: named?.(app.privateKeyEnv) ?? "" }, Date.now);
+      app && appCredential(api, { ...app, permissions, pem: readSecret?.(app.privateKeyEnv) ?? "" }, Date.now);
     return openServer(
       (connection) => githubHost(connection, app === undefined ? "token" : "app"),
-      own,
+      config,
       api,
       credential,
     );

@@ -15,7 +15,7 @@ export interface Protection {
 }
 
 /** The rules that an ordinary commit on top of the branch can't break. Any other rule makes the bot open a pull request. */
-const harmless = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
+const harmlessRules = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
 
 /** Rulesets are listed whether or not the caller may bypass them. A classic rule's details need admin rights. */
 export async function readProtection(calls: Calls, branch: string): Promise<Protection> {
@@ -30,14 +30,14 @@ export async function readProtection(calls: Calls, branch: string): Promise<Prot
   // A classic rule may ask for a linear history.
   const methods = isClassic ? ["squash", "rebase", "merge"] : ["merge", "squash", "rebase"];
   return {
-    needsPullRequest: isClassic || types.some((type) => !harmless.includes(type)),
+    needsPullRequest: isClassic || types.some((type) => !harmlessRules.includes(type)),
     checks: [
       ...listAt(found, "protection", "required_status_checks", "contexts").map((check) => textAt(check)),
       ...required.map((check) => textAt(check, "context")),
     ],
     hasMergeQueue: types.includes("merge_queue"),
     mergeObstacle:
-      rules.map(mergeObstacleIn).find((obstacle) => obstacle !== null) ??
+      rules.map(findMergeObstacle).find((obstacle) => obstacle !== null) ??
       (isClassic
         ? "the branch has a classic protection rule, and only an admin can read whether it requires a review"
         : null),
@@ -47,10 +47,10 @@ export async function readProtection(calls: Calls, branch: string): Promise<Prot
   };
 }
 
-function mergeObstacleIn(rule: Json): string | null {
+function findMergeObstacle(rule: Json): string | null {
   const [type, parameters] = [textAt(rule, "type"), at(rule, "parameters")];
   if (type === "merge_queue") return "the branch has a merge queue";
-  if (harmless.includes(type) || type === "required_status_checks" || type === "workflows") return null;
+  if (harmlessRules.includes(type) || type === "required_status_checks" || type === "workflows") return null;
   if (type !== "pull_request") return `the bot can't tell what the branch's rule “${oneLine(type, 60)}” requires`;
   const needsReview =
     numberAt(parameters, 1, "required_approving_review_count") > 0 ||

@@ -6,14 +6,14 @@ import type { Calls } from "../system/git/calls.ts";
 import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 import { readProtection } from "./protection.ts";
 
-const allowedBy: Readonly<Record<string, string>> = {
+const methodSettings: Readonly<Record<string, string>> = {
   merge: "allow_merge_commit",
   squash: "allow_squash_merge",
   rebase: "allow_rebase_merge",
 };
 
 export function pullRequests(calls: Calls): PullRequests {
-  const pullOf = (pull: Json): HostedPullRequest => {
+  const parsePullRequest = (pull: Json): HostedPullRequest => {
     const isMerged = at(pull, "merged") === true;
     return {
       number: numberAt(pull, 0, "number"),
@@ -28,14 +28,14 @@ export function pullRequests(calls: Calls): PullRequests {
     };
   };
   return {
-    pullRequest: async (number) => pullOf(await calls.read(`/pulls/${number}`)),
+    pullRequest: async (number) => parsePullRequest(await calls.read(`/pulls/${number}`)),
     openPullRequest: ({ branch, ...rest }) =>
       calls.write({
         method: "POST",
         path: "/pulls",
         body: { ...rest, head: branch },
         moved: /^422 .*already exists/,
-        value: (body) => (numberAt(body, 0, "number") > 0 ? pullOf(body) : null),
+        value: (body) => (numberAt(body, 0, "number") > 0 ? parsePullRequest(body) : null),
       }),
     async findPullRequest(branch) {
       const query = { head: `${calls.name.split("/")[0]}:${branch}`, state: "all", sort: "created", direction: "desc" };
@@ -47,7 +47,7 @@ export function pullRequests(calls: Calls): PullRequests {
     async merge({ number, head, base }) {
       const repository = await calls.read("");
       const { methods } = await readProtection(calls, base);
-      const method = methods.find((name) => at(repository, allowedBy[name] ?? "") !== false);
+      const method = methods.find((name) => at(repository, methodSettings[name] ?? "") !== false);
       if (method === undefined)
         return { kind: "refused", refusal: calls.api.message(`no merge method is allowed for ${base}`) };
       // A squash would otherwise take its message from the repository's settings.

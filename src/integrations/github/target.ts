@@ -41,8 +41,8 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
     },
     async examine() {
       for (const slug of teams) {
-        const wrong = await team(slug).checkExists();
-        if (wrong !== null) return wrong;
+        const refusal = await team(slug).checkExists();
+        if (refusal !== null) return refusal;
       }
       return null;
     },

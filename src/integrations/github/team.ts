@@ -26,61 +26,61 @@ export class Team {
 
   /** A pending invitation is not a membership. Members of child teams are members too, which only those teams can end. */
   async observe(login: string): Promise<Membership | Refusal> {
-    const read = await this.#api.read(this.#membership(login));
+    const read = await this.#api.read(this.#membershipPath(login));
     if (isRefusal(read)) return read;
-    if (read !== null) return this.#membershipOf(login, textAt(read, "state") === "active");
+    if (read !== null) return this.#describeMembership(login, textAt(read, "state") === "active");
     // GitHub also answers 404 for a team that was renamed or is hidden from the credential, so check the team.
     return (await this.checkExists()) ?? { isMember: false, otherwise: "" };
   }
 
   /** Refuses users outside the organization: GitHub would send them an invitation, which nobody approved. */
   async add(login: string, signal: AbortSignal): Promise<MembershipOutcome> {
-    const inside = await this.#api.read(`${this.#orgPath}/memberships/${encodeURIComponent(login)}`, { signal });
-    if (isRefusal(inside)) return { kind: "refused", refusal: inside };
-    if (inside === null || textAt(inside, "state") !== "active") {
+    const orgMembership = await this.#api.read(`${this.#orgPath}/memberships/${encodeURIComponent(login)}`, { signal });
+    if (isRefusal(orgMembership)) return { kind: "refused", refusal: orgMembership };
+    if (orgMembership === null || textAt(orgMembership, "state") !== "active") {
       const refusal = this.#api.message(`${login} is no member of the organization ${this.#organization}`);
       return { kind: "refused", refusal };
     }
-    const request = { method: "PUT", path: this.#membership(login), body: { role: "member" }, signal } as const;
+    const request = { method: "PUT", path: this.#membershipPath(login), body: { role: "member" }, signal } as const;
     const answer = await this.#api.send(request);
     if (answer.kind !== "answer") return answer;
-    if (answer.status === 404) return { kind: "refused", refusal: this.#missing() };
+    if (answer.status === 404) return { kind: "refused", refusal: this.#missingTeamRefusal() };
     if (textAt(answer.body ?? undefined, "state") === "active") return { kind: "done" };
     return { kind: "unknown", says: "GitHub answered that the membership is not active yet" };
   }
 
   /** A 404 means either no member or no such team. Reading the membership back tells them apart. */
   async remove(login: string, signal: AbortSignal): Promise<MembershipOutcome> {
-    const answer = await this.#api.send({ method: "DELETE", path: this.#membership(login), signal });
+    const answer = await this.#api.send({ method: "DELETE", path: this.#membershipPath(login), signal });
     return answer.kind === "answer" ? { kind: "done" } : answer;
   }
 
   async checkExists(): Promise<Refusal | null> {
     const team = await this.#api.read(this.#path);
     if (isRefusal(team)) return team;
-    return team === null ? this.#missing() : null;
+    return team === null ? this.#missingTeamRefusal() : null;
   }
 
-  async #membershipOf(login: string, isMember: boolean): Promise<Membership | Refusal> {
+  async #describeMembership(login: string, isMember: boolean): Promise<Membership | Refusal> {
     if (!isMember) return { isMember, otherwise: "" };
     const children = await this.#api.read(`${this.#path}/teams`, { query: { per_page: "100" } });
     if (isRefusal(children)) return children;
     for (const child of Array.isArray(children) ? children : []) {
       const slug = textAt(child, "slug");
       const path = `${this.#orgPath}/teams/${encodeURIComponent(slug)}/memberships/${encodeURIComponent(login)}`;
-      const inChild = slug === "" ? null : await this.#api.read(path);
-      if (isRefusal(inChild)) return inChild;
-      if (inChild !== null && textAt(inChild, "state") === "active")
+      const childMembership = slug === "" ? null : await this.#api.read(path);
+      if (isRefusal(childMembership)) return childMembership;
+      if (childMembership !== null && textAt(childMembership, "state") === "active")
         return { isMember, otherwise: `by its child team ${slug}.` };
     }
     return { isMember, otherwise: "" };
   }
 
-  #missing(): Refusal {
+  #missingTeamRefusal(): Refusal {
     return this.#api.hasNo(`team ${this.#slug}`);
   }
 
-  #membership(login: string): string {
+  #membershipPath(login: string): string {
     return `${this.#path}/memberships/${encodeURIComponent(login)}`;
   }
 }

@@ -25,12 +25,12 @@ export const gitlabIssues = defineSystem<Tracker, TrackerSettings>({
 const toTicket = (issue: Json) => numberedTicket(numberAt(issue, 0, "iid"), textAt(issue, "web_url"));
 
 function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
-  const home = `/api/v4/projects/${encodeURIComponent(project)}`;
-  const path = `${home}/issues`;
+  const projectPath = `/api/v4/projects/${encodeURIComponent(project)}`;
+  const path = `${projectPath}/issues`;
   return {
     searchLags: false,
     async examine() {
-      const read = await mustRead(api, home, `project ${project}`);
+      const read = await mustRead(api, projectPath, `project ${project}`);
       if (isRefusal(read)) return read;
       return at(read, "issues_access_level") === "disabled" ? api.message(`issues are turned off in ${project}`) : null;
     },

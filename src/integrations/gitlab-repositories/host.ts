@@ -20,7 +20,7 @@ export function gitlabHost(connection: Connection): Host {
     commitPath: "/-/commit/",
     async checkWritable() {
       const found = await calls.read("");
-      const isWritable = accessLevelIn(found) >= developer && at(found, "archived") !== true;
+      const isWritable = botAccessLevel(found) >= developer && at(found, "archived") !== true;
       return isWritable ? null : api.message(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
@@ -49,7 +49,7 @@ export function gitlabHost(connection: Connection): Host {
   };
 }
 
-const accessLevelIn = (project: Json): number =>
+const botAccessLevel = (project: Json): number =>
   Math.max(
     ...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")),
   );
@@ -76,7 +76,7 @@ async function mergeObstacle(calls: Calls, branch: string): Promise<string | nul
   if (at(project, "merge_trains_enabled") === true) return "the project has merge trains";
   if (await needsReview(calls, branch)) return "the branch requires a review";
   const isForMaintainers = at(found, "protected") === true && at(found, "developers_can_merge") === false;
-  return isForMaintainers && accessLevelIn(project) < maintainer ? "the bot may not merge into the branch" : null;
+  return isForMaintainers && botAccessLevel(project) < maintainer ? "the bot may not merge into the branch" : null;
 }
 
 async function needsReview(calls: Calls, branch: string): Promise<boolean> {

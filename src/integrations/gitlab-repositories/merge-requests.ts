@@ -6,7 +6,7 @@ import type { Calls } from "../system/git/calls.ts";
 import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 
 export function mergeRequests(calls: Calls): PullRequests {
-  const pullOf = (request: Json): HostedPullRequest => {
+  const parseMergeRequest = (request: Json): HostedPullRequest => {
     const state = textAt(request, "state");
     // A fast-forward makes no commit of its own.
     const merged =
@@ -24,14 +24,14 @@ export function mergeRequests(calls: Calls): PullRequests {
     };
   };
   return {
-    pullRequest: async (number) => pullOf(await calls.read(`/merge_requests/${number}`)),
+    pullRequest: async (number) => parseMergeRequest(await calls.read(`/merge_requests/${number}`)),
     openPullRequest: ({ branch, base, title, body }) =>
       calls.write({
         method: "POST",
         path: "/merge_requests",
         body: { source_branch: branch, target_branch: base, title, description: body },
         moved: /^409/,
-        value: (created) => (numberAt(created, 0, "iid") > 0 ? pullOf(created) : null),
+        value: (created) => (numberAt(created, 0, "iid") > 0 ? parseMergeRequest(created) : null),
       }),
     async findPullRequest(branch) {
       const query = { source_branch: branch, state: "all", order_by: "created_at", sort: "desc" };
@@ -47,7 +47,7 @@ export function mergeRequests(calls: Calls): PullRequests {
         path: `/merge_requests/${number}/merge`,
         body: { sha: head, squash, ...(message && { squash_commit_message: message }) },
         moved: /^409/,
-        value: (body) => pullOf(body).mergedAs,
+        value: (body) => parseMergeRequest(body).mergedAs,
       });
     },
     closePullRequest: (number) =>

@@ -10,26 +10,26 @@ const maxTagsLength = 500;
 export function annotations(api: JsonApi): ChangeMarks {
   return {
     async mark(change, signal) {
-      const own = `request:${change.request}`;
-      const found = await api.read(path, { query: { tags: ["countersign", own], limit: "1" }, signal });
+      const requestTag = `request:${change.request}`;
+      const found = await api.read(path, { query: { tags: ["countersign", requestTag], limit: "1" }, signal });
       if (isRefusal(found)) return found;
-      if (!Array.isArray(found)) return notThere(api);
+      if (!Array.isArray(found)) return noAnnotationsRefusal(api);
       if (found.length > 0) return null;
       const body = {
         time: change.startedAt,
         timeEnd: change.endedAt,
-        tags: buildTags(["countersign", own, change.verb, ...change.places]),
+        tags: buildTags(["countersign", requestTag, change.verb, ...change.places]),
         text: annotationText(change),
       };
       const answer = await api.send({ method: "POST", path, body, signal });
       if (answer.kind === "refused") return answer.refusal;
       if (answer.kind === "unknown") return api.unreachable("it did not answer");
-      return answer.status === 404 ? notThere(api) : null;
+      return answer.status === 404 ? noAnnotationsRefusal(api) : null;
     },
   };
 }
 
-const notThere = (api: JsonApi): Refusal => api.message("its address has no annotations");
+const noAnnotationsRefusal = (api: JsonApi): Refusal => api.message("its address has no annotations");
 
 function buildTags(all: readonly string[]): readonly string[] {
   const tags: string[] = [];

@@ -33,16 +33,19 @@ export const dashboards = system.read({
     const { view } = grafana;
     const cluster = target === undefined ? null : targetCluster(target);
     const place: PagePlace = { ...pagePlace(target), cluster, fromMs: requestedAt - hourMs, untilMs: requestedAt };
-    const named = place.object?.name ?? place.namespace;
-    const [refused, found] = await Promise.all([grafana.look(), grafana.search(text ?? named ?? "")]);
+    const targetName = place.object?.name ?? place.namespace;
+    const [refused, found] = await Promise.all([grafana.look(), grafana.search(text ?? targetName ?? "")]);
     if (refused !== null) return refused;
     if (isRefusal(found)) return found;
-    const own = text === undefined ? grafana.about(place) : null;
-    const all = [...(own === null ? [] : [own]), ...found.filter(({ uid }) => uid !== own?.uid)];
+    const targetDashboard = text === undefined ? grafana.about(place) : null;
+    const all = [
+      ...(targetDashboard === null ? [] : [targetDashboard]),
+      ...found.filter(({ uid }) => uid !== targetDashboard?.uid),
+    ];
     const linked = all.map(
       (dashboard): LinkedDashboard => ({ ...dashboard, url: grafana.page(dashboard, place, view) }),
     );
-    return { linked, view, about: text ?? named, hasMore: found.length >= maxSearchResults };
+    return { linked, view, about: text ?? targetName, hasMore: found.length >= maxSearchResults };
   },
   answer: ({ linked, view, about, hasMore }, _args, { title }) =>
     withClusterNote(answer(linked, { about, hasMore, title }), { title, view }),
@@ -74,7 +77,7 @@ function renderRow({ title, folder, url }: LinkedDashboard): readonly Piece[] {
   return [{ kind: "text", text: [name, ...(folder === "" ? [] : [`, in ${folder}`])] }];
 }
 
-/** Returns nothing if no target was typed. */
+/** Both fields are null if no target was typed. */
 function pagePlace(target: Target | undefined): Pick<PagePlace, "namespace" | "object"> {
   if (target?.kind === "namespace") return { namespace: target.namespace, object: null };
   if (target?.kind !== "object") return { namespace: null, object: null };

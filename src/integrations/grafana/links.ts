@@ -23,10 +23,10 @@ const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job
 /** Picks the dashboard that shows this kind of scope: a pod, a workload or a namespace. */
 export function dashboardFor(dashboards: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
   if (namespace === null) return null;
-  const sort = object === null ? "namespace" : object.kind === "Pod" ? "pod" : "workload";
-  if (sort === "workload" && !workloadKinds.includes(object?.kind ?? "")) return null;
-  const own = sort === "workload" ? dashboards.find(({ isForWorkloads }) => isForWorkloads) : undefined;
-  return own ?? dashboards.find(({ title }) => title.endsWith(titles[sort])) ?? null;
+  const scopeKind = object === null ? "namespace" : object.kind === "Pod" ? "pod" : "workload";
+  if (scopeKind === "workload" && !workloadKinds.includes(object?.kind ?? "")) return null;
+  const configured = scopeKind === "workload" ? dashboards.find(({ isForWorkloads }) => isForWorkloads) : undefined;
+  return configured ?? dashboards.find(({ title }) => title.endsWith(titles[scopeKind])) ?? null;
 }
 
 /** Grafana ignores variables that a dashboard does not have. */

@@ -46,23 +46,23 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
   name: "grafana",
   title: "Grafana",
   settings,
-  open: (api, { page, workloadDashboard, annotations: isMarked }) => {
+  open: (api, { page, workloadDashboard, annotations: writesAnnotations }) => {
     let cached: readonly Dashboard[] = [];
     return {
       search: (query) => search(api, query === "" ? {} : { query }),
       async look() {
-        const [found, own] = await Promise.all([
+        const [found, configured] = await Promise.all([
           search(api, { tag: "kubernetes-mixin" }),
           workloadDashboard === undefined ? [] : readDashboard(api, workloadDashboard),
         ]);
-        const refused = [found, own].find((result) => isRefusal(result));
-        cached = isRefusal(found) || isRefusal(own) ? [] : [...own, ...found];
+        const refused = [found, configured].find((result) => isRefusal(result));
+        cached = isRefusal(found) || isRefusal(configured) ? [] : [...configured, ...found];
         return refused ?? null;
       },
       about: (place) => dashboardFor(cached, place),
       page: (dashboard, place, view) => api.page(pathTo(dashboard, place, view), page),
       view: emptyView,
-      marks: isMarked ? annotations(api) : null,
+      marks: writesAnnotations ? annotations(api) : null,
     };
   },
   inView: (port, view) => ({ ...port, view }),

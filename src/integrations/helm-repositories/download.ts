@@ -13,11 +13,11 @@ export async function download(api: JsonApi, address: URL, request: FileRequest)
   let url = address;
   for (let step = 0; step <= maxRedirects; step += 1) {
     if (!isSafeFrom(api, url)) return api.unreachable("it names an address that does not begin with https");
-    const isOwn = url.origin === api.base.origin;
-    const answer = await api.file(url, isOwn ? request : { ...request, as: "nobody" });
+    const isSameOrigin = url.origin === api.base.origin;
+    const answer = await api.file(url, isSameOrigin ? request : { ...request, as: "nobody" });
     if (isRefusal(answer)) return answer;
     // Another host's challenge is dropped, because the token service that it names would get the credential.
-    if (answer.location === null) return isOwn ? answer : { ...answer, challenge: "" };
+    if (answer.location === null) return isSameOrigin ? answer : { ...answer, challenge: "" };
     const next = URL.parse(answer.location, url.href);
     if (next === null) break;
     url = next;

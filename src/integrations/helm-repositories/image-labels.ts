@@ -23,21 +23,24 @@ export async function imageLabels(
   // A workload's author chooses the repository and the version, and both become parts of a URL.
   const [, host, path] = /^([^/]+)((?:\/[a-z0-9][a-z0-9._-]*)+)$/.exec(repository) ?? [];
   if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
-  const urlOf = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
+  const registryUrl = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
   const ask = { ...small, headers: { accept } };
-  const got = await signIn(api, urlOf(`manifests/${version}`), { ask, scope: `repository:${path.slice(1)}:pull` });
-  if (isRefusal(got) || got.answer.refusal !== null) return {};
-  const follow = async (folder: string, descriptor: Json | undefined): Promise<Json | undefined> => {
+  const session = await signIn(api, registryUrl(`manifests/${version}`), {
+    ask,
+    scope: `repository:${path.slice(1)}:pull`,
+  });
+  if (isRefusal(session) || session.answer.refusal !== null) return {};
+  const fetchDescriptor = async (folder: string, descriptor: Json | undefined): Promise<Json | undefined> => {
     const digest = textAt(descriptor, "digest");
     if (!/^sha256:[0-9a-f]{64}$/.test(digest)) return undefined;
-    const answer = await download(api, urlOf(`${folder}/${digest}`), { ...ask, as: got.as });
+    const answer = await download(api, registryUrl(`${folder}/${digest}`), { ...ask, as: session.as });
     return isRefusal(answer) || answer.refusal !== null ? undefined : tryJson(answer.bytes.toString());
   };
-  const top = tryJson(got.answer.bytes.toString());
+  const top = tryJson(session.answer.bytes.toString());
   // An index also lists attestations, under the platform "unknown".
   const platform = listAt(top, "manifests").find((entry) => textAt(entry, "platform", "os") !== "unknown");
-  const manifest = platform === undefined ? top : await follow("manifests", platform);
-  const config = await follow("blobs", mapAt(manifest, "config"));
+  const manifest = platform === undefined ? top : await fetchDescriptor("manifests", platform);
+  const config = await fetchDescriptor("blobs", mapAt(manifest, "config"));
   const all = { ...mapAt(config, "config", "Labels"), ...mapAt(manifest, "annotations"), ...mapAt(top, "annotations") };
   return Object.fromEntries(Object.entries(all).map(([key, value]) => [key, textAt(value)]));
 }

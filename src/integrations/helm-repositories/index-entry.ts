@@ -51,12 +51,12 @@ function extractEntry(text: string, { name, version }: ChartVersion): string | n
   const [, dash] = /^\s*?\n( *- +)/.exec(block) ?? [];
   if (dash === undefined) return `entries:\n${key[0]}${block}`;
   const items = block.split(`\n${dash}`).slice(1);
-  const matching = items.filter((item) => item.includes(version)).map((item) => neededKeys(item, dash.length));
+  const matching = items.filter((item) => item.includes(version)).map((item) => keepNeededKeys(item, dash.length));
   return `entries:\n${key[0]}${matching.map((item) => `\n${dash}${item}`).join("")}`;
 }
 
 /** Descriptions and annotations are most of an entry, and may hold anything. */
-function neededKeys(item: string, depth: number): string {
+function keepNeededKeys(item: string, depth: number): string {
   const indent = " ".repeat(depth);
   const keys = item.split(new RegExp(`\\n${indent}(?=[\\w"'])`));
   return keys.filter((key) => /^["']?(?:version|digest|urls)["']?:/.test(key)).join(`\n${indent}`);

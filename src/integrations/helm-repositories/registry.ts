@@ -11,22 +11,22 @@ const chartLayers = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "app
 export const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
 
 export async function examine(api: JsonApi): Promise<Refusal | null> {
-  const got = await signIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
-  if (isRefusal(got)) return got;
+  const session = await signIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
+  if (isRefusal(session)) return session;
   // Some registries give no token without a chart to pull.
-  return got.isHidden ? null : got.answer.refusal;
+  return session.isHidden ? null : session.answer.refusal;
 }
 
 export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<ChartArchive | null | Refusal> {
   const path = [...api.base.pathname.split("/").filter((part) => part !== ""), chart.name].join("/");
-  const urlOf = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
+  const registryUrl = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
   // A tag can't hold a plus sign.
-  const got = await signIn(api, urlOf(`manifests/${chart.version.replaceAll("+", "_")}`), {
+  const session = await signIn(api, registryUrl(`manifests/${chart.version.replaceAll("+", "_")}`), {
     ask: { ...small, headers: { accept: "application/vnd.oci.image.manifest.v1+json" } },
     scope: `repository:${path}:pull`,
   });
-  if (isRefusal(got)) return got;
-  const { answer, as, isHidden } = got;
+  if (isRefusal(session)) return session;
+  const { answer, as, isHidden } = session;
   if (answer.status === 404 || isHidden) return null;
   if (answer.refusal !== null) return answer.refusal;
   const [layer, ...others] = listAt(tryJson(answer.bytes.toString()), "layers").filter((entry) =>
@@ -35,12 +35,12 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   const listed = textAt(layer, "digest");
   if (others.length > 0 || !/^sha256:[0-9a-f]{64}$/.test(listed))
     return api.message(`${chart.name}:${chart.version} is not a Helm chart`);
-  const blob = await download(api, urlOf(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
+  const blob = await download(api, registryUrl(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
   if (isRefusal(blob)) return blob;
   return blob.refusal ?? downloadArchive(api, chart, { bytes: blob.bytes, listed });
 }
 
-interface SignedIn {
+interface AuthenticatedAnswer {
   readonly answer: FileAnswer;
   /** The credential for further calls about the same chart. */
   readonly as: NonNullable<FileRequest["as"]>;
@@ -53,8 +53,8 @@ export async function signIn(
   api: JsonApi,
   url: URL,
   { ask, scope }: { readonly ask: FileRequest; readonly scope: string | null },
-): Promise<SignedIn | Refusal> {
-  const call = async (as: SignedIn["as"]): Promise<SignedIn | Refusal> => {
+): Promise<AuthenticatedAnswer | Refusal> {
+  const call = async (as: AuthenticatedAnswer["as"]): Promise<AuthenticatedAnswer | Refusal> => {
     const answer = await download(api, url, { ...ask, as });
     if (isRefusal(answer)) return answer;
     return { answer, as, isHidden: typeof as === "object" && [401, 403].includes(answer.status) };

@@ -9,17 +9,17 @@ import { download, downloadArchive, maxArchiveBytes } from "./download.ts";
 import { findEntry, isIndex } from "./index-entry.ts";
 
 const maxIndexBytes = 64_000_000;
-const noIndex = "its index.yaml is not understood";
+const badIndexMessage = "its index.yaml is not understood";
 
 const indexUrl = ({ base }: JsonApi): URL => new URL(`${base.href.replace(/\/+$/, "")}/index.yaml`);
 
 /** Reads only the start: an index can have tens of megabytes. */
 export async function examine(api: JsonApi): Promise<Refusal | null> {
-  const start = { maxBytes: 100_000, timeoutMs: 8_000, headers: { range: "bytes=0-65535" } };
-  const answer = await download(api, indexUrl(api), start);
+  const firstBytesRequest = { maxBytes: 100_000, timeoutMs: 8_000, headers: { range: "bytes=0-65535" } };
+  const answer = await download(api, indexUrl(api), firstBytesRequest);
   if (isRefusal(answer)) return answer.message.includes(tooLarge) ? null : answer;
   if (answer.status === 404) return api.message("it has no index.yaml; the url of a registry begins with oci://");
-  return answer.refusal ?? (isIndex(answer.bytes.toString()) ? null : api.unreachable(noIndex));
+  return answer.refusal ?? (isIndex(answer.bytes.toString()) ? null : api.unreachable(badIndexMessage));
 }
 
 export async function fetchChart(
@@ -33,7 +33,7 @@ export async function fetchChart(
   const entry = await findEntry(index.bytes.toString(), chart, manifests);
   if (entry === null) return null;
   const url = entry === "unreadable" ? null : URL.parse(entry.url, indexUrl(api).href);
-  if (entry === "unreadable" || url === null) return api.unreachable(noIndex);
+  if (entry === "unreadable" || url === null) return api.unreachable(badIndexMessage);
   if (url.protocol === "oci:")
     return api.message(`its index has ${chart.name} in an OCI registry; configure that registry in its place`);
   const file = await download(api, url, { maxBytes: maxArchiveBytes });

@@ -38,12 +38,12 @@ export const system = defineSystem<Repository, Settings>({
 });
 
 function open(api: JsonApi, { url = "", charts }: Settings): Repository {
-  const protocol = () => (url.startsWith("oci:") ? import("./registry.ts") : import("./repository.ts"));
+  const loadProtocol = () => (url.startsWith("oci:") ? import("./registry.ts") : import("./repository.ts"));
   return {
     url,
     offers: (name) => charts?.includes(name) ?? true,
-    fetch: async (chart, manifests) => (await protocol()).fetchChart(api, chart, manifests),
-    examine: async () => (await protocol()).examine(api),
+    fetch: async (chart, manifests) => (await loadProtocol()).fetchChart(api, chart, manifests),
+    examine: async () => (await loadProtocol()).examine(api),
     ...(url.startsWith("oci:") && {
       imageLabels: async (image) => (await import("./image-labels.ts")).imageLabels(api, image),
     }),

@@ -40,13 +40,13 @@ export function checkIpAddress(
   return onlyPrivate && !isPrivate ? "its address begins with http, which is for private networks only" : null;
 }
 
-function buildBlockList(four: readonly string[], six: readonly string[]): BlockList {
+function buildBlockList(ipv4Subnets: readonly string[], ipv6Subnets: readonly string[]): BlockList {
   const list = new BlockList();
   const add = (subnet: string, family: "ipv4" | "ipv6"): void => {
     const [net = "", bits = ""] = subnet.split("/");
     list.addSubnet(net, Number(bits), family);
   };
-  for (const subnet of four) add(subnet, "ipv4");
-  for (const subnet of six) add(subnet, "ipv6");
+  for (const subnet of ipv4Subnets) add(subnet, "ipv4");
+  for (const subnet of ipv6Subnets) add(subnet, "ipv6");
   return list;
 }

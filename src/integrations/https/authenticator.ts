@@ -23,19 +23,24 @@ export interface Authenticator {
 export async function callWith(
   authenticator: Authenticator,
   address: URL,
-  { isRead, ...given }: CallOptions & { readonly isRead: boolean },
+  { isRead, ...callOptions }: CallOptions & { readonly isRead: boolean },
 ): Promise<CallResult> {
-  const signal = AbortSignal.any([AbortSignal.timeout(given.timeoutMs), ...(given.signal ? [given.signal] : [])]);
-  const options = { ...given, signal };
+  const signal = AbortSignal.any([
+    AbortSignal.timeout(callOptions.timeoutMs),
+    ...(callOptions.signal ? [callOptions.signal] : []),
+  ]);
+  const options = { ...callOptions, signal };
   // A signature covers a space as %20, and not every server reads a plus sign as a space before it compares.
   const url = Object.assign(new URL(address), { search: address.search.replaceAll("+", "%20") });
   const send = async (mayRepeat: boolean): Promise<CallResult> => {
-    const got = signal.aborted ? late : await raceWithSignal(signal, authenticator.credentialFor(url, options));
-    if ("why" in got) return { kind: "failed", why: got.why };
-    const { headers, reject, ...certificate } = got;
-    const called = await call(url, { ...options, ...certificate, headers: { ...options.headers, ...headers } });
-    const mayDiffer = called.kind === "answer" && called.status === 401 && reject?.() === true;
-    return mayDiffer && mayRepeat ? send(false) : called;
+    const credential = signal.aborted
+      ? timedOut
+      : await raceWithSignal(signal, authenticator.credentialFor(url, options));
+    if ("why" in credential) return { kind: "failed", why: credential.why };
+    const { headers, reject, ...certificate } = credential;
+    const result = await call(url, { ...options, ...certificate, headers: { ...options.headers, ...headers } });
+    const mayDiffer = result.kind === "answer" && result.status === 401 && reject?.() === true;
+    return mayDiffer && mayRepeat ? send(false) : result;
   };
   return send(isRead);
 }
@@ -45,25 +50,25 @@ export function withAuthorization(authenticator: Authenticator | undefined, toke
   return {
     secrets: () => authenticator?.secrets() ?? [],
     async credentialFor(url, options) {
-      const got: Credential | { readonly why: string } = (await authenticator?.credentialFor(url, options)) ?? {
+      const credential: Credential | { readonly why: string } = (await authenticator?.credentialFor(url, options)) ?? {
         headers: {},
       };
-      if ("why" in got) return got;
-      const { authorization: _, ...headers } = got.headers;
+      if ("why" in credential) return credential;
+      const { authorization: _, ...headers } = credential.headers;
       return {
         headers: token === null ? headers : { ...headers, authorization: `Bearer ${token}` },
-        ...(got.clientCertificate && { clientCertificate: got.clientCertificate }),
+        ...(credential.clientCertificate && { clientCertificate: credential.clientCertificate }),
       };
     },
   };
 }
 
-const late = { why: "the bot did not get its credential in time" } as const;
+const timedOut = { why: "the bot did not get its credential in time" } as const;
 
 /** One caller's deadline must not end a renewal that others wait for. */
-function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>): Promise<T | typeof late> {
+function raceWithSignal<T>(signal: AbortSignal, work: Promise<T>): Promise<T | typeof timedOut> {
   return new Promise((resolve, reject) => {
-    const giveUp = (): void => resolve(late);
+    const giveUp = (): void => resolve(timedOut);
     signal.addEventListener("abort", giveUp, { once: true });
     work.then(resolve, reject).finally(() => signal.removeEventListener("abort", giveUp));
   });

@@ -52,8 +52,8 @@ export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why
 
 /** Never throws. Without a proxy the name is resolved once, and the connection uses that address. */
 export async function get(url: URL, options: GetOptions): Promise<GetResult> {
-  const called = await call(url, { ...options, method: "GET" });
-  return called.kind === "unanswered" ? failure(called.why) : called;
+  const result = await call(url, { ...options, method: "GET" });
+  return result.kind === "unanswered" ? failure(result.why) : result;
 }
 
 /**
@@ -62,23 +62,23 @@ export async function get(url: URL, options: GetOptions): Promise<GetResult> {
  * `unanswered`: it was sent, and its outcome is unknown.
  */
 export async function call(url: URL, options: CallOptions): Promise<CallResult> {
-  const { method, body: sent, headers: given, signal } = options;
+  const { method, body: requestBody, headers: requestHeaders, signal } = options;
   const why = signal?.aborted === true ? "there was no time left to call it" : checkUrl(url, options);
   if (why !== null) return { kind: "failed", why };
-  const time = AbortSignal.timeout(options.timeoutMs);
-  const deadline = signal === undefined ? time : AbortSignal.any([signal, time]);
+  const timeout = AbortSignal.timeout(options.timeoutMs);
+  const deadline = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
   let agent: Dispatcher | undefined;
   let wasConnected = false;
   try {
-    agent = await dispatcherFor(url, options, deadline);
+    agent = await createDispatcher(url, options, deadline);
     agent.once("connect", () => {
       wasConnected = true;
     });
     const { statusCode, headers, body } = await request(url, {
       dispatcher: agent,
       method,
-      headers: { ...given },
-      ...(sent === undefined ? {} : { body: sent }),
+      headers: { ...requestHeaders },
+      ...(requestBody === undefined ? {} : { body: requestBody }),
       signal: deadline,
     });
     if (statusCode >= 300 && statusCode < 400) {
@@ -102,15 +102,15 @@ function failure(why: string): Extract<GetResult, { kind: "failed" }> {
   return { kind: "failed", why };
 }
 
-async function dispatcherFor(url: URL, options: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
+async function createDispatcher(url: URL, options: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
   const { ca, clientCertificate } = options;
-  const allowed = addressRules(url, options);
+  const rules = addressRules(url, options);
   const proxy = proxyFor(url);
   return openDispatcher({
     proxy,
-    ...(proxy === null ? {} : { tunnelTo: await resolveTunnelTarget(url, allowed, signal) }),
+    ...(proxy === null ? {} : { tunnelTo: await resolveTunnelTarget(url, rules, signal) }),
     // The socket gets the signal too, because undici heeds a request's signal only after the handshake.
-    connect: { signal, lookup: guardedLookup(allowed), ...(ca === undefined ? {} : { ca }), ...clientCertificate },
+    connect: { signal, lookup: guardedLookup(rules), ...(ca === undefined ? {} : { ca }), ...clientCertificate },
   });
 }
 

@@ -44,9 +44,9 @@ export type JsonAnswer =
 
 const timeoutMs = 8_000;
 const maxBytes = 4_000_000;
-const askForLess =
+const tooLargeHint =
   "Nothing was done. The bot reads no more than that, so ask for less, such as a shorter time or fewer things, or tell whoever runs it.";
-const giveOwnCredential =
+const ownCredentialHint =
   "Nothing was done. The admin of the bot must give this system a credential of its own, and name that in the configuration.";
 
 export interface JsonRequest {
@@ -129,14 +129,14 @@ export class JsonApi {
         Object.assign(received, { bytes, challenge: String(headers["www-authenticate"] ?? "") }),
     };
     const sender = typeof as === "object" ? withAuthorization(authenticator, token) : as === "bot" && authenticator;
-    const called = await (sender ? callWith(sender, url, { ...options, isRead: true }) : call(url, options));
+    const result = await (sender ? callWith(sender, url, { ...options, isRead: true }) : call(url, options));
     if (received.location !== null) return { ...received, status: 302, refusal: null };
-    if (called.kind !== "answer") return this.unreachable(called.why);
-    if (called.status < 400) return { ...received, status: called.status, refusal: null };
-    const text = withoutSecrets(this.#redacted(called.text), token === null ? [] : [token]);
+    if (result.kind !== "answer") return this.unreachable(result.why);
+    if (result.status < 400) return { ...received, status: result.status, refusal: null };
+    const text = withoutSecrets(this.#redact(result.text), token === null ? [] : [token]);
     // Only the configured server's own error text is shown, because a redirect may point anywhere.
     const message = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
-    return { ...received, status: called.status, refusal: this.#refusalOf({ ...called, message }).refusal };
+    return { ...received, status: result.status, refusal: this.#statusRefusal({ ...result, message }).refusal };
   }
 
   /** The URL of one of the system's web pages, for links; null if the configured path holds a secret. */
@@ -178,9 +178,9 @@ export class JsonApi {
     const locations: string[] = [];
     const first = await this.#call(url, { ...options, headers, isRead: true, onRedirect: (to) => locations.push(to) });
     const next = locations[0] === undefined ? null : URL.parse(locations[0], url.href);
-    const got = next?.protocol === url.protocol ? await call(next, { ...options, headers: {} }) : first;
-    if (got.kind !== "answer") return this.unreachable(got.why);
-    return got.status === 200 ? this.#redacted(got.text) : this.message(`it answered ${got.status}`);
+    const result = next?.protocol === url.protocol ? await call(next, { ...options, headers: {} }) : first;
+    if (result.kind !== "answer") return this.unreachable(result.why);
+    return result.status === 200 ? this.#redact(result.text) : this.message(`it answered ${result.status}`);
   }
 
   /**
@@ -194,7 +194,7 @@ export class JsonApi {
     const url = new URL(request.path === "" ? base : `${base.replace(/\/+$/, "")}${request.path}`);
     for (const [name, values] of Object.entries(request.query ?? {}))
       for (const value of [values].flat()) url.searchParams.append(name, value);
-    const called = await this.#call(url, {
+    const result = await this.#call(url, {
       isRead,
       method: request.method,
       maxBytes: request.maxBytes ?? maxBytes,
@@ -205,19 +205,20 @@ export class JsonApi {
       ...(request.body === undefined ? {} : { body: JSON.stringify(request.body) }),
       ...(request.signal === undefined ? {} : { signal: request.signal }),
     });
-    if (called.kind === "failed") return this.#unreachableAnswer(called.why);
-    if (called.kind === "unanswered")
-      return isRead ? this.#unreachableAnswer(called.why) : { kind: "unknown", says: `${system}: ${called.why}` };
-    const text = this.#redacted(called.text);
+    if (result.kind === "failed") return this.#unreachableAnswer(result.why);
+    if (result.kind === "unanswered")
+      return isRead ? this.#unreachableAnswer(result.why) : { kind: "unknown", says: `${system}: ${result.why}` };
+    const text = this.#redact(result.text);
     const read = await readLargeJson(text, jsonLimits.outsideSystem);
     const body = read.kind === "json" ? read.value : null;
-    const { status } = called;
+    const { status } = result;
     // For a write or an error, the status is enough. Plain text can contain any brackets.
-    if (read.kind === "over-limit" && isRead && status < 300 && /^\s*[[{]/.test(text)) return this.#overLimit(read);
+    if (read.kind === "over-limit" && isRead && status < 300 && /^\s*[[{]/.test(text))
+      return this.#overLimitAnswer(read);
     // A server that failed halfway may still have made the change.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
     if (status < 300 || status === 404) return { kind: "answer", status, body, text };
-    return { kind: "refused", text, ...this.#refusalOf({ ...called, message: serverErrorMessage(body, text) }) };
+    return { kind: "refused", text, ...this.#statusRefusal({ ...result, message: serverErrorMessage(body, text) }) };
   }
 
   /** A read whose answer must be a JSON object; null for 404. */
@@ -242,16 +243,20 @@ export class JsonApi {
   }
 
   /** The refusal for a team or group that the configuration does not list. Nobody is ever added to one. */
-  notNamed(what: string, given: readonly string[]): Refusal {
+  notNamed(what: string, listed: readonly string[]): Refusal {
     const { system } = this.#settings;
-    const hint = `The configuration lists ${given.join(", ") || "nothing"}.`;
+    const hint = `The configuration lists ${listed.join(", ") || "nothing"}.`;
     return refuse("no-such-role", `The configuration gives no ${what} of ${system}.`, hint);
   }
 
   unreachable(why: string): Refusal {
     const { system } = this.#settings;
-    const lasting = why.includes(sendsNoOwnSecret) ? giveOwnCredential : why.includes(tooLarge) ? askForLess : null;
-    const hint = lasting ?? "Nothing was done. Try again in a moment.";
+    const permanentHint = why.includes(sendsNoOwnSecret)
+      ? ownCredentialHint
+      : why.includes(tooLarge)
+        ? tooLargeHint
+        : null;
+    const hint = permanentHint ?? "Nothing was done. Try again in a moment.";
     return refuse("target-unreachable", `${system} cannot be asked: ${why}.`, hint);
   }
 
@@ -265,7 +270,7 @@ export class JsonApi {
     return authenticator === undefined ? call(url, options) : callWith(authenticator, url, options);
   }
 
-  #redacted(text: string): string {
+  #redact(text: string): string {
     const { secrets = [], authenticator } = this.#settings;
     // Redact the longest first, because one secret may contain another.
     const all = [...secrets, ...(authenticator?.secrets() ?? [])].toSorted((a, b) => b.length - a.length);
@@ -276,13 +281,13 @@ export class JsonApi {
     return { kind: "refused", refusal: this.unreachable(why), why };
   }
 
-  /** Callers that asked for many things ask for fewer after `tooLarge`. That helps with values, not with depth. */
-  #overLimit({ problem, limit }: JsonProblem): JsonAnswer {
+  /** A caller that sees `tooLarge` retries with fewer items. That helps against too many values, but not deep nesting. */
+  #overLimitAnswer({ problem, limit }: JsonProblem): JsonAnswer {
     const why = limit === "values" ? `${tooLarge} the bot reads: it ${problem}` : `its answer ${problem}`;
-    return { kind: "refused", refusal: { ...this.unreachable(why), hint: askForLess }, why };
+    return { kind: "refused", refusal: { ...this.unreachable(why), hint: tooLargeHint }, why };
   }
 
-  #refusalOf({ status, retryAfter, message }: { status: number; retryAfter: string; message: string }) {
+  #statusRefusal({ status, retryAfter, message }: { status: number; retryAfter: string; message: string }) {
     const rejected = (why: string) => ({ refusal: this.message(why), why, status, says: message });
     const unavailable = (why: string) => ({ refusal: this.unreachable(why), why, status, says: message });
     // Loki, Mimir, Cortex and Tempo give this error when they get no X-Scope-OrgID (grafana/dskit, user/id.go).

@@ -13,15 +13,15 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** Null for a direct connection. Throws `ProxyError` if the variable that applies holds no usable address. */
 export function proxyFor(address: URL | string, env: Environment = process.env): HttpProxy | null {
   const url = new URL(address);
-  const variable = firstSet(env, isSecure(url) ? "HTTPS_PROXY" : "HTTP_PROXY");
-  if (variable === null || bypassesProxy(urlHost(url), urlPort(url), firstSet(env, "NO_PROXY")?.value ?? ""))
+  const variable = readProxyVariable(env, isSecure(url) ? "HTTPS_PROXY" : "HTTP_PROXY");
+  if (variable === null || bypassesProxy(urlHost(url), urlPort(url), readProxyVariable(env, "NO_PROXY")?.value ?? ""))
     return null;
   return parseProxy(variable.value, variable.name);
 }
 
 /** The proxies that the environment names, whatever NO_PROXY says. Throws as `proxyFor` does. */
 export function namedProxies(env: Environment = process.env): readonly HttpProxy[] {
-  const variables = ["HTTPS_PROXY", "HTTP_PROXY"].flatMap((name) => firstSet(env, name) ?? []);
+  const variables = ["HTTPS_PROXY", "HTTP_PROXY"].flatMap((name) => readProxyVariable(env, name) ?? []);
   return variables.map(({ name, value }) => parseProxy(value, name));
 }
 
@@ -59,7 +59,7 @@ export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: Di
   const { allowH2 } = options;
   const settings = { ...connect, ...(allowH2 === undefined ? {} : { allowH2 }) } as buildConnector.BuildOptions;
   const direct = buildConnector(settings);
-  const tunnelFor = async (url: URL) => {
+  const openTunnelIfProxied = async (url: URL) => {
     const chosen = proxy === undefined ? proxyFor(url) : proxy;
     const target = { host: tunnelTo ?? urlHost(url), port: urlPort(url), timeoutMs, signal: connect.signal };
     return chosen === null ? null : openTunnel(chosen, target);
@@ -68,7 +68,7 @@ export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: Di
     ...options,
     connect: (target, done) => {
       const url = new URL(`${target.protocol}//${target.host}`);
-      tunnelFor(url)
+      openTunnelIfProxied(url)
         .then((tunnel) => {
           if (tunnel === null) return direct(target, done);
           if (!isSecure(url)) return done(null, connect.signal ? addAbortSignal(connect.signal, tunnel) : tunnel);
@@ -100,7 +100,7 @@ export function findProxyError(error: unknown): ProxyError | null {
 }
 
 /** Upper case wins, and an empty variable counts as not set. */
-function firstSet(env: Environment, upper: string): { readonly name: string; readonly value: string } | null {
+function readProxyVariable(env: Environment, upper: string): { readonly name: string; readonly value: string } | null {
   const found = [upper, upper.toLowerCase()].map((name) => ({ name, value: env[name]?.trim() ?? "" }));
   return found.find(({ value }) => value !== "") ?? null;
 }

@@ -9,12 +9,12 @@ export class AddressRefused extends Error {
 }
 
 /** Every address of the name must be allowed, because any of them may be used. */
-export function guardedLookup(allowed: AddressRules): LookupFunction {
+export function guardedLookup(rules: AddressRules): LookupFunction {
   return (hostname: string, options: LookupOptions, done) => {
     dns.lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {
       const why =
         error === null
-          ? found.map((entry) => checkIpAddress(entry.address, allowed)).find((entry) => entry !== null)
+          ? found.map((entry) => checkIpAddress(entry.address, rules)).find((entry) => entry !== null)
           : null;
       if (why !== undefined && why !== null) return done(new AddressRefused(why), "", 0);
       const [first] = found ?? [];
@@ -26,34 +26,34 @@ export function guardedLookup(allowed: AddressRules): LookupFunction {
 }
 
 /** A resolver that can't reach the outside may stay silent for longer than a whole call may take. */
-const lookupMs = 2_000;
+const lookupTimeoutMs = 2_000;
 
 /**
  * Returns the target that a proxy is asked to connect to. Throws `AddressRefused`. The proxy resolves a name again and
  * may get another address. With https that is harmless, because the certificate must match the name, and proxies filter
  * by name. Plain http has no such proof, so the proxy gets the checked address.
  */
-export async function resolveTunnelTarget(url: URL, allowed: AddressRules, signal: AbortSignal): Promise<string> {
+export async function resolveTunnelTarget(url: URL, rules: AddressRules, signal: AbortSignal): Promise<string> {
   const host = urlHost(url);
   if (isIP(host) !== 0) return host;
   const isSecure = url.protocol === "https:";
-  const mayStayUnknown = isSecure && allowed.privateAddresses;
+  const proxyMayResolve = isSecure && rules.privateAddresses;
   const address = await resolveHost(
     host,
-    allowed,
-    mayStayUnknown ? AbortSignal.any([signal, AbortSignal.timeout(lookupMs)]) : signal,
+    rules,
+    proxyMayResolve ? AbortSignal.any([signal, AbortSignal.timeout(lookupTimeoutMs)]) : signal,
   );
   if (address !== null) return isSecure ? host : address;
-  if (mayStayUnknown) return host;
+  if (proxyMayResolve) return host;
   const needs = isSecure ? "allowPrivateNetwork" : "https";
   throw new AddressRefused(`the bot can't resolve its name, and leaves that to the proxy only with ${needs}`);
 }
 
-function resolveHost(host: string, allowed: AddressRules, signal: AbortSignal): Promise<string | null> {
+function resolveHost(host: string, rules: AddressRules, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => resolve(null);
     signal.addEventListener("abort", giveUp, { once: true });
-    guardedLookup(allowed)(host, {}, (error, address) => {
+    guardedLookup(rules)(host, {}, (error, address) => {
       signal.removeEventListener("abort", giveUp);
       if (error instanceof AddressRefused) reject(error);
       else resolve(error === null ? String(address) : null);

@@ -15,7 +15,7 @@ export interface CalendarSettings {
 const timeoutMs = 5_000;
 
 export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource {
-  const people = new Map([...settings.people].map(([label, userId]) => [key(label), userId]));
+  const people = new Map([...settings.people].map(([label, userId]) => [normalizeLabel(label), userId]));
   let warnings: readonly string[] = [];
   return {
     warnings: () => warnings,
@@ -38,7 +38,7 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
 function eventShifts(event: Occurrence, people: ReadonlyMap<string, string>): readonly Shift[] {
   const time = { from: event.from, until: event.until };
   const shifts = [...event.attendees, event.title].flatMap((label): Shift[] => {
-    const userId = people.get(key(label));
+    const userId = people.get(normalizeLabel(label));
     return userId === undefined ? [] : [{ userId, label, ...time }];
   });
   if (shifts.length === 0) return [{ userId: null, label: `${event.title}${unknownReason(event.title)}`, ...time }];
@@ -50,7 +50,7 @@ function unknownReason(title: string): string {
   return title.includes("\uFFFD") ? " (this calendar is not in UTF-8: export it so)" : "";
 }
 
-function key(label: string): string {
+function normalizeLabel(label: string): string {
   return label.trim().toLowerCase();
 }
 

@@ -28,17 +28,17 @@ const maxRepetitions = 100_000;
 
 /** Throws if the text is not a calendar, or repeats too often. Cancelled events are left out. */
 export function parseEvents(text: string, wanted: TimeRange): CalendarEvents {
-  const calendar = ICAL.Component.fromString(withPlainLines(text));
+  const calendar = ICAL.Component.fromString(normalizeLines(text));
   if (calendar.name !== "vcalendar") throw new Error("it is no calendar");
   const { usual: zone, warnings } = defineZones(calendar, text);
   const components = calendar.getAllSubcomponents("vevent");
-  const changed = components.filter((component) => component.hasProperty("recurrence-id"));
+  const overrides = components.filter((component) => component.hasProperty("recurrence-id"));
   const masters = components.filter((component) => !component.hasProperty("recurrence-id"));
   const uids = new Set(masters.map((component) => component.getFirstPropertyValue("uid")));
   const budget = { left: maxRepetitions };
   const found = masters.flatMap((component) => {
     const uid = component.getFirstPropertyValue("uid");
-    const exceptions = changed.filter((other) => other.getFirstPropertyValue("uid") === uid);
+    const exceptions = overrides.filter((other) => other.getFirstPropertyValue("uid") === uid);
     return expandRecurrence(new ICAL.Event(component, { exceptions, strictExceptions: true }), {
       wanted,
       zone,
@@ -46,17 +46,19 @@ export function parseEvents(text: string, wanted: TimeRange): CalendarEvents {
     });
   });
   // A calendar may hold one changed repetition without the event that repeats.
-  const alone = changed.filter((component) => !uids.has(component.getFirstPropertyValue("uid")));
-  const single = alone.flatMap((component) => {
+  const orphans = overrides.filter((component) => !uids.has(component.getFirstPropertyValue("uid")));
+  const orphanOccurrences = orphans.flatMap((component) => {
     const event = new ICAL.Event(component);
     return occurrence(event, event.startDate, event.endDate, zone);
   });
-  const occurrences = [...found, ...single].filter((event) => event.from < wanted.until && event.until > wanted.from);
+  const occurrences = [...found, ...orphanOccurrences].filter(
+    (event) => event.from < wanted.until && event.until > wanted.from,
+  );
   return { occurrences, warnings };
 }
 
 /** Takes any line end, and spaces before it. Folded lines are joined first, because a space before a fold is text. */
-function withPlainLines(text: string): string {
+function normalizeLines(text: string): string {
   const lines = text
     .replaceAll(/\r\n?/g, "\n")
     .replaceAll(/\n[ \t]/g, "")

@@ -23,8 +23,9 @@ export function readCalendar(text: string, wanted: TimeRange): Promise<CalendarR
       resolve(read);
       void worker.terminate();
     };
-    const lost = (): void => end({ kind: "failed", why: "its text takes too long, or too much memory, to read" });
-    const timer = setTimeout(lost, deadlineMs);
-    worker.on("message", end).on("error", lost).on("exit", lost);
+    const failOnLimit = (): void =>
+      end({ kind: "failed", why: "its text takes too long, or too much memory, to read" });
+    const timer = setTimeout(failOnLimit, deadlineMs);
+    worker.on("message", end).on("error", failOnLimit).on("exit", failOnLimit);
   });
 }

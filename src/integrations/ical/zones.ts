@@ -35,14 +35,16 @@ const maxWarnings = 3;
 /** Call it before any time of the calendar is read. `text` is only used for line numbers. */
 export function defineZones(calendar: ICAL.Component, text: string): CalendarZones {
   // Google, Apple and others name the calendar's zone in X-WR-TIMEZONE.
-  const own = String(calendar.getFirstPropertyValue("x-wr-timezone") ?? "");
-  const usual = zoneOfCalendar(own) ?? "UTC";
+  const declaredZone = String(calendar.getFirstPropertyValue("x-wr-timezone") ?? "");
+  const usual = zoneOfCalendar(declaredZone) ?? "UTC";
   const properties = calendar.getAllSubcomponents("vevent").flatMap((event) => event.getAllProperties());
-  const named = new Set(properties.map((property) => String(property.getParameter("tzid") ?? "")));
-  const undefinedZones = [...named].filter((name) => name !== "" && !calendar.getTimeZoneByID(name));
+  const usedZones = new Set(properties.map((property) => String(property.getParameter("tzid") ?? "")));
+  const undefinedZones = [...usedZones].filter((name) => name !== "" && !calendar.getTimeZoneByID(name));
   ICAL.TimezoneService.reset();
   for (const name of undefinedZones) ICAL.TimezoneService.register(new IanaZone(name, zoneOfCalendar(name) ?? usual));
-  const unknown = [...new Set([own, ...undefinedZones])].filter((name) => name !== "" && zoneOfCalendar(name) === null);
+  const unknown = [...new Set([declaredZone, ...undefinedZones])].filter(
+    (name) => name !== "" && zoneOfCalendar(name) === null,
+  );
   const warnings = unknown
     .slice(0, maxWarnings)
     .map(

@@ -15,16 +15,16 @@ const detectEdition = ({ kind }: TrackerSettings) => (kind === "jira-cloud" ? cl
 export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
   const { project, labels, page } = settings;
   const { root, search, describe } = detectEdition(settings);
-  const ticketOf = (issue: Json): Ticket | null => {
+  const parseTicket = (issue: Json): Ticket | null => {
     const id = textAt(issue, "key");
     const url = api.page(`/browse/${id}`, page);
     return /^\w+-\d+$/.test(id) && url !== null ? { id, url } : null;
   };
   return {
     searchLags: true,
-    examine: () => usableType(api, settings).then((type) => (isRefusal(type) ? type : null)),
+    examine: () => resolveIssueType(api, settings).then((type) => (isRefusal(type) ? type : null)),
     async create(draft) {
-      const id = await usableType(api, settings);
+      const id = await resolveIssueType(api, settings);
       if (isRefusal(id)) return id;
       const fields = {
         ...settings.fields,
@@ -34,7 +34,7 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
         summary: plainTitle(draft.title),
         description: describe(draft),
       };
-      return createdBy(api, await api.send({ method: "POST", path: `${root}/issue`, body: { fields } }), ticketOf);
+      return createdBy(api, await api.send({ method: "POST", path: `${root}/issue`, body: { fields } }), parseTicket);
     },
     async find(marker) {
       // This does not use a label, because a project may lack that field.
@@ -42,7 +42,7 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
       const read = await mustRead(api, `${root}/${search}`, "search", { jql, fields: "summary", maxResults: "1" });
       if (isRefusal(read)) return read;
       const issues = at(read, "issues");
-      return Array.isArray(issues) ? ticketOf(issues[0] ?? null) : api.unreachable("its answer is not understood");
+      return Array.isArray(issues) ? parseTicket(issues[0] ?? null) : api.unreachable("its answer is not understood");
     },
     async isClosed({ id }) {
       const read = await mustRead(api, `${root}/issue/${id}`, `issue ${id}`, { fields: "status" });
@@ -52,7 +52,7 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
 }
 
 /** The id of the issue type, if the configuration fills all of its required fields. */
-async function usableType(api: JsonApi, settings: TrackerSettings): Promise<string | Refusal> {
+async function resolveIssueType(api: JsonApi, settings: TrackerSettings): Promise<string | Refusal> {
   const { project, issueType = "Task", fields = {}, labels, page } = settings;
   if (api.page("", page) === null) return api.unreachable("links to its tickets need incidents.tracker.page");
   const edition = detectEdition(settings);

@@ -72,16 +72,16 @@ interface MissingPermission {
 function missingPermission(cluster: string, { who, access, reason }: MissingPermission): Refusal {
   const role = who.groups.find(isApprovedGroup);
   const place = access.namespace === null ? "" : ` in ${access.namespace}`;
-  const even = role === undefined ? "" : `, even with the approved group ${role}`;
-  const because = reason === "" ? "" : ` (${visible(reason).slice(0, 300)})`;
-  const bind =
+  const roleClause = role === undefined ? "" : `, even with the approved group ${role}`;
+  const reasonClause = reason === "" ? "" : ` (${visible(reason).slice(0, 300)})`;
+  const hint =
     role === undefined
       ? "Ask the cluster's admin for this permission."
       : `Ask the cluster's admin to bind ${role}${place}. To print the manifest: countersign rbac --cluster ${cluster}`;
   return refuse(
     "cluster-forbids",
-    `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${even}${because}.`,
-    bind,
+    `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${roleClause}${reasonClause}.`,
+    hint,
   );
 }
 

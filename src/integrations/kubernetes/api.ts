@@ -54,7 +54,9 @@ export class Api {
 
   /** Returns a response of any status. Sends nothing if the caller has no identity in this cluster. */
   async send(request: ApiRequest): Promise<Answer | NoAnswer | Refusal> {
-    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.send(this.#named(this.who, request)));
+    return isRefusal(this.who)
+      ? this.who
+      : orRefusal(await this.#http.send(this.#withImpersonation(this.who, request)));
   }
 
   /** Like `send`, for a change. `check` runs again if the call had to wait for its credential. */
@@ -73,10 +75,12 @@ export class Api {
 
   /** Like `send`, but streams the body. */
   async open(request: ApiRequest): Promise<Stream | NoAnswer | Refusal> {
-    return isRefusal(this.who) ? this.who : orRefusal(await this.#http.open(this.#named(this.who, request)));
+    return isRefusal(this.who)
+      ? this.who
+      : orRefusal(await this.#http.open(this.#withImpersonation(this.who, request)));
   }
 
-  #named(who: Impersonation | null, request: ApiRequest): ApiRequest {
+  #withImpersonation(who: Impersonation | null, request: ApiRequest): ApiRequest {
     return { ...request, headers: { ...request.headers, ...impersonationHeaders(who, request.requestId ?? null) } };
   }
 

@@ -15,11 +15,11 @@ export class BackOff {
   }
 
   /** Returns a wait in ms, from half to all of the doubled delay. It is never less than the server asked for. */
-  next(askedMs: number | null): number {
+  next(retryAfterMs: number | null): number {
     const delayMs = backoffMs(this.#failures, { firstMs: this.#timing.backOffMs, maxMs: this.#timing.maxBackOffMs });
     this.#failures = Math.min(this.#failures + 1, 16);
     const jittered = delayMs / 2 + (delayMs / 2) * ((this.#random(1)[0] ?? 0) / 255);
-    return Math.round(askedMs === null ? jittered : askedMs + jittered / 2);
+    return Math.round(retryAfterMs === null ? jittered : retryAfterMs + jittered / 2);
   }
 
   reset(): void {

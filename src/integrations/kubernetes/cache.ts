@@ -12,7 +12,7 @@ import type { Sink } from "./reflector.ts";
 import type { CacheVisibility } from "./visibility.ts";
 import { addPodCounts, filterVisibleRows, visibleWorkloadOverview } from "./visible-rows.ts";
 
-interface Source {
+interface WatchState {
   warm: boolean;
   live: boolean;
   heardAt: number;
@@ -37,16 +37,16 @@ export class WorkloadCache {
   readonly #strings = new StringPool();
   readonly #namespaces = new Map<string, NamespaceRows>();
   readonly #nodes = new Map<string, { node: KubeObject; mark: number }>();
-  readonly #sources: Source[] = [];
+  readonly #sources: WatchState[] = [];
   /** Whether the server answered the last call, and when it last answered, in ms. */
   #isAnswering = true;
   #answeredAt = 0;
-  #whole: ClusterRows | null = null;
+  #clusterRows: ClusterRows | null = null;
   #nodeCounts: Overview["nodes"] = null;
   #names: readonly string[] | null = null;
   /** The overviews computed in this second. Any event from the server clears them. */
-  readonly #answered = new Map<string, Overview>();
-  #answeredIn = 0;
+  readonly #overviews = new Map<string, Overview>();
+  #overviewsSecond = 0;
 
   constructor(cluster: ClusterName, now: () => number) {
     this.#cluster = cluster;
@@ -70,7 +70,7 @@ export class WorkloadCache {
   /** Called every few seconds. While the server does not answer, no cached data counts as live. */
   answers(isAnswering: boolean): void {
     if (isAnswering) this.#answeredAt = this.#now();
-    if (isAnswering !== this.#isAnswering) this.#answered.clear();
+    if (isAnswering !== this.#isAnswering) this.#overviews.clear();
     this.#isAnswering = isAnswering;
   }
 
@@ -126,17 +126,19 @@ export class WorkloadCache {
    */
   overview(scope: OverviewScope, visibility: CacheVisibility | null = null): Overview | null {
     if (!this.isWarm) return null;
-    const part = visibility === null || visibility.isAll ? null : visibility;
+    const restriction = visibility === null || visibility.isAll ? null : visibility;
     const second = Math.floor(this.#now() / 1_000);
-    if (second !== this.#answeredIn) this.#answered.clear();
-    this.#answeredIn = second;
-    const key = part === null ? scopeKey(scope) : `${scopeKey(scope)}\n\n${part.key}`;
-    const cached = this.#answered.get(key);
+    if (second !== this.#overviewsSecond) this.#overviews.clear();
+    this.#overviewsSecond = second;
+    const key = restriction === null ? scopeKey(scope) : `${scopeKey(scope)}\n\n${restriction.key}`;
+    const cached = this.#overviews.get(key);
     if (cached !== undefined) return cached;
-    const rows = part === null ? this.#overview(scope) : this.#visibleOverview(scope, part);
-    const pasts = this.#podHistories(scope).filter(({ namespace }) => part === null || part.may("pods", namespace));
+    const rows = restriction === null ? this.#overview(scope) : this.#visibleOverview(scope, restriction);
+    const pasts = this.#podHistories(scope).filter(
+      ({ namespace }) => restriction === null || restriction.may("pods", namespace),
+    );
     const overview = pasts.length === 0 ? rows : { ...rows, pasts };
-    this.#answered.set(key, overview);
+    this.#overviews.set(key, overview);
     return overview;
   }
 
@@ -154,21 +156,21 @@ export class WorkloadCache {
   }
 
   #podHistories(scope: OverviewScope): readonly PodPast[] {
-    const podsIn = (namespace: string): readonly PodPast[] =>
+    const historiesIn = (namespace: string): readonly PodPast[] =>
       this.#namespaces.get(namespace)?.pasts.all(this.#now()) ?? [];
     if (scope.kind !== "workload")
-      return scope.kind === "cluster" ? this.namespaces().flatMap(podsIn) : podsIn(scope.namespace);
+      return scope.kind === "cluster" ? this.namespaces().flatMap(historiesIn) : historiesIn(scope.namespace);
     const { namespace, kind, name } = scope.object;
-    return podsIn(namespace ?? "").filter(({ workload }) => workload === `${kind.kind}/${name}`);
+    return historiesIn(namespace ?? "").filter(({ workload }) => workload === `${kind.kind}/${name}`);
   }
 
   #visibleOverview(scope: OverviewScope, visibility: CacheVisibility): Overview {
     if (scope.kind === "workload")
-      return visibleWorkloadOverview(this.#workload(scope.object), scope.object, visibility);
+      return visibleWorkloadOverview(this.#workloadOverview(scope.object), scope.object, visibility);
     const names = scope.kind === "namespace" ? [scope.namespace] : this.namespaces();
     const rows = names.map((name) => this.#namespaces.get(name)).filter((entry) => entry !== undefined);
     const visible = filterVisibleRows(rows, visibility);
-    const overview = this.#answer(visible.rows, visible.pods, visible.troubles);
+    const overview = this.#buildOverview(visible.rows, visible.pods, visible.troubles);
     return { ...overview, isPartial: true, nodes: visibility.nodes ? overview.nodes : null };
   }
 
@@ -176,15 +178,15 @@ export class WorkloadCache {
     switch (scope.kind) {
       case "cluster": {
         const whole = this.#wholeCluster();
-        return this.#answer(whole.rows, whole.pods, whole.troubles);
+        return this.#buildOverview(whole.rows, whole.pods, whole.troubles);
       }
       case "namespace": {
         const rows = this.#namespaces.get(scope.namespace);
-        if (rows === undefined) return this.#answer([], new PodCounter().counts(), []);
-        return this.#answer(rows.rows(), rows.counts(), rows.troubles());
+        if (rows === undefined) return this.#buildOverview([], new PodCounter().counts(), []);
+        return this.#buildOverview(rows.rows(), rows.counts(), rows.troubles());
       }
       case "workload":
-        return this.#workload(scope.object);
+        return this.#workloadOverview(scope.object);
     }
   }
 
@@ -193,7 +195,7 @@ export class WorkloadCache {
     return namespace === null ? this.#wholeCluster().rows : (this.#namespaces.get(namespace)?.rows() ?? []);
   }
 
-  #answer(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly PodProblem[]): Overview {
+  #buildOverview(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly PodProblem[]): Overview {
     const broken = this.#sources.filter((source) => !source.live).map((source) => source.heardAt);
     // With a broken watch, the data is as old as the oldest broken one. Otherwise it is as fresh as the last response.
     const lastHeardAt = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
@@ -203,7 +205,7 @@ export class WorkloadCache {
       asOf: Math.min(lastHeardAt, ...broken),
       live: broken.length === 0 && this.#isAnswering,
       isPartial: false,
-      nodes: this.#nodeNumbers(),
+      nodes: this.#countNodes(),
       workloads,
       pods,
       troubled: troubledNow(troubles, this.#now()),
@@ -211,10 +213,10 @@ export class WorkloadCache {
     };
   }
 
-  #workload(object: ObjectRef): Overview {
+  #workloadOverview(object: ObjectRef): Overview {
     const rows = this.#namespaces.get(object.namespace ?? "");
     const key = `${object.kind.kind}/${object.name}`;
-    const kept = rows?.workloads.get(key);
+    const cached = rows?.workloads.get(key);
     const counter = new PodCounter();
     const troubles: PodProblem[] = [];
     const eachPod: PodProblem["pod"][] = [];
@@ -225,22 +227,22 @@ export class WorkloadCache {
       if (pod.reason !== "") troubles.push({ namespace: object.namespace ?? "", pod });
     }
     return {
-      ...this.#answer(kept === undefined ? [] : [kept.row], counter.counts(), troubles.sort(worstFirst)),
+      ...this.#buildOverview(cached === undefined ? [] : [cached.row], counter.counts(), troubles.sort(worstFirst)),
       eachPod,
     };
   }
 
   #wholeCluster(): ClusterRows {
-    if (this.#whole !== null) return this.#whole;
+    if (this.#clusterRows !== null) return this.#clusterRows;
     const sorted = [...this.#namespaces.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
     for (const rows of sorted) addPodCounts(pods, rows.counts());
     const troubles = sorted.flatMap((rows) => rows.troubles()).sort(worstFirst);
-    this.#whole = { rows: sorted.flatMap((rows) => rows.rows()), troubles, pods };
-    return this.#whole;
+    this.#clusterRows = { rows: sorted.flatMap((rows) => rows.rows()), troubles, pods };
+    return this.#clusterRows;
   }
 
-  #nodeNumbers(): NonNullable<Overview["nodes"]> {
+  #countNodes(): NonNullable<Overview["nodes"]> {
     if (this.#nodeCounts !== null) return this.#nodeCounts;
     let ready = 0;
     for (const { node } of this.#nodes.values()) if (isNodeReady(node)) ready += 1;
@@ -275,12 +277,12 @@ export class WorkloadCache {
     readonly remove: (object: JsonObject) => void;
     readonly sweep: (mark: number) => void;
   }): Sink {
-    const source: Source = { warm: false, live: false, heardAt: 0, mark: 0 };
+    const source: WatchState = { warm: false, live: false, heardAt: 0, mark: 0 };
     this.#sources.push(source);
-    const changed = (): void => {
-      this.#whole = null;
+    const invalidate = (): void => {
+      this.#clusterRows = null;
       this.#nodeCounts = null;
-      this.#answered.clear();
+      this.#overviews.clear();
     };
     return {
       listing: () => {
@@ -288,11 +290,11 @@ export class WorkloadCache {
       },
       put: (object) => {
         handlers.put(object, source.mark);
-        changed();
+        invalidate();
       },
       remove: (object) => {
         handlers.remove(object);
-        changed();
+        invalidate();
       },
       listed: () => {
         handlers.sweep(source.mark);
@@ -301,7 +303,7 @@ export class WorkloadCache {
         source.warm = true;
         source.live = true;
         source.heardAt = this.#now();
-        changed();
+        invalidate();
       },
       heard: (live) => {
         source.live = live;
@@ -309,7 +311,7 @@ export class WorkloadCache {
           source.heardAt = this.#now();
           this.#isAnswering = true;
         }
-        this.#answered.clear();
+        this.#overviews.clear();
       },
     };
   }

@@ -14,14 +14,14 @@ export function parseCertificate(base64: string): PublicCertificate | null {
     .toString("latin1")
     .split("-----BEGIN CERTIFICATE-----", maxChainLength + 1)
     .slice(1);
-  const [own, ...issuers] = blocks.length === 0 ? [parseX509(bytes)] : blocks.map(parseBlock);
-  if (!own) return null;
-  const names = [...(own.subjectAltName ?? "").matchAll(/DNS:([^,\s]+)/g)].map(([, name = ""]) => name);
-  const notAfter = Date.parse(own.validTo);
+  const [leaf, ...issuers] = blocks.length === 0 ? [parseX509(bytes)] : blocks.map(parseBlock);
+  if (!leaf) return null;
+  const names = [...(leaf.subjectAltName ?? "").matchAll(/DNS:([^,\s]+)/g)].map(([, name = ""]) => name);
+  const notAfter = Date.parse(leaf.validTo);
   const chainEndsAt = Math.min(...issuers.map((issuer) => (issuer === null ? Infinity : Date.parse(issuer.validTo))));
   return {
     names,
-    notBefore: Date.parse(own.validFrom),
+    notBefore: Date.parse(leaf.validFrom),
     notAfter,
     ...(chainEndsAt < notAfter ? { chainEndsAt } : {}),
     ...(issuers.includes(null) ? { isChainBroken: true } : {}),

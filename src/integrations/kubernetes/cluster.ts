@@ -108,8 +108,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const actor = callerIdentity(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
   const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : callerIdentity({ ...caller, role: null }));
-  const accepted = parts.checkUid && acceptedOnly(identity, clock);
-  const writer = accepted ? api.as(actor).through(accepted.wrap) : api.as(actor);
+  const identityGuard = parts.checkUid && acceptedOnly(identity, clock);
+  const writer = identityGuard ? api.as(actor).through(identityGuard.wrap) : api.as(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
   const shown = (object: KubeObject): KubeObject => {
     const tagged = tagSecret(object, parts.secretTagKey);
@@ -122,7 +122,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
     return shown({ ...typeMeta, ...body });
   };
-  const readsFor = (api: Api): Cluster["shared"] => ({
+  const createReads = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
     list: (query) => list(api, query, shown),
     table: (query) => table(api, query),
@@ -140,10 +140,10 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     kinds: () => discovery.kinds(),
     kindOf: (word) => discovery.kindOf(word),
     kindOfManifest: (apiVersion, kind) => discovery.kindOfManifest(apiVersion, kind),
-    ...fromCaches(shared, reader),
-    ...readsFor(reader),
+    ...cachedReads(shared, reader),
+    ...createReads(reader),
     ...(caller.kind === "bot" && parts.checkUid !== undefined && { read: readAsBot }),
-    shared: isPlainPerson ? sharedReads(shared, reader, readsFor) : readsFor(reader),
+    shared: isPlainPerson ? sharedReads(shared, reader, createReads) : createReads(reader),
     certificateIn: async (secret) => {
       const body = await reader.get(pathOf(secret));
       return isRefusal(body) ? body : parseCertificate(textAt(body, "data", "tls.crt"));
@@ -164,10 +164,15 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       });
     },
     readSub: (object, subresource) => readAt(reader, object, subresource),
-    readToWrite: async (object, subresource) => (await accepted?.confirm()) ?? readAt(writer, object, subresource),
+    readToWrite: async (object, subresource) => (await identityGuard?.confirm()) ?? readAt(writer, object, subresource),
     watchedApps: async (kind, namespace) => {
-      const may = await canI(api, reader.who, { verb: "list", group: kind.group, resource: kind.resource, namespace });
-      const rows = isRefusal(may) || !may.allowed ? null : shared.apps.rows(kind);
+      const review = await canI(api, reader.who, {
+        verb: "list",
+        group: kind.group,
+        resource: kind.resource,
+        namespace,
+      });
+      const rows = isRefusal(review) || !review.allowed ? null : shared.apps.rows(kind);
       return rows?.filter((row) => namespace === null || row.namespace === namespace) ?? null;
     },
     subscribe: async (resource, listener, options) =>
@@ -205,15 +210,19 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
 }
 
 /** Serves nodes from the watch cache to callers who may list them. */
-function sharedReads(shared: SharedState, reader: Api, readsFor: (api: Api) => Cluster["shared"]): Cluster["shared"] {
+function sharedReads(
+  shared: SharedState,
+  reader: Api,
+  createReads: (api: Api) => Cluster["shared"],
+): Cluster["shared"] {
   const { who } = reader;
-  if (isRefusal(who)) return readsFor(reader);
+  if (isRefusal(who)) return createReads(reader);
   const rights = who === null ? null : new CurrentAccess(reader, who, shared.reviews, shared.parts.clock);
-  const own = shared.reads.of(rights);
-  const reads = readsFor(reader.through(own.through));
+  const callerReads = shared.reads.of(rights);
+  const reads = createReads(reader.through(callerReads.through));
   return {
     ...reads,
-    logs: (query) => own.log(query, () => reads.logs(query)),
+    logs: (query) => callerReads.log(query, () => reads.logs(query)),
     list: async (query) => {
       const isNodeList = query.kind.kind === "Node" && query.kind.group === "";
       const nodes = isNodeList && isUnfiltered(query) ? shared.cache.nodes() : null;
@@ -226,10 +235,10 @@ function sharedReads(shared: SharedState, reader: Api, readsFor: (api: Api) => C
 const isUnfiltered = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
-type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "loadOverview" | "changes" | "mayRead">;
+type CachedReads = Pick<Cluster, "find" | "namespaces" | "overview" | "loadOverview" | "changes" | "mayRead">;
 
 /** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
-function fromCaches(shared: SharedState, reader: Api): FromCaches {
+function cachedReads(shared: SharedState, reader: Api): CachedReads {
   const { parts, cache, expiries, discovery, namespaces } = shared;
   const { name } = parts.info;
   const { who } = reader;
@@ -246,10 +255,10 @@ function fromCaches(shared: SharedState, reader: Api): FromCaches {
     };
   }
   const reviews = who === null ? null : shared.reviews.of(who);
-  const found = { api: reader, cache, discovery, name, reviews, namespaces: () => namespaces.names() };
+  const findParts = { api: reader, cache, discovery, name, reviews, namespaces: () => namespaces.names() };
   const cachedNamespaces = (): readonly string[] => cache.namespaces();
   return {
-    find: (words, resources) => find(found, words, resources),
+    find: (words, resources) => find(findParts, words, resources),
     mayRead: async (access) => reviews === null || (await reviews.allowed(access)),
     namespaces: async () => {
       const names = await namespaces.names();

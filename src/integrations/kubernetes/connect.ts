@@ -52,12 +52,14 @@ export async function connect(
   access: ClusterConfig["access"],
   clock: Clock,
   publicServer?: ClusterConfig["publicServer"],
-  own: OwnSecrets = usualOwnSecrets,
+  ownSecrets: OwnSecrets = usualOwnSecrets,
 ): Promise<Connection> {
   const approved = access.kind === "kubeconfig" ? access.exec : undefined;
   const config = loadKubeconfig(access);
-  if (approved !== undefined) mustPassNoOwnSecret(approved, own);
-  return await open(config, { clock, publicServer, own }, (options) => signInFor(config, { ...options, approved }));
+  if (approved !== undefined) mustPassNoOwnSecret(approved, ownSecrets);
+  return await open(config, { clock, publicServer, own: ownSecrets }, (options) =>
+    signInFor(config, { ...options, approved }),
+  );
 }
 
 /** Runs whichever plugin the kubeconfig names. So it is only for `init`, with the kubeconfig of the person who started it. */
@@ -73,22 +75,27 @@ export async function connectAsKubectl(
 
 async function open(
   config: Kubeconfig,
-  { clock, publicServer, own }: { clock: Clock; publicServer: ClusterConfig["publicServer"]; own: OwnSecrets },
-  signInBy: (options: SignInOptions) => SignIn | null,
+  {
+    clock,
+    publicServer,
+    own: ownSecrets,
+  }: { clock: Clock; publicServer: ClusterConfig["publicServer"]; own: OwnSecrets },
+  createSignIn: (options: SignInOptions) => SignIn | null,
 ): Promise<Connection> {
   const cluster = config.getCurrentCluster();
   if (cluster === null) throw new Error(`${config.title} has no cluster for context ${config.getCurrentContext()}`);
   const url = URL.parse(cluster.server);
   if (url === null) throw new Error(`the server of cluster ${cluster.name} in ${config.title} is not a URL`);
-  refuseForeignHttp(url);
+  refuseRemoteHttp(url);
   const closing = new AbortController();
-  const signIn = signInBy({ authority: readAuthority(cluster), clock, closed: closing.signal });
-  const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
+  const signIn = createSignIn({ authority: readAuthority(cluster), clock, closed: closing.signal });
+  const staticConfig = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = parseEndpoint(cluster, publicServer);
   // The certificate authority goes into people's kubeconfigs.
-  unlessOwn(own, { value: endpoint.certificateAuthority ?? "" }, `the certificate authority of ${cluster.name}`);
-  const checked = withoutOwnSecrets(own);
-  const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOptions(fixed) };
+  unlessOwn(ownSecrets, { value: endpoint.certificateAuthority ?? "" }, `the certificate authority of ${cluster.name}`);
+  const checkHeaders = createSecretGuard(ownSecrets);
+  const route =
+    url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOptions(staticConfig) };
   const dispatchers = new Dispatchers({ server: url, ...route }, clock);
   return {
     origin: url.origin,
@@ -96,7 +103,7 @@ async function open(
     endpoint,
     signsInBy: signIn?.by ?? null,
     async authorize() {
-      const headers = checked(await authHeaders(fixed));
+      const headers = checkHeaders(await authHeaders(staticConfig));
       const { token, client, reject } = (await signIn?.get()) ?? { token: null, client: null, reject: () => false };
       return {
         headers: token === null ? headers : { ...headers, authorization: `Bearer ${token}` },
@@ -112,14 +119,16 @@ async function open(
 }
 
 /** A `tokenFile` is read again while the bot runs, so each new value is checked. */
-function withoutOwnSecrets(own: OwnSecrets): (headers: CallCredentials["headers"]) => CallCredentials["headers"] {
-  let passed = "";
+function createSecretGuard(
+  ownSecrets: OwnSecrets,
+): (headers: CallCredentials["headers"]) => CallCredentials["headers"] {
+  let lastChecked = "";
   return (headers) => {
     const { authorization: value = "" } = headers;
-    const secretName = value === passed ? null : own({ value, to: "cluster" });
+    const secretName = value === lastChecked ? null : ownSecrets({ value, to: "cluster" });
     if (secretName !== null)
       throw new CredentialError(`the kubeconfig's token is ${secretName}, which is sent to no cluster`);
-    passed = value;
+    lastChecked = value;
     return headers;
   };
 }
@@ -130,10 +139,10 @@ const direct = { proxyUrl: "", tls: {} };
 function withoutPlugin(config: KubeConfig, { proxyUrl: _proxy, ...cluster }: Cluster, isPlain: boolean): KubeConfig {
   // Without a user, client-node would also omit the cluster's certificate authority.
   const { exec: _exec, ...user } = config.getCurrentUser() ?? { name: "nobody" };
-  const fixed = new KubeConfig();
+  const staticConfig = new KubeConfig();
   // client-node allows plain HTTP only with this flag. The host is loopback then.
-  fixed.loadFromClusterAndUser({ ...cluster, skipTLSVerify: cluster.skipTLSVerify || isPlain }, user);
-  return fixed;
+  staticConfig.loadFromClusterAndUser({ ...cluster, skipTLSVerify: cluster.skipTLSVerify || isPlain }, user);
+  return staticConfig;
 }
 
 /** The endpoint for outside clients. In a pod, the API server's address is reachable only from pods. */
@@ -165,7 +174,7 @@ function readAuthority(cluster: { readonly caData?: string; readonly caFile?: st
 
 const loopback: ReadonlySet<string> = new Set(["127.0.0.1", "[::1]", "localhost"]);
 
-function refuseForeignHttp(url: URL): void {
+function refuseRemoteHttp(url: URL): void {
   if (url.protocol === "https:") return;
   if (url.protocol === "http:" && loopback.has(url.hostname)) return;
   throw new Error(`server ${url.origin} is not https: credentials would be sent unencrypted`);

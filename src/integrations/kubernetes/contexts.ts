@@ -43,13 +43,13 @@ export function listContexts(file: string | null): readonly KubeContext[] {
 
 function describeSignIn(config: Kubeconfig, user: string): ContextSignIn {
   try {
-    const named = findPlugin(config, user);
-    if (named === null) return { kind: "static" };
-    const plugin = { command: named.command, args: named.args, env: named.env };
-    const cloud = detectCloud(named);
+    const declared = findPlugin(config, user);
+    if (declared === null) return { kind: "static" };
+    const plugin = { command: declared.command, args: declared.args, env: declared.env };
+    const cloud = detectCloud(declared);
     if (cloud !== null) return { kind: "cloud", cloud, plugin };
     // A person has a terminal, though the bot has none.
-    const why = checkRunnable({ ...named, needsTerminal: false });
+    const why = checkRunnable({ ...declared, needsTerminal: false });
     return why === null ? { kind: "exec", ...plugin } : { kind: "unsupported", why };
   } catch (error) {
     return { kind: "unsupported", why: errorMessage(error) };

@@ -24,7 +24,7 @@ export class CurrentAccess {
   readonly #impersonation: Impersonation;
   readonly #reviews: Reviews;
   readonly #clock: Clock;
-  readonly #known = new Map<string, CachedAccess>();
+  readonly #byNamespace = new Map<string, CachedAccess>();
 
   constructor(api: Api, who: Impersonation, reviews: Reviews, clock: Clock) {
     this.#api = api;
@@ -35,12 +35,12 @@ export class CurrentAccess {
 
   /** Also false if the answer can't be determined. */
   async allowed(access: Access): Promise<boolean> {
-    const place = access.namespace ?? unusedNamespace;
+    const namespace = access.namespace ?? unusedNamespace;
     const now = this.#clock.now();
-    const cached = this.#known.get(place);
+    const cached = this.#byNamespace.get(namespace);
     const isFresh = cached !== undefined && now >= cached.at && now - cached.at < maxAgeMs;
-    const { reviews } = isFresh ? cached : { reviews: this.#fetchRules(place) };
-    if (!isFresh) this.#known.set(place, { at: now, reviews });
+    const { reviews } = isFresh ? cached : { reviews: this.#fetchRules(namespace) };
+    if (!isFresh) this.#byNamespace.set(namespace, { at: now, reviews });
     return (await (await reviews)?.allowed(access)) === true;
   }
 

@@ -10,7 +10,7 @@ import type { Api } from "./api.ts";
 import { matchingKinds, withNamesakes } from "./match-kinds.ts";
 
 /** Asks for aggregated discovery (KEP-3352) in one answer. Servers before 1.27 answer with the group list instead. */
-const aggregated = [
+const aggregatedAccept = [
   "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
   "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList",
   "application/json",
@@ -19,7 +19,7 @@ const aggregated = [
 export class Discovery {
   readonly #api: Api;
   readonly #clock: Clock;
-  #known: { readonly kinds: readonly Kind[]; readonly at: number } | null = null;
+  #cached: { readonly kinds: readonly Kind[]; readonly at: number } | null = null;
   #inFlight: Promise<readonly Kind[] | Refusal> | null = null;
 
   constructor(api: Api, clock: Clock) {
@@ -29,9 +29,9 @@ export class Discovery {
 
   /** All kinds, each group's preferred version first. Concurrent callers share one request. */
   async kinds(maxAgeMs = this.#api.timing.discoveryMs): Promise<readonly Kind[] | Refusal> {
-    const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
+    const ageMs = this.#cached === null ? -1 : this.#clock.now() - this.#cached.at;
     // The age is negative after the clock was put back. The cache counts as expired then.
-    if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.kinds;
+    if (this.#cached !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#cached.kinds;
     this.#inFlight ??= this.#fetchKinds().finally(() => {
       this.#inFlight = null;
     });
@@ -39,11 +39,11 @@ export class Discovery {
   }
 
   async kindOf(word: string): Promise<Kind | Refusal> {
-    const kinds = await this.#found((all) => matchingKinds(all, word));
+    const kinds = await this.#selectKinds((all) => matchingKinds(all, word));
     if (isRefusal(kinds)) return kinds;
     const [first, ...others] = kinds.found;
     if (first !== undefined)
-      return others.length === 0 || isBuiltInGroup(first.group) ? first : severalKinds(word, kinds.found);
+      return others.length === 0 || isBuiltInGroup(first.group) ? first : ambiguousKindRefusal(word, kinds.found);
     const names = [...new Set(kinds.all.flatMap((kind) => [kind.resource, kind.singular, ...kind.shortNames]))];
     const near = nearest(word.toLowerCase(), names);
     const hint = near.length === 0 ? "Use a kind from kubectl api-resources." : `Did you mean ${near.join(", ")}?`;
@@ -52,7 +52,7 @@ export class Discovery {
 
   async kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal> {
     const matches = (candidate: Kind): boolean => apiVersionOf(candidate) === apiVersion && candidate.kind === kind;
-    const kinds = await this.#found((all) => all.filter(matches));
+    const kinds = await this.#selectKinds((all) => all.filter(matches));
     if (isRefusal(kinds)) return kinds;
     const [found] = kinds.found;
     if (found !== undefined) return found;
@@ -65,7 +65,7 @@ export class Discovery {
   }
 
   /** Refreshes the cache if nothing matches: a CustomResourceDefinition may just have been created. */
-  async #found(
+  async #selectKinds(
     select: (kinds: readonly Kind[]) => readonly Kind[],
   ): Promise<{ readonly found: readonly Kind[]; readonly all: readonly Kind[] } | Refusal> {
     const cached = await this.kinds();
@@ -78,17 +78,17 @@ export class Discovery {
   }
 
   async #fetchKinds(): Promise<readonly Kind[] | Refusal> {
-    const core = await this.#root("/api");
+    const core = await this.#fetchApiRoot("/api");
     if (isRefusal(core)) return core;
-    const groups = await this.#root("/apis");
+    const groups = await this.#fetchApiRoot("/apis");
     if (isRefusal(groups)) return groups;
     const kinds = withNamesakes([...core, ...groups]);
-    this.#known = { kinds, at: this.#clock.now() };
+    this.#cached = { kinds, at: this.#clock.now() };
     return kinds;
   }
 
-  async #root(path: "/api" | "/apis"): Promise<readonly Kind[] | Refusal> {
-    const body = await this.#api.get(path, {}, aggregated);
+  async #fetchApiRoot(path: "/api" | "/apis"): Promise<readonly Kind[] | Refusal> {
+    const body = await this.#api.get(path, {}, aggregatedAccept);
     if (isRefusal(body)) return body;
     if (textAt(body, "kind") === "APIGroupDiscoveryList") return listAt(body, "items").flatMap(aggregatedKinds);
     const versions =
@@ -103,7 +103,7 @@ export class Discovery {
   }
 }
 
-function severalKinds(word: string, kinds: readonly Kind[]): Refusal {
+function ambiguousKindRefusal(word: string, kinds: readonly Kind[]): Refusal {
   const names = kinds.map((kind) => `${kind.resource}.${kind.group}`);
   return refuse(
     "ambiguous-target",

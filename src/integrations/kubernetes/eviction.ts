@@ -12,8 +12,9 @@ const retryIntervalMs = 5_000;
 export function evictionRetry(call: Call, answer: Answer): { readonly afterMs: number; readonly says: string } | null {
   if (!isEviction(call)) return null;
   const causes = listAt(answer.body, "details", "causes");
-  const isEnding = answer.status === 403 && causes.some((cause) => textAt(cause, "reason") === "NamespaceTerminating");
-  if (answer.status !== 429 && !isEnding) return null;
+  const isTerminating =
+    answer.status === 403 && causes.some((cause) => textAt(cause, "reason") === "NamespaceTerminating");
+  if (answer.status !== 429 && !isTerminating) return null;
   // Only the cause names the budget.
   const budget = causes.find((cause) => textAt(cause, "reason") === "DisruptionBudget");
   const message = visible(textAt(budget, "message")) || statusSentence(answer, call.path);

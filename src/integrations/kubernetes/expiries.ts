@@ -25,11 +25,11 @@ const requiredAccess = ({ object }: Expiry): Access =>
 export class Expiries {
   readonly #cluster: ClusterName;
   readonly #now: () => number;
-  readonly #kept = new Map<string, Map<string, CachedExpiry>>();
+  readonly #byKind = new Map<string, Map<string, CachedExpiry>>();
   /** Recomputed after a change, or when the next warning becomes due. */
   #due: { readonly all: readonly CachedExpiry[]; readonly until: number } | null = null;
   /** Answers are rendered once for each overview, so the same facts must be the same object. */
-  readonly #joined = new WeakMap<Overview, Overview>();
+  readonly #withExpiries = new WeakMap<Overview, Overview>();
 
   constructor(cluster: ClusterName, now: () => number) {
     this.#cluster = cluster;
@@ -38,24 +38,24 @@ export class Expiries {
 
   /** Returns a sink for Certificates or for TLS Secrets. */
   sink(kind: Kind): Sink {
-    let filling = new Map<string, CachedExpiry>();
+    let byUid = new Map<string, CachedExpiry>();
     const publish = (): void => {
-      this.#kept.set(kind.kind, filling);
+      this.#byKind.set(kind.kind, byUid);
       this.#due = null;
     };
-    const set = (object: JsonObject, kept: CachedExpiry | null): void => {
+    const set = (object: JsonObject, expiry: CachedExpiry | null): void => {
       const uid = textAt(object, "metadata", "uid");
-      if (kept === null) filling.delete(uid);
-      else filling.set(uid, kept);
+      if (expiry === null) byUid.delete(uid);
+      else byUid.set(uid, expiry);
       this.#due = null;
     };
     return {
       listing() {
-        filling = new Map();
+        byUid = new Map();
       },
       listed: publish,
       forbidden() {
-        filling.clear();
+        byUid.clear();
         publish();
       },
       put: (object) => set(object, toCachedExpiry(this.#cluster, kind, object)),
@@ -71,7 +71,7 @@ export class Expiries {
     const answers = due.map((expiry) => reviews === null || reviews.known(requiredAccess(expiry)));
     return answers.includes(null)
       ? null
-      : this.#join(
+      : this.#attach(
           overview,
           due.filter((_, at) => answers[at]),
         );
@@ -80,29 +80,29 @@ export class Expiries {
   async add(overview: Overview | null, scope: OverviewScope, reviews: SubjectReviews | null): Promise<Overview | null> {
     const due = this.#dueIn(scope);
     const answers = await Promise.all(due.map((expiry) => reviews === null || reviews.allowed(requiredAccess(expiry))));
-    return this.#join(
+    return this.#attach(
       overview,
       due.filter((_, at) => answers[at] === true),
     );
   }
 
-  #join(overview: Overview | null, expiries: readonly Expiry[]): Overview | null {
+  #attach(overview: Overview | null, expiries: readonly Expiry[]): Overview | null {
     if (overview === null || expiries.length === 0) return overview;
-    const last = this.#joined.get(overview);
+    const last = this.#withExpiries.get(overview);
     if (last?.expiries?.length === expiries.length && last.expiries.every((expiry, at) => expiry === expiries[at]))
       return last;
     const joined = { ...overview, expiries };
-    this.#joined.set(overview, joined);
+    this.#withExpiries.set(overview, joined);
     return joined;
   }
 
   #dueIn(scope: OverviewScope): readonly CachedExpiry[] {
-    if (scope.kind === "workload" || this.#kept.size === 0) return [];
+    if (scope.kind === "workload" || this.#byKind.size === 0) return [];
     const now = this.#now();
     if (this.#due === null || now >= this.#due.until) {
-      // A Certificate represents its Secret.
-      const both = ["Secret", "Certificate"].flatMap((kind) => [...(this.#kept.get(kind)?.values() ?? [])]);
-      const unique = [...new Map(both.map((expiry) => [expiry.secret, expiry])).values()];
+      // Certificates come last, so that each replaces the entry of its Secret.
+      const entries = ["Secret", "Certificate"].flatMap((kind) => [...(this.#byKind.get(kind)?.values() ?? [])]);
+      const unique = [...new Map(entries.map((expiry) => [expiry.secret, expiry])).values()];
       this.#due = {
         all: unique.filter((expiry) => expiry.warnFrom <= now).sort((a, b) => a.endsAt - b.endsAt),
         until: unique.reduce(

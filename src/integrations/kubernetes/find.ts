@@ -54,9 +54,9 @@ export async function find(
   const name = target.name ?? "";
   if (name !== "" && !found.some((object) => object.name === name))
     found.push(...(await findUncached(parts, kinds, target)));
-  const place = (object: ObjectRef): string =>
+  const sortKey = (object: ObjectRef): string =>
     `${object.name === name ? 0 : 1} ${object.namespace ?? ""}/${object.name}`;
-  return found.sort((a, b) => (place(a) < place(b) ? -1 : place(a) > place(b) ? 1 : 0)).slice(0, maxResults);
+  return found.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : sortKey(a) > sortKey(b) ? 1 : 0)).slice(0, maxResults);
 }
 
 const resourceName = (kind: Kind): string => (kind.group === "" ? kind.resource : `${kind.resource}.${kind.group}`);
@@ -93,10 +93,10 @@ function isCachedKind(cache: WorkloadCache, kind: Kind): boolean {
 
 async function findByKind(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
   const isCached = isCachedKind(parts.cache, kind);
-  if (parts.reviews === null && !isCached) return await fromServer(parts, kind, words);
+  if (parts.reviews === null && !isCached) return await findOnServer(parts, kind, words);
   const places = await listableNamespaces(parts, kind, words.namespace ?? null);
   if (isRefusal(places)) return places;
-  if (!isCached) return await fromNamespaces(parts, kind, { words, places });
+  if (!isCached) return await findInNamespaces(parts, kind, { words, places });
   return places
     .flatMap((place) => parts.cache.workloads(place))
     .map((row) => row.object)
@@ -118,15 +118,15 @@ async function findUncached(
     cached.map(async (kind) => {
       const places = await listableNamespaces(parts, kind, target.namespace ?? null);
       if (isRefusal(places) || places.length > maxNamespaces) return [];
-      const there: ObjectRef[] = [];
+      const matches: ObjectRef[] = [];
       for (const place of places)
         await forEachItem(
           parts,
           collectionPath(kind, place),
           query,
-          (item) => there.push(toObjectRef(parts.name, kind, item)) < maxResults,
+          (item) => matches.push(toObjectRef(parts.name, kind, item)) < maxResults,
         );
-      return there;
+      return matches;
     }),
   );
   return found.flat();
@@ -139,24 +139,24 @@ async function listableNamespaces(
   namespace: string | null,
 ): Promise<readonly (string | null)[] | Refusal> {
   if (reviews === null) return [namespace];
-  const may = (place: string | null): Promise<boolean | Refusal> =>
+  const mayList = (place: string | null): Promise<boolean | Refusal> =>
     reviews.allowed(listAccess(kind.resource, place, kind.group));
-  const there = await may(kind.namespaced ? namespace : null);
-  if (isRefusal(there)) return there;
-  if (there) return [namespace];
-  if (namespace !== null || !kind.namespaced) return notListed(api.cluster, kind, namespace);
+  const isAllowed = await mayList(kind.namespaced ? namespace : null);
+  if (isRefusal(isAllowed)) return isAllowed;
+  if (isAllowed) return [namespace];
+  if (namespace !== null || !kind.namespaced) return listForbiddenRefusal(api.cluster, kind, namespace);
   const names = isCachedKind(cache, kind) ? cache.namespaces() : await namespaces();
   if (isRefusal(names)) return names;
-  const answers = await Promise.all(names.map(async (name) => ({ name, allowed: await may(name) })));
+  const answers = await Promise.all(names.map(async (name) => ({ name, allowed: await mayList(name) })));
   const listed: string[] = [];
   for (const { name, allowed } of answers) {
     if (isRefusal(allowed)) return allowed;
     if (allowed) listed.push(name);
   }
-  return listed.length === 0 ? notListed(api.cluster, kind, null) : listed;
+  return listed.length === 0 ? listForbiddenRefusal(api.cluster, kind, null) : listed;
 }
 
-function notListed(cluster: string, kind: Kind, namespace: string | null): Refusal {
+function listForbiddenRefusal(cluster: string, kind: Kind, namespace: string | null): Refusal {
   const place = namespace === null ? "" : ` in namespace ${namespace}`;
   return refuse(
     "cluster-forbids",
@@ -165,7 +165,7 @@ function notListed(cluster: string, kind: Kind, namespace: string | null): Refus
   );
 }
 
-async function fromNamespaces(
+async function findInNamespaces(
   parts: FindParts,
   kind: Kind,
   { words, places }: { readonly words: TargetQuery; readonly places: readonly (string | null)[] },
@@ -182,14 +182,18 @@ async function fromNamespaces(
   const found: ObjectRef[] = [];
   for (const place of places) {
     const { namespace: _, ...rest } = words;
-    const matches = await fromServer(parts, kind, place === null ? rest : { ...rest, namespace: place });
+    const matches = await findOnServer(parts, kind, place === null ? rest : { ...rest, namespace: place });
     if (isRefusal(matches)) return matches;
     found.push(...matches);
   }
   return found;
 }
 
-async function fromServer(parts: FindParts, kind: Kind, target: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
+async function findOnServer(
+  parts: FindParts,
+  kind: Kind,
+  target: TargetQuery,
+): Promise<readonly ObjectRef[] | Refusal> {
   const name = target.name ?? "";
   const path = collectionPath(kind, target.namespace ?? null);
   const found = new Map<string, ObjectRef>();

@@ -36,7 +36,7 @@ export interface FoundObject {
   readonly expiresAfter: string;
 }
 
-interface Found {
+interface GrantListing {
   readonly now: number;
   readonly objects: readonly FoundObject[];
   /** One error for each list that could not be read completely. */
@@ -73,13 +73,13 @@ export class GrantObjects {
    * the local clock if a proxy removed the header. A failed list is reported beside the other lists' objects, so that
    * these still expire. Throws if all lists fail.
    */
-  async list(): Promise<Found> {
+  async list(): Promise<GrantListing> {
     let now = Number.NEGATIVE_INFINITY;
     const objects: FoundObject[] = [];
     const failed: Error[] = [];
     for (const resource of this.#resources) {
       try {
-        const listed = await this.#listed(resource);
+        const listed = await this.#listResource(resource);
         now = Math.max(now, listed.now);
         objects.push(...listed.objects);
       } catch (error) {
@@ -91,13 +91,13 @@ export class GrantObjects {
     return { now, objects, failed };
   }
 
-  async #listed(resource: GrantResource): Promise<Omit<Found, "failed">> {
+  async #listResource(resource: GrantResource): Promise<Omit<GrantListing, "failed">> {
     let now = Number.NEGATIVE_INFINITY;
     const objects: FoundObject[] = [];
     const place = resource === "serviceaccounts" ? `/namespaces/${this.#namespace}` : "";
     const pages = listPages(async (from) => {
       const query = { labelSelector: this.#label, limit: pageSize, ...from };
-      const answer = await this.#sent({ method: "GET", path: `${apiRoot(resource)}${place}/${resource}`, query });
+      const answer = await this.#send({ method: "GET", path: `${apiRoot(resource)}${place}/${resource}`, query });
       const date = Date.parse(answer.header("date"));
       now = Math.max(now, Number.isNaN(date) ? this.#clock.now() : date);
       return responseBody(answer, `list ${resource}`);
@@ -120,12 +120,12 @@ export class GrantObjects {
   async #delete(path: string, uid: string | null): Promise<void> {
     const preconditions = uid === null ? {} : { preconditions: { uid } };
     const body = canonicalJson({ apiVersion: "v1", kind: "DeleteOptions", ...preconditions });
-    const answer = await this.#sent({ method: "DELETE", path, contentType: "application/json", body });
+    const answer = await this.#send({ method: "DELETE", path, contentType: "application/json", body });
     // 404 means that it is gone. 409 means that the name has another uid, so the original object is gone too.
     if (answer.status !== 404 && answer.status !== 409) responseBody(answer, `delete ${path}`);
   }
 
-  async #sent(request: Omit<Parameters<ClusterHttp["send"]>[0], "deadlineMs">): Promise<Answer> {
+  async #send(request: Omit<Parameters<ClusterHttp["send"]>[0], "deadlineMs">): Promise<Answer> {
     const answer: Answer | NoAnswer = await this.#http.send({ ...request, deadlineMs: callMs });
     if (answer.kind === "answer") return answer;
     throw new Error(`the cluster did not answer ${request.method} ${request.path}: ${answer.message}`);

@@ -51,9 +51,9 @@ function patchBody(call: Call, versions: Versions, annotates: boolean): Json {
   ];
   if (!annotates) return [...tests, ...operations];
   const isMissing = !isJsonObject(mapAt(versions.fresh ?? {}, "metadata").annotations);
-  const makesMap: readonly Json[] = isMissing ? [{ op: "add", path: "/metadata/annotations", value: {} }] : [];
+  const createAnnotations: readonly Json[] = isMissing ? [{ op: "add", path: "/metadata/annotations", value: {} }] : [];
   const annotate: Json = { op: "add", path: annotationPointer, value: versions.requestId };
-  return [...tests, ...makesMap, ...operations, annotate];
+  return [...tests, ...createAnnotations, ...operations, annotate];
 }
 
 function freshVersion(fresh: KubeObject | null): { readonly uid: string; readonly resourceVersion: string } {

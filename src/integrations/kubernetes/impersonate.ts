@@ -39,17 +39,17 @@ export function mapCaller(cluster: string, mapping: ImpersonationConfig | null, 
   const { link, runsAs } = caller.person;
   if (runsAs !== undefined) return accountIdentity(cluster, runsAs, caller);
   if (mapping === null) return null;
-  const own =
+  const identity =
     link === undefined
       ? unlinkedIdentity(cluster, mapping, caller.person)
       : linkedIdentity(cluster, mapping, { ...caller.person, link });
-  if (isRefusal(own)) return own;
+  if (isRefusal(identity)) return identity;
   if (hasExpiredGroups(mapping, caller.person) && caller.role !== null) return groupsExpired(cluster, caller.person);
-  const bad = findBadName(own);
-  if (bad !== null) return refuseBadName(cluster, bad);
+  const badName = findBadName(identity);
+  if (badName !== null) return refuseBadName(cluster, badName);
   return caller.role === null
-    ? own
-    : { ...own, groups: [...own.groups, approvedGroup(caller.role, mapping.installation)] };
+    ? identity
+    : { ...identity, groups: [...identity.groups, approvedGroup(caller.role, mapping.installation)] };
 }
 
 function accountIdentity(
@@ -57,10 +57,10 @@ function accountIdentity(
   { user, groups }: ClusterNames,
   { role, person }: PersonCaller,
 ): CallerIdentity {
-  const own = { user, uid: null, groups, extra: {} };
-  const bad = findBadName(own);
-  if (bad !== null) return refuseBadName(cluster, bad);
-  return role === null || person.runsAs?.isStep === true ? own : accountReadOnlyRefusal(person.name);
+  const identity = { user, uid: null, groups, extra: {} };
+  const badName = findBadName(identity);
+  if (badName !== null) return refuseBadName(cluster, badName);
+  return role === null || person.runsAs?.isStep === true ? identity : accountReadOnlyRefusal(person.name);
 }
 
 function unlinkedIdentity(
@@ -115,9 +115,9 @@ function mappedGroups({ groups }: ImpersonationConfig, link: Link): readonly str
   if (groups === null) return [];
   const { from, only, prefix } = groups;
   const claim = from === "idp" ? "" : readClaim(link, from);
-  const named = from === "idp" ? link.groups : claim === "" ? [] : [claim];
-  const counted = only === null ? named : named.filter((name) => matchesAnyWildcard(only, name));
-  return [...new Set(counted.map((name) => `${prefix}${name}`))];
+  const allGroups = from === "idp" ? link.groups : claim === "" ? [] : [claim];
+  const selected = only === null ? allGroups : allGroups.filter((name) => matchesAnyWildcard(only, name));
+  return [...new Set(selected.map((name) => `${prefix}${name}`))];
 }
 
 function refuseUnnamed(cluster: string, claim: string, { name }: Person): Refusal {
@@ -129,12 +129,12 @@ function refuseUnnamed(cluster: string, claim: string, { name }: Person): Refusa
 }
 
 /** Values that a header carries unchanged: printable ASCII, without outer spaces that the API server would trim. */
-const safe = /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/;
+const headerSafe = /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/;
 
 function findBadName({ user, uid, groups, extra }: Impersonation): string | null {
   const names = [user, ...groups];
   const sent = [...names, ...(uid === null ? [] : [uid]), ...Object.values(extra)];
-  return names.find(isReservedName) ?? sent.find((text) => !safe.test(text)) ?? null;
+  return names.find(isReservedName) ?? sent.find((text) => !headerSafe.test(text)) ?? null;
 }
 
 function refuseBadName(cluster: string, name: string): Refusal {

@@ -60,8 +60,8 @@ export class Kubeconfig extends KubeConfig {
   }
 
   /** Adds to what is loaded. Of two entries with one name the first counts, as in kubectl. */
-  override loadFromFile(given: string): void {
-    const file = resolve(given);
+  override loadFromFile(path: string): void {
+    const file = resolve(path);
     const text = textOrThrow(readLimited(file), file);
     if (text.trim() === "") {
       this.#files.push({ file, written: {} });
@@ -91,8 +91,9 @@ export class Kubeconfig extends KubeConfig {
     if (entry === null) return user;
     const absolute = (path: string): string => resolve(dirname(entry.file), path);
     const { token: _token, ...rest } = user;
-    const own = textAt(entry.written, "tokenFile");
-    if (own !== "") return { ...rest, authProvider: { name: "tokenFile", config: { tokenFile: absolute(own) } } };
+    const declaredTokenFile = textAt(entry.written, "tokenFile");
+    if (declaredTokenFile !== "")
+      return { ...rest, authProvider: { name: "tokenFile", config: { tokenFile: absolute(declaredTokenFile) } } };
     const provider = mapAt(entry.written, "auth-provider");
     const tokenFile = textAt(provider, "config", "tokenFile");
     if (tokenFile === "") return user;

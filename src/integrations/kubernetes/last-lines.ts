@@ -52,7 +52,7 @@ export class LastLines {
 
   get text(): string {
     return this.#lines
-      .map((line) => (this.#isTooLong(line) ? this.#startOf(line) : Buffer.concat(line.parts).toString("utf8")))
+      .map((line) => (this.#isTooLong(line) ? this.#truncate(line) : Buffer.concat(line.parts).toString("utf8")))
       .join("");
   }
 
@@ -81,7 +81,7 @@ export class LastLines {
   }
 
   /** A secret that is cut in half is not recognised, so the end of the kept text is never returned. */
-  #startOf({ parts, length }: Line): string {
+  #truncate({ parts, length }: Line): string {
     const redacted = Buffer.from(redact(Buffer.concat(parts).toString("utf8")));
     // The decoder holds back a character that is cut in two.
     const start = new StringDecoder().write(redacted.subarray(0, -marginBytes));

@@ -13,7 +13,7 @@ const namesOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v
 export class Namespaces {
   readonly #api: Api;
   readonly #clock: Clock;
-  #known: { readonly names: readonly string[]; readonly at: number } | null = null;
+  #cached: { readonly names: readonly string[]; readonly at: number } | null = null;
   #inFlight: Promise<readonly string[] | Refusal> | null = null;
 
   constructor(api: Api, clock: Clock) {
@@ -23,9 +23,9 @@ export class Namespaces {
 
   /** Sorted. Concurrent callers share one request. A refusal is not cached. */
   async names(): Promise<readonly string[] | Refusal> {
-    const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
+    const ageMs = this.#cached === null ? -1 : this.#clock.now() - this.#cached.at;
     // The age is negative after the clock was put back. The cache counts as expired then.
-    if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.names;
+    if (this.#cached !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#cached.names;
     this.#inFlight ??= this.#fetchNames().finally(() => {
       this.#inFlight = null;
     });
@@ -40,8 +40,8 @@ export class Namespaces {
       if (isRefusal(body)) return body;
       names.push(...listAt(body, "items").map((item) => textAt(item, "metadata", "name")));
     }
-    this.#known = { names: names.sort(), at };
-    return this.#known.names;
+    this.#cached = { names: names.sort(), at };
+    return this.#cached.names;
   }
 }
 

@@ -11,7 +11,7 @@ import type { Discovery } from "./discovery.ts";
 import { type ReflectorParts, reflect, type Sink } from "./reflector.ts";
 
 /** These resources are already watched for the caches. */
-const cached: ReadonlySet<string> = new Set([
+const cachedResources: ReadonlySet<string> = new Set([
   "pods",
   "nodes",
   "deployments.apps",
@@ -23,7 +23,7 @@ const cached: ReadonlySet<string> = new Set([
 ]);
 
 /** A kind that is installed later, or a permission that is granted later, is noticed within this time. */
-const askAgainMs = 5 * minuteMs;
+const recheckMs = 5 * minuteMs;
 
 type Parts = Pick<ReflectorParts, "api" | "clock" | "log"> & { readonly random: RandomBytes };
 
@@ -40,7 +40,7 @@ export class ObjectEvents {
 
   /** Returns the sink for a resource that is already watched. Subscribers get its events after the caches do. */
   sinkOf(resource: string): Sink {
-    return sinkFor((event) => {
+    return createEventSink((event) => {
       if (event.type === "unavailable") this.#forbidden.add(resource);
       if (event.type === "listed") this.#forbidden.delete(resource);
       for (const listener of this.#listeners.get(resource) ?? []) listener(event);
@@ -50,7 +50,7 @@ export class ObjectEvents {
   async subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void> {
     // Use a separate signal, because many waits on one signal would look like a listener leak.
     const signal = AbortSignal.any([options.signal]);
-    if (options.withExisting || !cached.has(resource)) return this.#watchMetadata(resource, listener, signal);
+    if (options.withExisting || !cachedResources.has(resource)) return this.#watchMetadata(resource, listener, signal);
     const listeners = this.#listeners.get(resource) ?? new Set();
     this.#listeners.set(resource, listeners.add(listener));
     if (this.#forbidden.has(resource)) listener({ type: "unavailable", reason: "forbidden" });
@@ -69,17 +69,21 @@ export class ObjectEvents {
       const isAllowed = isRefusal(kinds) ? kinds : kind !== undefined && (await mayWatch(api, kind));
       if (isRefusal(isAllowed)) await clock.wait(backOff.next(null), signal);
       else if (kind !== undefined && isAllowed) {
-        const source = { path: collectionPath(kind, null), sink: sinkFor(listener), isMetadataOnly: true } as const;
+        const source = {
+          path: collectionPath(kind, null),
+          sink: createEventSink(listener),
+          isMetadataOnly: true,
+        } as const;
         await reflect({ api, clock, log, backOff, mayBeForbidden: true, mayBeGone: true, ...source }, signal);
       } else {
         listener({ type: "unavailable", reason: kind === undefined ? "no-kind" : "forbidden" });
-        await clock.wait(askAgainMs, signal);
+        await clock.wait(recheckMs, signal);
       }
     }
   }
 }
 
-function sinkFor(notify: (event: ObjectEvent) => void): Sink {
+function createEventSink(notify: (event: ObjectEvent) => void): Sink {
   let isForbidden = false;
   return {
     listing() {

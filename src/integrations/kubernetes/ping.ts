@@ -4,8 +4,8 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 
 /** Frequent enough that stale data is not shown as current. Each ping is one small request. */
-const everyMs = 3_000;
-const withinMs = 2_000;
+const intervalMs = 3_000;
+const timeoutMs = 2_000;
 
 interface PingOptions {
   readonly api: Api;
@@ -21,15 +21,15 @@ export async function pingServer(
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    const answer = await api.send({ method: "GET", path: "/version", deadlineMs: withinMs, signal });
+    const answer = await api.send({ method: "GET", path: "/version", deadlineMs: timeoutMs, signal });
     if (signal.aborted) return;
     report(isRefusal(answer) || answer.kind === "answer");
     let lastAt = identifiedAt();
-    await clock.wait(everyMs, signal);
+    await clock.wait(intervalMs, signal);
     while (identifiedAt() > lastAt && !signal.aborted) {
       lastAt = identifiedAt();
       report(true);
-      await clock.wait(Math.max(0, Math.min(everyMs, lastAt + everyMs - clock.now())), signal);
+      await clock.wait(Math.max(0, Math.min(intervalMs, lastAt + intervalMs - clock.now())), signal);
     }
   }
 }

@@ -25,25 +25,25 @@ export class PodPasts {
     const previous = this.#present.get(row.name);
     const becameUnready = before?.ready === true && !row.ready;
     if (previous === undefined && !becameUnready && row.restarts === 0 && row.phase !== "Failed") return;
-    // A restart explains the losses before it.
+    // After a restart, the earlier losses of readiness are dropped, because the restart explains them.
     const isSameRun = before?.restarts === row.restarts && isWanted(pod) && keepsRunning(pod);
     const losses = [...(previous?.unreadyAt ?? []), ...(becameUnready ? [changedAt(pod, "Ready") ?? now] : [])];
     const unreadyAt = isSameRun ? losses.filter((at) => now - at < 2 * flapping.withinMs).slice(-maxLosses) : [];
-    const past = { ...toPodPast(pod), unreadyAt };
-    if (past.eviction === null) this.remove(row.name);
-    if (mayCount(past, now)) this.#present.set(row.name, past);
+    const history = { ...toPodPast(pod), unreadyAt };
+    if (history.eviction === null) this.remove(row.name);
+    if (mayCount(history, now)) this.#present.set(row.name, history);
   }
 
   remove(name: string): void {
-    const past = this.#present.get(name);
+    const history = this.#present.get(name);
     this.#present.delete(name);
-    if (past !== undefined && past.eviction !== null) this.#gone = [...this.#gone, past].slice(-maxGone);
+    if (history !== undefined && history.eviction !== null) this.#gone = [...this.#gone, history].slice(-maxGone);
   }
 
   /** Also removes the entries that are too old to count. */
   all(now: number): readonly PodPast[] {
-    for (const [name, past] of this.#present) if (!mayCount(past, now)) this.#present.delete(name);
-    this.#gone = this.#gone.filter((past) => mayCount(past, now));
+    for (const [name, history] of this.#present) if (!mayCount(history, now)) this.#present.delete(name);
+    this.#gone = this.#gone.filter((history) => mayCount(history, now));
     return [...this.#gone, ...this.#present.values()];
   }
 }

@@ -28,14 +28,14 @@ export interface PodRow {
 
 /** Interns strings that many pods share. */
 export class StringPool {
-  readonly #known = new Map<string, string>();
+  readonly #strings = new Map<string, string>();
 
   intern(text: string): string {
-    const pooled = this.#known.get(text);
+    const pooled = this.#strings.get(text);
     if (pooled !== undefined) return pooled;
     // Workload names keep changing, so the pool is bounded. Those still in use are added again.
-    if (this.#known.size > 20_000) this.#known.clear();
-    this.#known.set(text, text);
+    if (this.#strings.size > 20_000) this.#strings.clear();
+    this.#strings.set(text, text);
     return text;
   }
 }

@@ -45,7 +45,7 @@ export interface ReflectorParts {
 }
 
 /** Nothing else is accepted, so that no server answers with whole objects. */
-const metadataOnly = (kind: string) => ({ accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` });
+const acceptMetadataOnly = (kind: string) => ({ accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` });
 
 const selectorParams = ({ fieldSelector }: ReflectorParts) => (fieldSelector === undefined ? {} : { fieldSelector });
 
@@ -88,7 +88,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
   while (true) {
     const query: Record<string, string> = { limit: String(limit), ...selectorParams(parts) };
     if (page !== "") query.continue = page;
-    const form = parts.isMetadataOnly ? metadataOnly("PartialObjectMetadataList") : {};
+    const acceptOption = parts.isMetadataOnly ? acceptMetadataOnly("PartialObjectMetadataList") : {};
     const request = {
       method: "GET",
       path: parts.path,
@@ -96,7 +96,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
       deadlineMs: parts.api.timing.callMs,
       signal,
       limits: jsonLimits.clusterAnyDepth,
-      ...form,
+      ...acceptOption,
     } as const;
     const answer = await parts.api.send(request);
     if (isRefusal(answer)) return brokenStep(0, answer.message, null);
@@ -125,7 +125,7 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
     path: parts.path,
     query: { resourceVersion: from, timeoutSeconds: "290", ...selectorParams(parts) },
     signal,
-    ...(parts.isMetadataOnly ? metadataOnly("PartialObjectMetadata") : {}),
+    ...(parts.isMetadataOnly ? acceptMetadataOnly("PartialObjectMetadata") : {}),
     opened: () => {
       openedAt = parts.clock.now();
       parts.sink.heard(true);

@@ -16,8 +16,8 @@ export function statusSentence(answer: Answer, path: string): string {
     if (answer.status === 403) return extractDenial(textAt(answer.body, "message")) ?? formatSecretScope(path);
     // Validation quotes the value that it refuses.
     const fields = listAt(answer.body, "details", "causes").map((cause) => textAt(cause, "field"));
-    const named = fields.filter((field) => field !== "");
-    return named.length === 0 ? reason : `${reason}: ${visible(named.join(", ")).slice(0, maxSentence)}`;
+    const fieldNames = fields.filter((field) => field !== "");
+    return fieldNames.length === 0 ? reason : `${reason}: ${visible(fieldNames.join(", ")).slice(0, maxSentence)}`;
   }
   const message = visible(textAt(answer.body, "message"));
   return message === "" ? reason : message.slice(0, maxSentence);
@@ -74,7 +74,7 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
       );
     case 403:
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
-      if (/ cannot impersonate/.test(message)) return notImpersonated(cluster, message);
+      if (/ cannot impersonate/.test(message)) return impersonationRefusal(cluster, message);
       return refuse(
         "cluster-forbids",
         `Forbidden by cluster ${cluster}: ${message}`,
@@ -87,10 +87,10 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
         "To list objects: `/ops get KIND`",
       );
     case 409:
-      return conflict(cluster, answer, message);
+      return conflictRefusal(cluster, answer, message);
     default:
       if (answer.status === 429 || (answer.status >= 500 && !isRejection(answer))) return unreachable(cluster, answer);
-      return rejected(cluster, answer, { path, message });
+      return rejectionRefusal(cluster, answer, { path, message });
   }
 }
 
@@ -100,14 +100,14 @@ const botRefusal = (message: string, hint: string): Refusal => ({
   byOthers: true,
 });
 
-function notImpersonated(cluster: string, message: string): Refusal {
+function impersonationRefusal(cluster: string, message: string): Refusal {
   return botRefusal(
     `Cluster ${cluster} does not allow the bot to act as you: ${message}`,
     "The bot's admin must apply the output of countersign rbac. To see what is missing: countersign doctor",
   );
 }
 
-function rejected(
+function rejectionRefusal(
   cluster: string,
   answer: Answer,
   { path, message }: { readonly path: string; readonly message: string },
@@ -141,7 +141,7 @@ export function isRejection(answer: Answer): boolean {
   );
 }
 
-function conflict(cluster: string, answer: Answer, message: string): Refusal {
+function conflictRefusal(cluster: string, answer: Answer, message: string): Refusal {
   const causes = fieldConflicts(answer);
   if (causes.length === 0) {
     return refuse(

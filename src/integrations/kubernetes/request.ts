@@ -69,7 +69,7 @@ interface Dispatched {
 export const maxAnswerBytes = 48 * 2 ** 20;
 
 /** Errors of the connection itself, before a byte of the call could leave. */
-const beforeSending =
+const connectErrors =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_|UND_ERR_SOCKS5)/;
 
 const brokenConnection = /^(ECONNRESET|EPIPE|UND_ERR_SOCKET)$/;
@@ -95,8 +95,8 @@ export class ClusterHttp {
    */
   async send(request: ApiRequest): Promise<Answer | NoAnswer> {
     const until = this.#clock.now() + request.deadlineMs;
-    for (let left = request.deadlineMs; ; left = until - this.#clock.now()) {
-      const answer = await this.#sendWithRetries({ ...request, deadlineMs: left });
+    for (let remainingMs = request.deadlineMs; ; remainingMs = until - this.#clock.now()) {
+      const answer = await this.#sendWithRetries({ ...request, deadlineMs: remainingMs });
       const waitMs = answer.kind === "answer" ? retryDelayMs(request, answer) : null;
       if (waitMs === null || this.#clock.now() + waitMs >= until || request.signal?.aborted === true) return answer;
       await this.#clock.wait(waitMs, request.signal);
@@ -111,8 +111,8 @@ export class ClusterHttp {
   }
 
   async #sendOnce(request: ApiRequest): Promise<Answer | NoAnswer> {
-    return await this.#withTimeout(request, async (signal, sending): Promise<Answer | NoAnswer> => {
-      const { data, isWorthRetrying } = await this.#dispatch(request, signal, sending);
+    return await this.#withTimeout(request, async (signal, sendState): Promise<Answer | NoAnswer> => {
+      const { data, isWorthRetrying } = await this.#dispatch(request, signal, sendState);
       const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
       const read = await readLargeJson(text, jsonLimitsFor(request), { reviver: reviverFor(text) });
@@ -133,11 +133,11 @@ export class ClusterHttp {
   async open(request: ApiRequest): Promise<Stream | NoAnswer> {
     const stop = new AbortController();
     const signal = request.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, request.signal]);
-    return await this.#withTimeout({ ...request, signal }, async (until, sending) => {
-      const headsOnly = new AbortController();
-      const abort = () => headsOnly.abort();
+    return await this.#withTimeout({ ...request, signal }, async (until, sendState) => {
+      const headersAbort = new AbortController();
+      const abort = () => headersAbort.abort();
       until.addEventListener("abort", abort, { once: true });
-      const { data } = await this.#dispatch(request, AbortSignal.any([headsOnly.signal, signal]), sending);
+      const { data } = await this.#dispatch(request, AbortSignal.any([headersAbort.signal, signal]), sendState);
       until.removeEventListener("abort", abort);
       // A dropped socket must end the reading, not the process.
       data.body.on("error", () => undefined);
@@ -179,7 +179,7 @@ export class ClusterHttp {
           message: `no answer within ${request.deadlineMs} ms`,
         };
       const code = errorCode(error);
-      return { kind: "no-answer", mayHaveLanded: sendState.begun && !beforeSending.test(code), message: code };
+      return { kind: "no-answer", mayHaveLanded: sendState.begun && !connectErrors.test(code), message: code };
     } finally {
       // Without a given reason, `abort` would create an Error each time.
       finished.abort("over");

@@ -19,15 +19,15 @@ interface Verdict {
 }
 
 export class Reviews {
-  readonly #ask: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>;
+  readonly #review: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>;
   readonly #clock: Clock;
-  readonly #kept = new BoundedMap<string, Verdict>(maxEntries);
+  readonly #verdicts = new BoundedMap<string, Verdict>(maxEntries);
   readonly #inFlight = new Map<string, Promise<boolean | Refusal>>();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
 
   constructor(review: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>, clock: Clock) {
-    this.#ask = review;
+    this.#review = review;
     this.#clock = clock;
   }
 
@@ -37,39 +37,39 @@ export class Reviews {
     const keyOf = (access: Access): string =>
       [id, access.verb, access.group, access.resource, access.subresource, access.namespace, access.name].join(" ");
     return {
-      known: (access) => this.#known(keyOf(access)),
-      allowed: (access) => this.#allowed(keyOf(access), () => this.#ask(subject, access)),
+      known: (access) => this.#cachedVerdict(keyOf(access)),
+      allowed: (access) => this.#allowed(keyOf(access), () => this.#review(subject, access)),
     };
   }
 
-  #known(key: string): boolean | null {
-    const verdict = this.#kept.get(key);
+  #cachedVerdict(key: string): boolean | null {
+    const verdict = this.#verdicts.get(key);
     const ageMs = verdict === undefined ? -1 : this.#clock.now() - verdict.at;
     // The age is negative after the clock was put back. The entry counts as expired then.
     if (verdict === undefined || ageMs < 0 || ageMs >= maxAgeMs) return null;
-    this.#kept.setNewest(key, verdict);
+    this.#verdicts.setNewest(key, verdict);
     return verdict.allowed;
   }
 
   async #allowed(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
-    const cached = this.#known(key);
+    const cached = this.#cachedVerdict(key);
     if (cached !== null) return cached;
     const running = this.#inFlight.get(key);
     if (running !== undefined) return await running;
-    const pending = this.#askOne(key, review).finally(() => this.#inFlight.delete(key));
+    const pending = this.#runReview(key, review).finally(() => this.#inFlight.delete(key));
     this.#inFlight.set(key, pending);
     return await pending;
   }
 
   /** A refusal is not cached. */
-  async #askOne(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
+  async #runReview(key: string, review: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
     while (this.#running >= maxConcurrent) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running += 1;
     try {
       const at = this.#clock.now();
       const answer = await review();
       if (isRefusal(answer)) return answer;
-      this.#kept.setNewest(key, { allowed: answer.allowed, at });
+      this.#verdicts.setNewest(key, { allowed: answer.allowed, at });
       return answer.allowed;
     } finally {
       this.#running -= 1;

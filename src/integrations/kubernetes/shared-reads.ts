@@ -14,7 +14,7 @@ const maxAgeMs = 1_000;
 /** The limit for the whole cache. The oldest entry is dropped first. */
 const maxCacheBytes = 64 * 2 ** 20;
 
-interface Recent {
+interface CachedRead {
   readonly answer: Promise<unknown>;
   readonly at: number;
   /** 0 until the answer has arrived. */
@@ -33,7 +33,7 @@ interface SharedRead<T> {
 
 export class SharedReads {
   readonly #clock: Clock;
-  readonly #kept = new Map<string, Recent>();
+  readonly #cache = new Map<string, CachedRead>();
   #bytes = 0;
 
   constructor(clock: Clock) {
@@ -42,18 +42,18 @@ export class SharedReads {
 
   /** `rights` is null for the bot's own account, whose reads are not shared with people. */
   of(rights: CurrentAccess | null): SharedWith {
-    const read = <T>(reading: SharedRead<T>): Promise<T> => this.#read(rights, reading);
+    const read = <T>(sharedRead: SharedRead<T>): Promise<T> => this.#read(rights, sharedRead);
     return {
       through: (http) => ({
-        open: (ask) => http.open(ask),
-        send(ask) {
-          const access = accessOfRead(ask.path);
-          if (ask.method !== "GET" || ask.signal !== undefined || ["", "secrets"].includes(access.resource))
-            return http.send(ask);
+        open: (request) => http.open(request),
+        send(request) {
+          const access = accessOfRead(request.path);
+          if (request.method !== "GET" || request.signal !== undefined || ["", "secrets"].includes(access.resource))
+            return http.send(request);
           return read({
-            key: JSON.stringify(["answer", ask.path, ask.query, ask.accept]),
+            key: JSON.stringify(["answer", request.path, request.query, request.accept]),
             accesses: [access],
-            ask: () => http.send(ask),
+            ask: () => http.send(request),
             bytesOf: (answer) =>
               answer.kind === "answer" && [200, 404].includes(answer.status) ? answer.text.length : null,
           });
@@ -73,39 +73,39 @@ export class SharedReads {
 
   /** Clears the cache: after a change is reported as done, nobody may be shown older data. */
   forget(): void {
-    this.#kept.clear();
+    this.#cache.clear();
     this.#bytes = 0;
   }
 
   /** A caller whose permission is missing or unknown calls the cluster itself, and gets the reason from there. */
   async #read<T>(rights: CurrentAccess | null, { key, accesses, ask, bytesOf }: SharedRead<T>): Promise<T> {
     const cacheKey = `${rights === null ? "bot" : "people"} ${key}`;
-    const recent = this.#recent(cacheKey);
-    if (recent === null) return await this.#keep(cacheKey, ask(), bytesOf);
+    const recent = this.#findFresh(cacheKey);
+    if (recent === null) return await this.#store(cacheKey, ask(), bytesOf);
     for (const access of accesses) if (rights !== null && !(await rights.allowed(access))) return await ask();
     // The key identifies the request, and so also the type of its answer.
     const answer = (await recent.answer) as T;
     return bytesOf(answer) === null ? await ask() : answer;
   }
 
-  #recent(cacheKey: string): Recent | null {
-    const recent = this.#kept.get(cacheKey);
+  #findFresh(cacheKey: string): CachedRead | null {
+    const recent = this.#cache.get(cacheKey);
     const ageMs = recent === undefined ? -1 : this.#clock.now() - recent.at;
     // The age is negative after the clock was put back. The entry counts as expired then.
     return recent === undefined || ageMs < 0 || ageMs >= maxAgeMs ? null : recent;
   }
 
-  async #keep<T>(cacheKey: string, answer: Promise<T>, bytesOf: SharedRead<T>["bytesOf"]): Promise<T> {
+  async #store<T>(cacheKey: string, answer: Promise<T>, bytesOf: SharedRead<T>["bytesOf"]): Promise<T> {
     this.#drop(cacheKey);
-    const recent: Recent = { answer, at: this.#clock.now(), bytes: 0 };
-    this.#kept.set(cacheKey, recent);
-    const isKept = (): boolean => this.#kept.get(cacheKey) === recent;
+    const recent: CachedRead = { answer, at: this.#clock.now(), bytes: 0 };
+    this.#cache.set(cacheKey, recent);
+    const isKept = (): boolean => this.#cache.get(cacheKey) === recent;
     void this.#clock.wait(maxAgeMs).then(() => isKept() && this.#drop(cacheKey));
     const found = await answer;
     if (!isKept()) return found;
     recent.bytes = bytesOf(found) ?? 0;
     this.#bytes += recent.bytes;
-    for (const oldest of this.#kept.keys()) {
+    for (const oldest of this.#cache.keys()) {
       if (this.#bytes <= maxCacheBytes) break;
       this.#drop(oldest);
     }
@@ -113,8 +113,8 @@ export class SharedReads {
   }
 
   #drop(cacheKey: string): void {
-    this.#bytes -= this.#kept.get(cacheKey)?.bytes ?? 0;
-    this.#kept.delete(cacheKey);
+    this.#bytes -= this.#cache.get(cacheKey)?.bytes ?? 0;
+    this.#cache.delete(cacheKey);
   }
 }
 

@@ -8,7 +8,7 @@ import { BackOff } from "./back-off.ts";
 import type { ClusterParts, OpenCluster } from "./cluster.ts";
 import { reflect } from "./reflector.ts";
 
-const askAgainMs = 10 * minuteMs;
+const recheckMs = 10 * minuteMs;
 
 /** `resource` is the plural and the group, joined by a dot. */
 export async function watchExpiries(
@@ -26,6 +26,6 @@ export async function watchExpiries(
       const source = { path: collectionPath(kind, null), sink: expiries.sink(kind), mayBeForbidden: true };
       const options = kind.kind === "Secret" ? { fieldSelector: tlsSecrets } : { mayBeGone: true };
       await reflect({ api, clock, log, backOff: new BackOff(api.timing, random), ...source, ...options }, signal);
-    } else await clock.wait(askAgainMs, signal);
+    } else await clock.wait(recheckMs, signal);
   }
 }

@@ -35,9 +35,9 @@ export interface WatchGoalParts {
 export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
   const { path, query } = firstRequest(goal);
   const last = { says: "" };
-  const judgeAndReport = (object: JsonObject | null): GoalOutcome | null => {
+  const evaluateAndReport = (object: JsonObject | null): GoalOutcome | null => {
     if (object !== null) parts.seen?.(object);
-    const { outcome, progress } = judge(goal, object);
+    const { outcome, progress } = goalStatus(goal, object);
     if (progress.message !== last.says) parts.progress(progress);
     last.says = progress.message;
     return outcome;
@@ -47,16 +47,21 @@ export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promi
     const answer = await parts.api.send(request);
     if (isRefusal(answer)) return { kind: "aborted", message: `Can't watch the rollout: ${answer.message}` };
     if (goal.kind === "present" && answer.kind === "answer" && answer.status === 404)
-      return judge(goal, null).outcome ?? resultUnknown;
+      return goalStatus(goal, null).outcome ?? resultUnknown;
     if (answer.kind === "answer" && (answer.status === 403 || answer.status === 404 || answer.status === 400)) {
       return { kind: "aborted", message: `Can't watch the rollout: ${statusSentence(answer, path)}` };
     }
     let waitMs = answer.kind === "answer" ? retryAfterMs(answer) : null;
     if (answer.kind === "answer" && answer.status === 200) {
       const found = goal.kind === "present" ? answer.body : listAt(answer.body, "items")[0];
-      const outcome = judgeAndReport(isJsonObject(found) ? { ...found, kind: goal.object.kind.kind } : null);
+      const outcome = evaluateAndReport(isJsonObject(found) ? { ...found, kind: goal.object.kind.kind } : null);
       if (outcome !== null) return outcome;
-      const watched = await watchOn(parts, goal, textAt(answer.body, "metadata", "resourceVersion"), judgeAndReport);
+      const watched = await watchFromVersion(
+        parts,
+        goal,
+        textAt(answer.body, "metadata", "resourceVersion"),
+        evaluateAndReport,
+      );
       if (watched.outcome !== null) return watched.outcome;
       waitMs = watched.end.kind === "broken" ? watched.end.waitMs : null;
     }
@@ -78,11 +83,11 @@ function firstRequest({ kind, object }: WatchedGoal): {
   };
 }
 
-async function watchOn(
+async function watchFromVersion(
   parts: WatchGoalParts,
   goal: WatchedGoal,
   version: string,
-  judgeAndReport: (object: JsonObject | null) => GoalOutcome | null,
+  evaluateAndReport: (object: JsonObject | null) => GoalOutcome | null,
 ): Promise<{ readonly outcome: GoalOutcome | null; readonly end: WatchEnd }> {
   const done = new AbortController();
   let outcome: GoalOutcome | null = null;
@@ -93,30 +98,30 @@ async function watchOn(
     opened: () => parts.backOff.reset(),
     event: ({ type, object }) => {
       if (outcome !== null || type === "BOOKMARK") return;
-      outcome = judgeAndReport(type === "DELETED" ? null : object);
+      outcome = evaluateAndReport(type === "DELETED" ? null : object);
       if (outcome !== null) done.abort();
     },
   });
   return { outcome, end };
 }
 
-function judge(goal: WatchedGoal, object: JsonObject | null): GoalStatus {
+function goalStatus(goal: WatchedGoal, object: JsonObject | null): GoalStatus {
   const uid = goal.object.uid;
   const isOther = object !== null && uid !== "" && textAt(object, "metadata", "uid") !== uid;
-  if (goal.kind === "gone") return judgeGone(goal.object, object === null || isOther);
+  if (goal.kind === "gone") return deletionGoalStatus(goal.object, object === null || isOther);
   if (object === null) return finalStatus("failed", `${goal.object.name} was deleted.`);
   if (isOther) return finalStatus("failed", `${goal.object.name} was deleted and created again by somebody else.`);
   switch (goal.kind) {
     case "present":
       return goal.object.kind.kind === "CustomResourceDefinition"
-        ? judgeDefinition(object)
+        ? crdGoalStatus(object)
         : finalStatus("reached", `${goal.object.name} exists.`);
     case "replicas":
-      return judgeReplicas(object, goal.replicas);
+      return replicasGoalStatus(object, goal.replicas);
     case "status":
-      return judgeStatus(goal, object);
+      return customGoalStatus(goal, object);
     case "complete":
-      return judgeEnd(goal.object, object);
+      return completionGoalStatus(goal.object, object);
     case "rollout": {
       const status = rolloutStatus(object);
       const progress = { done: status.done, total: status.total, message: status.message };
@@ -128,7 +133,7 @@ function judge(goal: WatchedGoal, object: JsonObject | null): GoalStatus {
 }
 
 /** A CRD's objects can be created once the API server has established it, which takes a few seconds. */
-function judgeDefinition(object: JsonObject): GoalStatus {
+function crdGoalStatus(object: JsonObject): GoalStatus {
   const name = textAt(object, "metadata", "name");
   const conditions = listAt(object, "status", "conditions");
   const findCondition = (type: string, status: string) =>
@@ -139,7 +144,7 @@ function judgeDefinition(object: JsonObject): GoalStatus {
   return { outcome: null, progress: { done: 0, total: 1, message: `Waiting for ${name} to be established...` } };
 }
 
-function judgeStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: JsonObject): GoalStatus {
+function customGoalStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: JsonObject): GoalStatus {
   const reader = judges.find(({ name }) => name === goal.judge);
   if (reader === undefined) {
     const message = `This version of the bot can't check “${goal.judge}”.`;
@@ -152,23 +157,23 @@ function judgeStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: Jso
   };
 }
 
-function judgeEnd(ref: ObjectRef, object: JsonObject): GoalStatus {
+function completionGoalStatus(ref: ObjectRef, object: JsonObject): GoalStatus {
   const { kind, ...progress } = completionStatus(ref.kind, object);
   if (kind === "running") return { outcome: null, progress };
   // Points to the log without quoting it: reading it needs permission, and it must stay out of the audit log.
-  const more =
+  const detailsHint =
     ref.kind.kind === "Job" ? `Its log: \`/ops logs ${fullName(ref)}\`` : `Details: \`/ops describe ${fullName(ref)}\``;
-  const message = `${progress.message} ${more}`;
+  const message = `${progress.message} ${detailsHint}`;
   return { outcome: { kind: kind === "failed" ? "failed" : "reached", message }, progress };
 }
 
-function judgeGone(object: ObjectRef, isGone: boolean): GoalStatus {
+function deletionGoalStatus(object: ObjectRef, isGone: boolean): GoalStatus {
   if (isGone) return finalStatus("reached", `${object.name} is gone.`);
   const message = `Waiting for ${object.name} to be deleted...`;
   return { outcome: null, progress: { done: 0, total: 1, message } };
 }
 
-function judgeReplicas(object: JsonObject, desired: number): GoalStatus {
+function replicasGoalStatus(object: JsonObject, desired: number): GoalStatus {
   const specified = numberAt(object, 1, "spec", "replicas");
   const ready = numberAt(object, 0, "status", "readyReplicas");
   const running = numberAt(object, 0, "status", "replicas");

@@ -37,19 +37,19 @@ export interface WatchOptions {
 export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): Promise<WatchEnd> {
   const query = { ...options.query, watch: "true", allowWatchBookmarks: "true" };
   const { path, signal, accept } = options;
-  const form = accept === undefined ? {} : { accept };
-  const stream = await api.open({ method: "GET", path, query, deadlineMs: api.timing.callMs, signal, ...form });
+  const acceptOption = accept === undefined ? {} : { accept };
+  const stream = await api.open({ method: "GET", path, query, deadlineMs: api.timing.callMs, signal, ...acceptOption });
   if (isRefusal(stream)) return { kind: "broken", status: 0, message: stream.message, waitMs: null };
   if (stream.kind === "no-answer") return { kind: "broken", status: 0, message: stream.message, waitMs: null };
-  if (stream.status !== 200) return await refusedEnd(api, clock, stream);
+  if (stream.status !== 200) return await readRefusedWatch(api, clock, stream);
   options.opened();
   const lastEvent = { at: clock.now() };
   const finished = new AbortController();
-  void watchSilence(api, clock, { heard: lastEvent, over: finished.signal, stream });
+  void cancelWhenSilent(api, clock, { heard: lastEvent, over: finished.signal, stream });
   try {
     return await readEvents(stream, (line) => {
       lastEvent.at = clock.now();
-      return handle(line, options.event);
+      return handleLine(line, options.event);
     });
   } finally {
     finished.abort();
@@ -58,7 +58,7 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
 }
 
 /** Reads why a watch was refused. The body is small, but needs a deadline because it may hang too. */
-async function refusedEnd(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
+async function readRefusedWatch(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
   const finished = new AbortController();
   void clock.wait(api.timing.callMs, finished.signal).then(() => stream.cancel());
   const text = (await readStreamText(stream.chunks).catch(() => null)) ?? "";
@@ -75,18 +75,18 @@ async function refusedEnd(api: Api, clock: Clock, stream: Stream): Promise<Watch
   return { kind: "broken", status: stream.status, message, waitMs: retryAfterMs(answer) };
 }
 
-async function watchSilence(
+async function cancelWhenSilent(
   api: Api,
   clock: Clock,
   watch: { readonly heard: { at: number }; readonly over: AbortSignal; readonly stream: Stream },
 ): Promise<void> {
   while (!watch.over.aborted) {
-    const left = watch.heard.at + api.timing.silentMs - clock.now();
-    if (left <= 0) {
+    const remainingMs = watch.heard.at + api.timing.silentMs - clock.now();
+    if (remainingMs <= 0) {
       watch.stream.cancel();
       return;
     }
-    await clock.wait(left, watch.over);
+    await clock.wait(remainingMs, watch.over);
   }
 }
 
@@ -115,7 +115,7 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
   }
 }
 
-function handle(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
+function handleLine(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
   if (line === "") return null;
   const value = parseClusterJson(line, jsonLimits.clusterAnyDepth);
   const object = isJsonObject(value) ? value.object : undefined;

@@ -19,7 +19,7 @@ export type MaskSecrets = (object: KubeObject) => KubeObject;
  * Runs the call as a server-side dry run, which changes nothing and is safe to repeat. Returns null for a deletion that
  * would succeed, and for an eviction that would succeed now or later.
  */
-export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise<KubeObject | null | Refusal> {
+export async function preview(api: Api, call: Call, maskSecrets: MaskSecrets): Promise<KubeObject | null | Refusal> {
   const strict: Readonly<Record<string, string>> = call.method === "DELETE" ? {} : { fieldValidation: "Strict" };
   const request: ApiRequest = {
     method: call.method,
@@ -38,7 +38,7 @@ export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise
   const body = api.bodyOf(answer, call.path);
   if (isRefusal(body) || call.method === "DELETE" || !isJsonObject(body)) return isRefusal(body) ? body : null;
   const after = isApplied(call) ? await previewTakenOver(api, call, body) : body;
-  return isRefusal(after) ? after : shown(after);
+  return isRefusal(after) ? after : maskSecrets(after);
 }
 
 /**
@@ -56,9 +56,9 @@ export async function write(
   options: WriteOptions,
 ): Promise<WriteOutcome> {
   const { api, shown } = deps;
-  const taken = isApplied(call) ? await takeOver(api, call, options) : options;
-  if ("ended" in taken) return taken.ended;
-  const { fresh } = taken;
+  const takeover = isApplied(call) ? await takeOver(api, call, options) : options;
+  if ("ended" in takeover) return takeover.ended;
+  const { fresh } = takeover;
   const request: ApiRequest = {
     method: call.method,
     path: call.path,
@@ -76,19 +76,19 @@ export async function write(
     return { kind: "unknown", says: `Cluster ${api.cluster} did not answer the write (${answer.message}).` };
   }
   if (answer.status >= 200 && answer.status < 300) return writtenOutcome(api, answer, shown);
-  return await notWritten(api, call, { ...options, fresh }, answer);
+  return await failedWriteOutcome(api, call, { ...options, fresh }, answer);
 }
 
-function writtenOutcome(api: Api, answer: Answer, shown: MaskSecrets): WriteOutcome {
+function writtenOutcome(api: Api, answer: Answer, maskSecrets: MaskSecrets): WriteOutcome {
   const body: Json | undefined = answer.body;
   if (!isJsonObject(body)) {
     return { kind: "unknown", says: `Cluster ${api.cluster} answered ${answer.status} with an unreadable body.` };
   }
   const auditId = answer.header("audit-id") === "" ? null : answer.header("audit-id");
-  return { kind: "written", stored: textAt(body, "kind") === "Status" ? null : shown(body), auditId };
+  return { kind: "written", stored: textAt(body, "kind") === "Status" ? null : maskSecrets(body), auditId };
 }
 
-async function notWritten(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
+async function failedWriteOutcome(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
   const afterMs = resendDelayMs(call.path, answer);
   if (afterMs !== null) return { kind: "turned-away", afterMs };
   const retry = evictionRetry(call, answer);

@@ -27,7 +27,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "loki",
   title: "Loki",
   settings,
-  open: (api, { fields: named, tenant }) => searchIn(createLogSystem(api, tenant), named),
+  open: (api, { fields: fieldNames, tenant }) => searchIn(createLogSystem(api, tenant), fieldNames),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -40,11 +40,11 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
     const answer = await api.read(`/loki/api/v1/${path}`, { query, headers });
     return answer ?? api.message("its address has no API of Loki");
   };
-  const range = (query: string, more: Readonly<Record<string, string>>) => read("query_range", { query, ...more });
+  const queryRange = (query: string, more: Readonly<Record<string, string>>) => read("query_range", { query, ...more });
   return {
     title: api.system,
     layoutsLastMs: 10 * minuteMs,
-    async layouts(named) {
+    async layouts(fieldNames) {
       const labels = await read("labels", { since: `${dayMs / hourMs}h` });
       if (isRefusal(labels)) return labels;
       const known = new Set(listAt(labels, "data").map(String));
@@ -52,13 +52,17 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
       // From version 3 on, Loki detects each line's level by itself, and does not list that label.
       const build = known.has("detected_level") ? null : await read("status/buildinfo");
       if (!isRefusal(build) && /^v?([3-9]|\d\d)\./.test(textAt(build, "version"))) known.add("detected_level");
-      const found = layoutsAmong(api.system, { known, are: "labels" }, named);
+      const found = layoutsAmong(api.system, { known, are: "labels" }, fieldNames);
       return isRefusal(found) ? found : { found, warnings: [] };
     },
     async lines(query, found, max) {
       const { fromMs, untilMs } = query;
       const times = { start: toNanoseconds(fromMs), end: toNanoseconds(untilMs) };
-      const answer = await range(buildQuery(query, found), { ...times, limit: String(max), direction: "backward" });
+      const answer = await queryRange(buildQuery(query, found), {
+        ...times,
+        limit: String(max),
+        direction: "backward",
+      });
       if (isRefusal(answer)) return answer;
       const lines = parseResult(answer, "streams")?.flatMap((stream) => streamLines(stream, found));
       if (lines === undefined) return api.unreachable("its answer is not understood");
@@ -72,7 +76,7 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
     async perMinute(searchQuery, found) {
       const groupBy = originFields(searchQuery, found);
       const query = `sum${groupBy.length === 0 ? "" : ` by (${groupBy}) `}(count_over_time(${buildQuery(searchQuery, found)} [1m] offset 1ms))`;
-      const answer = await range(query, { ...rangeParams(searchQuery), step: "60" });
+      const answer = await queryRange(query, { ...rangeParams(searchQuery), step: "60" });
       if (isRefusal(answer)) return answer;
       const groups = parseResult(answer, "matrix")?.map((series) => ({
         origins: [readOrigin((label) => textAt(series, "metric", label), found)],

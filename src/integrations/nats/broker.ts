@@ -6,10 +6,11 @@ import type { Session } from "./session.ts";
 
 export function openNats(address: BrokerAddress): Broker {
   const { token } = address;
-  const hidden = token === undefined ? [] : [token, JSON.stringify(token).slice(1, -1)];
-  const clean = (text: string) => hidden.reduce((left, form) => left.replaceAll(form, "[redacted]"), text);
+  const tokenForms = token === undefined ? [] : [token, JSON.stringify(token).slice(1, -1)];
+  const redactToken = (text: string) =>
+    tokenForms.reduce((redacted, form) => redacted.replaceAll(form, "[redacted]"), text);
   let current: Promise<Session> | null = null;
-  let underWay = 0;
+  let activeCalls = 0;
   let isClosed = false;
 
   function session(): Promise<Session> {
@@ -24,20 +25,20 @@ export function openNats(address: BrokerAddress): Broker {
   }
 
   async function release(): Promise<void> {
-    if (!isClosed || underWay > 0) return;
+    if (!isClosed || activeCalls > 0) return;
     const open = current;
     current = null;
     await open?.then((opened) => opened.close()).catch(() => undefined);
   }
 
   async function withSession<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    underWay += 1;
+    activeCalls += 1;
     try {
       return await work(await session());
     } catch (error) {
-      throw error instanceof BrokerFailure ? new BrokerFailure(error.kind, redact(clean(error.message))) : error;
+      throw error instanceof BrokerFailure ? new BrokerFailure(error.kind, redact(redactToken(error.message))) : error;
     } finally {
-      underWay -= 1;
+      activeCalls -= 1;
       await release();
     }
   }
@@ -46,7 +47,7 @@ export function openNats(address: BrokerAddress): Broker {
     makeStream: (...args) => withSession((opened) => opened.makeStream(...args)),
     publish: (...args) => withSession((opened) => opened.publish(...args)),
     consume: (...args) => withSession((opened) => opened.consume(...args)),
-    request: async (...args) => clean(await withSession((opened) => opened.request(...args))),
+    request: async (...args) => redactToken(await withSession((opened) => opened.request(...args))),
     respond: (...args) => withSession((opened) => opened.respond(...args)),
     makeBucket: (...args) => withSession((opened) => opened.makeBucket(...args)),
     get: (...args) => withSession((opened) => opened.get(...args)),

@@ -9,28 +9,33 @@ interface ListenContext {
 }
 
 /** The name of the consumer and of the queue group, which all replicas of an operator share. */
-const shared = "kit";
+const consumerName = "kit";
 
 export async function consume(
   { connection, js, signal }: ListenContext,
   stream: string,
-  take: (text: string) => Promise<void>,
+  handle: (text: string) => Promise<void>,
 ): Promise<void> {
   const { consumers } = await js.jetstreamManager(false);
   // Allowing only one unacknowledged message keeps the order, even among replicas.
-  const config = { durable_name: shared, ack_policy: AckPolicy.Explicit, max_ack_pending: 1, ack_wait: nanos(10_000) };
+  const config = {
+    durable_name: consumerName,
+    ack_policy: AckPolicy.Explicit,
+    max_ack_pending: 1,
+    ack_wait: nanos(10_000),
+  };
   await consumers.add(stream, config);
-  const messages = await (await js.consumers.get(stream, shared)).consume({ abort_on_missing_resource: true });
+  const messages = await (await js.consumers.get(stream, consumerName)).consume({ abort_on_missing_resource: true });
   await untilEnded(signal, {
     end: () => messages.stop(),
     async work() {
       for await (const message of messages) {
-        const isTaken = await take(message.string()).then(
+        const isHandled = await handle(message.string()).then(
           () => true,
           () => false,
         );
         if (connection.isClosed()) return;
-        if (isTaken) message.ack();
+        if (isHandled) message.ack();
         else message.nak(500);
       }
     },
@@ -42,7 +47,7 @@ export async function respond(
   subject: string,
   answer: (text: string) => Promise<string>,
 ): Promise<void> {
-  const requests = connection.subscribe(subject, { queue: shared });
+  const requests = connection.subscribe(subject, { queue: consumerName });
   await untilEnded(signal, {
     end: () => requests.unsubscribe(),
     async work() {

@@ -56,14 +56,14 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
     values: (bucket, prefix) =>
       call(async () => {
         const found = new Map<string, string>();
-        let left = 0;
+        let remaining = 0;
         for await (const entry of await (await buckets.open(bucket)).history({ key: `${prefix}.>` })) {
           if (entry.operation === "PUT") found.set(entry.key, entry.string());
           else found.delete(entry.key);
-          left = entry.delta ?? 0;
+          remaining = entry.delta ?? 0;
         }
         // The client ends the list silently when it loses the connection.
-        if (left > 0 || connection.isClosed()) throw new BrokerFailure("unanswered", "the list was cut off");
+        if (remaining > 0 || connection.isClosed()) throw new BrokerFailure("unanswered", "the list was cut off");
         return [...found.values()];
       }),
   };
@@ -81,10 +81,10 @@ function rethrow(error: unknown): never {
 const codes = { noStream: 10059, wrongRevision: 10071, wrongRevisionInFlight: 10164 } as const;
 
 /** The cluster has no leader, or is still storing the same message: it may yet be stored. */
-const undecided: readonly number[] = [10008, 10158];
+const uncertainCodes: readonly number[] = [10008, 10158];
 
-const hasCode = (error: unknown, ...some: readonly number[]): boolean =>
-  error instanceof JetStreamApiError && some.includes(error.code);
+const hasCode = (error: unknown, ...candidates: readonly number[]): boolean =>
+  error instanceof JetStreamApiError && candidates.includes(error.code);
 
 function toBrokerFailure(error: unknown): BrokerFailure {
   if (error instanceof BrokerFailure) return error;
@@ -97,16 +97,17 @@ function toBrokerFailure(error: unknown): BrokerFailure {
   if (/jetstream is not enabled/i.test(message))
     return new BrokerFailure("refused", "no stream takes the subject, or JetStream is off");
   if (/no responders/i.test(message)) return new BrokerFailure("nobody-listens", "nobody listens on its subject");
-  if (error instanceof JetStreamApiError && !hasCode(error, ...undecided)) return new BrokerFailure("refused", message);
+  if (error instanceof JetStreamApiError && !hasCode(error, ...uncertainCodes))
+    return new BrokerFailure("refused", message);
   return new BrokerFailure("unanswered", `no answer (${message})`);
 }
 
 /** Runs `work` with a timeout, also for calls on which the client would wait forever. */
 async function withTimeout<T>(ms: number, work: () => Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(new BrokerFailure("unanswered", "no answer (timeout)")), ms);
+  const timeout = Promise.withResolvers<never>();
+  const timer = setTimeout(() => timeout.reject(new BrokerFailure("unanswered", "no answer (timeout)")), ms);
   try {
-    return await Promise.race([work(), late.promise]);
+    return await Promise.race([work(), timeout.promise]);
   } catch (error) {
     throw toBrokerFailure(error);
   } finally {

@@ -32,11 +32,11 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
     if (problem !== null) throw new CallError(`named an address that is not called: ${problem}`);
     // One timeout covers connecting, the headers and the whole body. Otherwise a very slow response would never end.
     const signal = AbortSignal.timeout(callMs);
-    const sent = body === undefined || body === null ? null : String(body);
+    const requestBody = body === undefined || body === null ? null : String(body);
     const verb = method === "POST" ? "POST" : "GET";
     try {
-      const answer = await fetchResponse(address, { method: verb, headers, body: sent, dispatcher, signal });
-      return isSlack ? await asOAuth(answer) : answer;
+      const answer = await fetchResponse(address, { method: verb, headers, body: requestBody, dispatcher, signal });
+      return isSlack ? await toOAuthResponse(answer) : answer;
     } catch (error) {
       if (error instanceof CallError) throw error;
       if (error instanceof ProxyError) throw new CallError(`was not asked: ${error.message}`);
@@ -50,11 +50,11 @@ type Options = NonNullable<Parameters<typeof request>[1]>;
 /** undici's `request` never follows a redirect. */
 async function fetchResponse(address: string, options: Options): Promise<Response> {
   const { statusCode, headers, body } = await request(address, options);
-  const refused = statusProblem(statusCode);
-  if (refused !== null) {
+  const problem = statusProblem(statusCode);
+  if (problem !== null) {
     // Destroying the body makes its stream fail, which is expected.
     body.on("error", () => undefined).destroy();
-    throw new CallError(refused);
+    throw new CallError(problem);
   }
   const parts: Uint8Array[] = [];
   let size = 0;
@@ -90,7 +90,7 @@ function errorCode(error: unknown): string {
  * Slack reports errors with status 200, `ok: false` and a code. OAuth 2.0 expects status 400 and `error` (RFC 6749,
  * section 5.2). Source: docs.slack.dev/reference/methods/openid.connect.token.
  */
-async function asOAuth(answer: Response): Promise<Response> {
+async function toOAuthResponse(answer: Response): Promise<Response> {
   const body = tryJson(await answer.clone().text());
   if (typeof body !== "object" || body === null || !("ok" in body) || body.ok !== false) return answer;
   const error = "error" in body && typeof body.error === "string" ? body.error : "unknown_error";

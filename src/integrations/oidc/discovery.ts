@@ -75,9 +75,9 @@ function parseEndpoints(metadata: ServerMetadata): Endpoints {
 
 function checkEndpoints(endpoints: Endpoints, settings: ProviderSettings): Endpoints {
   const { authorization, token, keys, userinfo } = endpoints;
-  const named = { authorization_endpoint: authorization, token_endpoint: token, jwks_uri: keys };
-  const needed = settings.asksUserinfo ? { ...named, userinfo_endpoint: userinfo ?? "" } : named;
-  for (const [name, address] of Object.entries(needed)) {
+  const required = { authorization_endpoint: authorization, token_endpoint: token, jwks_uri: keys };
+  const toCheck = settings.asksUserinfo ? { ...required, userinfo_endpoint: userinfo ?? "" } : required;
+  for (const [name, address] of Object.entries(toCheck)) {
     const problem = addressProblem(address, settings.allowsLoopbackHttp);
     if (problem !== null) throw new DiscoveryError(`has a discovery document whose ${name} cannot be used: ${problem}`);
   }

@@ -37,14 +37,14 @@ export function idTokenProblem(facts: IdTokenFacts): string | null {
 
 /** `at_hash` is optional in the code flow, but must be right if it is present. */
 function atHashProblem({ claims, algorithm, accessToken }: IdTokenFacts): string | null {
-  const { at_hash: given } = claims;
-  if (given === undefined) return null;
+  const { at_hash: actual } = claims;
+  if (actual === undefined) return null;
   // Ed25519 hashes with SHA-512 (RFC 8032, section 5.1). The other three algorithms use SHA-256.
   const digest = createHash(algorithm === "EdDSA" ? "sha512" : "sha256")
     .update(accessToken, "ascii")
     .digest();
   const expected = digest.subarray(0, digest.length / 2).toString("base64url");
-  return given === expected ? null : `whose "at_hash" is not that of the access token`;
+  return actual === expected ? null : `whose "at_hash" is not that of the access token`;
 }
 
 export type ExtractedClaims =
@@ -81,9 +81,9 @@ function extractGroups(claims: JsonObject, name: string): readonly string[] | st
   if (value === undefined || value === null) {
     // OpenID Connect Core 1.0, section 5.6.2: the claim is distributed. Microsoft Entra ID does that from 200 groups
     // on.
-    const elsewhere = claims._claim_names;
-    const isElsewhere = typeof elsewhere === "object" && elsewhere !== null && Object.hasOwn(elsewhere, name);
-    return isElsewhere || claims.hasgroups === true ? `that leaves out "${name}": there are too many for it` : [];
+    const distributed = claims._claim_names;
+    const isDistributed = typeof distributed === "object" && distributed !== null && Object.hasOwn(distributed, name);
+    return isDistributed || claims.hasgroups === true ? `that leaves out "${name}": there are too many for it` : [];
   }
   const list = typeof value === "string" ? [value] : value;
   if (!Array.isArray(list) || list.length > maxGroups) return `whose "${name}" is not a list of groups`;

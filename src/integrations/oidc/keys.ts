@@ -32,8 +32,9 @@ export function openKeys(clock: Clock, systemSeconds: () => number): Keys {
       claimedTimes.set(configuration, claimedAt);
     },
     keep(configuration) {
-      const now = getJwksCache(configuration);
-      if (now !== undefined && now.uat !== claimedTimes.get(configuration)) cached = { set: now.jwks, at: clock.now() };
+      const sdkCache = getJwksCache(configuration);
+      if (sdkCache !== undefined && sdkCache.uat !== claimedTimes.get(configuration))
+        cached = { set: sdkCache.jwks, at: clock.now() };
     },
   };
 }

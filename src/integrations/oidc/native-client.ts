@@ -32,7 +32,7 @@ export interface NativeClient {
   /** Authorization code with PKCE. The person opens `address`, and `finish` takes the URL that the browser is redirected to. */
   byBrowser(
     tokenRequest: TokenRequest,
-  ): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
+  ): Promise<{ address: URL; state: string; finish(callbackUrl: URL): Promise<Tokens> }>;
   /** The device flow (RFC 8628). `finish` polls until the person has answered or the code has expired. */
   byDevice(tokenRequest: TokenRequest): Promise<{ address: URL; code: string; finish(): Promise<Tokens> }>;
   refresh(refreshToken: string, tokenRequest: TokenRequest): Promise<Tokens>;
@@ -43,12 +43,12 @@ export interface NativeClient {
 /** People's networks are slower than a server's. */
 const callMs = 15_000;
 
-export async function openNativeClient(given: NativeClientSettings): Promise<NativeClient> {
-  const { issuer, allowsLoopbackHttp } = given;
+export async function openNativeClient(settings: NativeClientSettings): Promise<NativeClient> {
+  const { issuer, allowsLoopbackHttp } = settings;
   const withErrors = <T>(work: () => Promise<T>): Promise<T> => withProviderErrors(issuer, work);
-  const configuration = await withErrors(() => discover(given));
+  const configuration = await withErrors(() => discover(settings));
   const server = configuration.serverMetadata();
-  const target = given.resource === null ? {} : { resource: given.resource };
+  const target = settings.resource === null ? {} : { resource: settings.resource };
   const checkedUrl = (address: string): URL => {
     const problem = addressProblem(address, allowsLoopbackHttp);
     if (problem !== null) throw new CallError(`named a page that is not safe to open: ${problem}`);
@@ -63,8 +63,8 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
         const code_challenge = await sdk.calculatePKCECodeChallenge(pkceCodeVerifier);
         const all = { ...params, ...target, state, code_challenge, code_challenge_method: "S256" };
         const checks = { pkceCodeVerifier, expectedState: state };
-        const finish = (back: URL) =>
-          withErrors(() => sdk.authorizationCodeGrant(configuration, back, checks, target).then(toTokens));
+        const finish = (callbackUrl: URL) =>
+          withErrors(() => sdk.authorizationCodeGrant(configuration, callbackUrl, checks, target).then(toTokens));
         return { address: checkedUrl(sdk.buildAuthorizationUrl(configuration, all).href), state, finish };
       }),
     byDevice: (params) =>

@@ -47,17 +47,17 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
       const attempt = { secrets, redirectUri, demands, offered: configuration.serverMetadata().scopes_supported };
       return sdk.buildAuthorizationUrl(configuration, await authorizationParams(settings, attempt));
     },
-    async finish(cameBackTo, secrets, redirectUri, demands) {
+    async finish(callbackUrl, secrets, redirectUri, demands) {
       checkSecrets(secrets);
       // Behind a proxy the browser's address and ours differ; the provider knows the one that was registered.
       const answer = redirectAddress(redirectUri);
-      answer.search = cameBackTo.search;
+      answer.search = callbackUrl.search;
       const configuration = await configure();
       if (isRefusal(configuration)) return configuration;
       keys.lend(configuration);
       try {
         const exchanged = await exchange(configuration, { settings, answer, secrets });
-        return authenticationFrom(settings, exchanged, { demands, now: clock.now() });
+        return toAuthentication(settings, exchanged, { demands, now: clock.now() });
       } catch (error) {
         return exchangeRefusal(title, error);
       } finally {
@@ -98,8 +98,8 @@ interface Exchange {
   readonly secrets: SignInSecrets;
 }
 
-async function exchange(configuration: sdk.Configuration, given: Exchange): Promise<ExchangeResult> {
-  const { settings, answer, secrets } = given;
+async function exchange(configuration: sdk.Configuration, input: Exchange): Promise<ExchangeResult> {
+  const { settings, answer, secrets } = input;
   const tokens = await sdk.authorizationCodeGrant(configuration, answer, {
     expectedState: secrets.state,
     expectedNonce: secrets.nonce,
@@ -109,8 +109,8 @@ async function exchange(configuration: sdk.Configuration, given: Exchange): Prom
   const idToken = (tokens.claims() ?? {}) as JsonObject;
   const { access_token: accessToken, token_type: tokenType, refresh_token: refreshToken } = tokens;
   if (!settings.asksUserinfo) return { idToken, accessToken, tokenType, refreshToken, claims: idToken };
-  const more = await sdk.fetchUserInfo(configuration, accessToken, String(idToken.sub));
-  return { idToken, accessToken, tokenType, refreshToken, claims: { ...(more as JsonObject), ...idToken } };
+  const userinfo = await sdk.fetchUserInfo(configuration, accessToken, String(idToken.sub));
+  return { idToken, accessToken, tokenType, refreshToken, claims: { ...(userinfo as JsonObject), ...idToken } };
 }
 
 interface SignInCheck {
@@ -118,7 +118,7 @@ interface SignInCheck {
   readonly now: number;
 }
 
-function authenticationFrom(
+function toAuthentication(
   settings: ProviderSettings,
   exchanged: ExchangeResult,
   check: SignInCheck,
@@ -129,9 +129,9 @@ function authenticationFrom(
   const { now, demands } = check;
   const problem = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
   if (problem !== null) return refused(title, `sent an ID token ${problem}`);
-  const weak =
+  const stepUpFailure =
     demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
-  if (weak !== null) return refused("Your sign-in", weak.message, weak.hint);
+  if (stepUpFailure !== null) return refused("Your sign-in", stepUpFailure.message, stepUpFailure.hint);
   const extracted = extractClaims(claims, settings);
   if (extracted.kind === "problem") return refused(title, `sent an ID token ${extracted.message}`);
   const slack = slackClaims(idToken);

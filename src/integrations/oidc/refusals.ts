@@ -32,8 +32,8 @@ export function discoveryRefusal(title: string, error: unknown): Refusal {
 export function exchangeRefusal(title: string, error: unknown): Refusal {
   const call = findInChain(error, CallError);
   if (call !== undefined) return unavailable(title, call.says);
-  if (error instanceof AuthorizationResponseError) return declined(title, error.error);
-  if (error instanceof ResponseBodyError) return declined(title, error.error);
+  if (error instanceof AuthorizationResponseError) return providerErrorRefusal(title, error.error);
+  if (error instanceof ResponseBodyError) return providerErrorRefusal(title, error.error);
   const parts = errorParts(error);
   if (parts.code.startsWith("ERR_")) throw error;
   return refused(title, formatSdkError(parts));
@@ -64,14 +64,14 @@ const transientErrors: ReadonlySet<string> = new Set([
   "ratelimited",
 ]);
 
-function declined(title: string, error: string): Refusal {
+function providerErrorRefusal(title: string, error: string): Refusal {
   const code = /^[a-z][a-z_]{1,60}$/.test(error) ? error : "an unreadable error";
   if (transientErrors.has(code)) return unavailable(title, `is temporarily unavailable (${code})`);
   const meaning = Object.hasOwn(errors, code) ? errors[code] : undefined;
   return refused(title, meaning === undefined ? `answered with ${code}` : `${meaning} (${code})`);
 }
 
-interface Parts {
+interface SdkErrorParts {
   readonly code: string;
   /** The SDK's constant error message. It is matched, never shown. */
   readonly words: string;
@@ -79,7 +79,7 @@ interface Parts {
   readonly attribute: string;
 }
 
-function errorParts(error: unknown): Parts {
+function errorParts(error: unknown): SdkErrorParts {
   const parts = { code: "unknown", words: "", claim: "", attribute: "" };
   for (const cause of causeChain(error)) {
     if (cause instanceof Error) {
@@ -121,7 +121,7 @@ const sdkMessages: readonly (readonly [RegExp, string])[] = [
   [/Invalid JWT|JWT Header|JWT Payload/, "sent an ID token that cannot be read"],
 ];
 
-function formatSdkError({ code, words, claim, attribute }: Parts): string {
+function formatSdkError({ code, words, claim, attribute }: SdkErrorParts): string {
   if (attribute === "sub") return `answered for another "sub" at its userinfo endpoint`;
   if (claim !== "") return `sent an ID token whose "${claim}" is not right`;
   const match = /^(?:unexpected )?JWT "(\w{1,20})" \([\w ]+\) claim (missing|type)|ID Token "(\w{1,20})"/.exec(words);

@@ -48,8 +48,8 @@ export function buildConfiguration(
 
 function clientAuthentication(secret: string | null, endpoints: Endpoints): sdk.ClientAuth {
   if (secret === null) return sdk.None();
-  const posts = clientAuthMethod(endpoints) === "client_secret_post";
-  return posts ? sdk.ClientSecretPost(secret) : sdk.ClientSecretBasic(secret);
+  const usesPost = clientAuthMethod(endpoints) === "client_secret_post";
+  return usesPost ? sdk.ClientSecretPost(secret) : sdk.ClientSecretBasic(secret);
 }
 
 export interface SignInAttempt {

@@ -20,21 +20,21 @@ export interface SlackSignIn {
  * `internal_error` (github.com/paradigmxyz/centaur/pull/1101). The response's `iss` (RFC 9207) is not required, because Slack
  * does not offer it. State, nonce and the client secret remain, so a code injected into another browser fails the nonce check.
  */
-export function slackSettings(given: SlackSignIn, rest: Partial<GivenSettings> = {}): ProviderSettings {
-  const { clientId, clientSecret, teamId, apiUrl } = given;
-  const home = apiUrl === null ? slack : new URL(apiUrl).origin;
+export function slackSettings(signIn: SlackSignIn, rest: Partial<GivenSettings> = {}): ProviderSettings {
+  const { clientId, clientSecret, teamId, apiUrl } = signIn;
+  const origin = apiUrl === null ? slack : new URL(apiUrl).origin;
   return validateSettings({
     title: "Slack",
     ...rest,
-    issuer: home,
+    issuer: origin,
     clientId,
     clientSecret,
     scopes: ["openid", "profile"],
     algorithm: "RS256",
     endpoints: {
-      authorization: `${home}/openid/connect/authorize`,
-      token: `${home}/api/openid.connect.token`,
-      keys: `${home}/openid/connect/keys`,
+      authorization: `${origin}/openid/connect/authorize`,
+      token: `${origin}/api/openid.connect.token`,
+      keys: `${origin}/openid/connect/keys`,
       userinfo: null,
       namesIssuer: false,
       clientAuthentication: ["client_secret_post"],

@@ -51,10 +51,10 @@ function checkFreshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFai
 }
 
 function checkStrength({ claims, stepUp }: StepUpCheck): StepUpFailure | null {
-  const shown = matchedAcr(claims, stepUp.acr);
+  const acr = matchedAcr(claims, stepUp.acr);
   const hint = "Start again in Slack, and use your security key or second factor when you are asked.";
-  if (stepUp.acr.length > 0 && !(shown !== null && stepUp.acr.includes(shown))) {
-    const actual = shown === null ? "none" : `"${shown.slice(0, 100)}"`;
+  if (stepUp.acr.length > 0 && !(acr !== null && stepUp.acr.includes(acr))) {
+    const actual = acr === null ? "none" : `"${acr.slice(0, 100)}"`;
     return { message: `has the strength (acr) ${actual}, but ${formatAlternatives(stepUp.acr)} is required`, hint };
   }
   const methods = authMethods(claims);

@@ -33,8 +33,8 @@ export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<s
  */
 export function matchedAcr({ acr, acrs }: JsonObject, demanded: readonly string[]): string | null {
   const contexts = claimStrings(acrs).map((value) => value.toLowerCase());
-  const shown = demanded.find((value) => value === acr || contexts.includes(value.toLowerCase()));
-  return shown ?? (typeof acr === "string" && acr !== "" ? acr : (contexts[0] ?? null));
+  const matched = demanded.find((value) => value === acr || contexts.includes(value.toLowerCase()));
+  return matched ?? (typeof acr === "string" && acr !== "" ? acr : (contexts[0] ?? null));
 }
 
 /** `amr` is a list (OpenID Connect Core 1.0, section 2), but a provider's single-value mapper sends a string. */

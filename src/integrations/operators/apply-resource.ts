@@ -22,7 +22,7 @@ const form: Form = {
   },
 };
 
-interface Written {
+interface ResourceManifest {
   readonly workspace?: string;
   readonly resource: { readonly operator: string; readonly type: string; readonly spec: JsonObject };
 }
@@ -38,8 +38,8 @@ export const applyResource = system.change({
   examples: ["resource apply", "resource apply -w sandbox"],
   params: { manifest: document("YAML or JSON of one resource"), workspace: workspaceParam },
   documentForm: manifestForm("Apply a resource"),
-  async observe(on, args, _context, manifests) {
-    const read = await readManifest<Written>(manifests, args.manifest, form);
+  async observe(connected, args, _context, manifests) {
+    const read = await readManifest<ResourceManifest>(manifests, args.manifest, form);
     if (isRefusal(read)) return read;
     const { name, resource, workspace = args.workspace } = read.content;
     if (args.workspace !== undefined && args.workspace !== workspace)
@@ -48,12 +48,13 @@ export const applyResource = system.change({
         `The manifest names the workspace ${workspace}, and the command names ${args.workspace}.`,
         "Leave one of them out.",
       );
-    const registry = await readRegistry(on);
+    const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
     const server = serverNamed(registry, resource.operator, resource.type);
     if (isRefusal(server)) return server;
-    const wrong = await specRefusal(on, server, { spec: resource.spec, hint: fixHint("resource") });
-    const found = wrong ?? (await placeFor(on, registry, { ...server, ...resourcePlace({ name, workspace }) }));
+    const refusal = await specRefusal(connected, server, { spec: resource.spec, hint: fixHint("resource") });
+    const found =
+      refusal ?? (await placeFor(connected, registry, { ...server, ...resourcePlace({ name, workspace }) }));
     return isRefusal(found) ? found : { ...read, found };
   },
   decide({ content, notes, found }, _args, { person }) {

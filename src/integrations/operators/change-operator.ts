@@ -31,13 +31,13 @@ export const applyOperator = system.change({
   examples: ["operator apply"],
   params: { manifest: document("YAML or JSON of one operator") },
   documentForm: manifestForm("Register an operator"),
-  async observe(on, args, _context, manifests) {
+  async observe(connected, args, _context, manifests) {
     const read = await readOperator(manifests, args.manifest);
     if (isRefusal(read)) return read;
-    const registry = await readRegistry(on);
+    const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
     const old = findOperator(registry, read.operator.name);
-    const before = old === null ? null : await readWithSchemas(on, old);
+    const before = old === null ? null : await readWithSchemas(connected, old);
     return isRefusal(before) ? before : { ...read, registry, old, before };
   },
   decide({ operator: written, schemas, notes, registry, old, before }, _args, { person }) {
@@ -50,7 +50,7 @@ export const applyOperator = system.change({
         `See \`/ops operator get ${name}\``,
       );
     const dependents = listDependents(registry, name).length;
-    const unchecked = `It has ${counted(dependents, "resource")}. A changed schema is checked at their next apply or re-run.`;
+    const dependentsNote = `It has ${counted(dependents, "resource")}. A changed schema is checked at their next apply or re-run.`;
     return (
       checkCanRegister(registry, operator) ?? {
         title: `${old === null ? "Register" : "Change"} the operator ${name}`,
@@ -58,7 +58,7 @@ export const applyOperator = system.change({
         on: name,
         input: flattenOperator(operator, schemas),
         before,
-        notes: dependents === 0 ? notes : [...notes, unchecked],
+        notes: dependents === 0 ? notes : [...notes, dependentsNote],
         undo:
           old === null
             ? { kind: "command", invocation: { verb: "operator delete", args: { name } }, says: "delete the operator" }
@@ -78,18 +78,18 @@ export const deleteOperator = system.change({
   summary: "Delete an operator that has no resources",
   examples: ["operator delete sample"],
   params: { name: parsedWord({ usage: "NAME", summary: "the operator" }, readName) },
-  async observe(on, { name }) {
-    const registry = await readRegistry(on);
+  async observe(connected, { name }) {
+    const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
     const operator = operatorNamed(registry, name);
     if (isRefusal(operator)) return operator;
-    const listed = await listResources(on, [operator], null);
+    const listed = await listResources(connected, [operator], null);
     const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(resourceId)));
     const unanswered = listed.map(({ rows }) => rows).find(isRefusal);
     const before =
       checkCanDelete(registry, name, ids) ??
       (unanswered && refuseUnanswered(name, unanswered)) ??
-      (await readWithSchemas(on, operator));
+      (await readWithSchemas(connected, operator));
     return isRefusal(before) ? before : { before };
   },
   decide: ({ before }, { name }) => ({
@@ -110,10 +110,10 @@ function refuseUnanswered(name: string, { code, message }: Refusal): Refusal {
 }
 
 /** Includes the operator's schemas, for the diff. */
-async function readWithSchemas(on: Connected, operator: RegisteredOperator): Promise<JsonObject | Refusal> {
+async function readWithSchemas(connected: Connected, operator: RegisteredOperator): Promise<JsonObject | Refusal> {
   const schemas: Record<string, JsonObject> = {};
   for (const type of operator.types) {
-    const schema = await readSchema(on, type);
+    const schema = await readSchema(connected, type);
     if (isRefusal(schema)) return schema;
     schemas[type.name] = schema;
   }

@@ -50,15 +50,15 @@ export const createResource = system.change({
   summary: "Create a resource from a form, and follow its run",
   examples: ["resource create sample refunds table=shop.refunds format=csv", "resource create sample"],
   params: createParams,
-  async observe(on, args) {
-    const read = await readNew(on, args);
-    if (isRefusal(read)) return read;
+  async observe(connected, args) {
+    const loaded = await loadForCreate(connected, args);
+    if (isRefusal(loaded)) return loaded;
     const { name, workspace, form } = args;
-    if (name === undefined || form) return inForm(read);
-    const spec = await checkedSpec(on, read, {});
+    if (name === undefined || form) return formRequiredRefusal(loaded);
+    const spec = await checkedSpec(connected, loaded, {});
     if (isRefusal(spec)) return spec;
     const place = words.resourcePlace({ name, workspace });
-    const found = await placeFor(on, read.registry, { ...read.server, ...place });
+    const found = await placeFor(connected, loaded.registry, { ...loaded.server, ...place });
     if (isRefusal(found)) return found;
     if (found.state.resource === null) return { found, spec };
     return refuse(
@@ -69,16 +69,16 @@ export const createResource = system.change({
   },
   decide: ({ found, spec }, _args, { person }) =>
     applyDraft(found, { version: "v1beta", owner: person.name, description: "", tags: [], spec }, "resource create"),
-  async form(on, args, { reason }) {
-    const read = await readNew(on, args);
-    if (isRefusal(read)) return read;
+  async form(connected, args, { reason }) {
+    const loaded = await loadForCreate(connected, args);
+    if (isRefusal(loaded)) return loaded;
     const name = words.textField("name", {
       label: "Name",
       hint: "Lower-case letters, digits and hyphens",
       optional: false,
       initial: args.name ?? "",
     });
-    const form = buildForm(read, reason);
+    const form = buildForm(loaded, reason);
     return isRefusal(form) ? form : { ...form, title: "Create a resource", fields: [name, ...form.fields] };
   },
 });
@@ -93,16 +93,19 @@ export const editResource = system.change({
   summary: "Change fields of a resource's spec, and follow its new run",
   examples: ["resource edit nightly-orders failWith=", "resource edit nightly-orders"],
   params: { ...words.placeParams, ...valueParams },
-  async observe(on, args) {
-    const read = await readOld(on, args);
-    if (isRefusal(read)) return read;
-    const spec = args.form || read.pairs.size === 0 ? inForm(read) : await checkedSpec(on, read, read.resource.spec);
-    return isRefusal(spec) ? spec : { found: read.server, declared: { ...read.resource, spec } };
+  async observe(connected, args) {
+    const loaded = await loadForEdit(connected, args);
+    if (isRefusal(loaded)) return loaded;
+    const spec =
+      args.form || loaded.pairs.size === 0
+        ? formRequiredRefusal(loaded)
+        : await checkedSpec(connected, loaded, loaded.resource.spec);
+    return isRefusal(spec) ? spec : { found: loaded.server, declared: { ...loaded.resource, spec } };
   },
   decide: ({ found, declared }) => applyDraft(found, declared, "resource edit"),
-  async form(on, args, { reason }) {
-    const read = await readOld(on, args);
-    const form = isRefusal(read) ? read : buildForm(read, reason);
+  async form(connected, args, { reason }) {
+    const loaded = await loadForEdit(connected, args);
+    const form = isRefusal(loaded) ? loaded : buildForm(loaded, reason);
     if (isRefusal(form)) return form;
     // The policy has not been asked yet, so the form shows none of the present values.
     const fields = form.fields.map((field) => ({ ...field, optional: true }));
@@ -110,56 +113,59 @@ export const editResource = system.change({
   },
 });
 
-async function readNew(on: Connected, args: ArgsOf<typeof createParams>) {
-  const registry = await readRegistry(on);
+async function loadForCreate(connected: Connected, args: ArgsOf<typeof createParams>) {
+  const registry = await readRegistry(connected);
   if (isRefusal(registry)) return registry;
   const server = serverNamed(registry, args.operator, args.type);
   if (isRefusal(server)) return server;
   const command = `resource create ${args.operator} --type ${server.type.name} -w ${args.workspace ?? words.defaultWorkspace}`;
-  const read = await readValues(on, server, { command, values: args.values });
-  return isRefusal(read) ? read : { ...read, registry };
+  const loaded = await readValues(connected, server, { command, values: args.values });
+  return isRefusal(loaded) ? loaded : { ...loaded, registry };
 }
 
-async function readOld(on: Connected, args: ArgsOf<typeof words.placeParams & typeof valueParams>) {
-  const found = await findResource(on, words.resourcePlace(args));
+async function loadForEdit(connected: Connected, args: ArgsOf<typeof words.placeParams & typeof valueParams>) {
+  const found = await findResource(connected, words.resourcePlace(args));
   if (isRefusal(found)) return found;
   const { resource } = found.state;
   if (resource === null) return notThere(found);
-  const read = await readValues(on, found, { command: words.commandOn("edit", found.state), values: args.values });
-  return isRefusal(read) ? read : { ...read, resource };
+  const loaded = await readValues(connected, found, {
+    command: words.commandOn("edit", found.state),
+    values: args.values,
+  });
+  return isRefusal(loaded) ? loaded : { ...loaded, resource };
 }
 
 async function readValues<S extends Server>(
-  on: Connected,
+  connected: Connected,
   server: S,
   { command, values = "" }: { command: string; values: string | undefined },
 ) {
   const hint = `To use a form: \`/ops ${command} --form\``;
   const pairs = parsePairs(values, hint);
   if (isRefusal(pairs)) return pairs;
-  const schema = checkForCredential(Object.fromEntries(pairs)) ?? (await readSchema(on, server.type));
+  const schema = checkForCredential(Object.fromEntries(pairs)) ?? (await readSchema(connected, server.type));
   return isRefusal(schema) ? schema : { server, command, hint, pairs, fields: listFields(schema) };
 }
 
 type Values = Exclude<Awaited<ReturnType<typeof readValues<Server>>>, Refusal>;
 
-async function checkedSpec(on: Connected, read: Values, base: JsonObject): Promise<JsonObject | Refusal> {
-  const spec = buildSpec(read.fields, read.pairs, base);
+async function checkedSpec(connected: Connected, loaded: Values, base: JsonObject): Promise<JsonObject | Refusal> {
+  const spec = buildSpec(loaded.fields, loaded.pairs, base);
   if (isRefusal(spec)) return spec;
-  const lacking = read.fields.find(({ key, isRequired }) => isRequired && at(spec, ...key.split(".")) === undefined);
-  if (lacking !== undefined) return refuse("missing-argument", `The field ${lacking.key} is missing.`, read.hint);
-  return (await specRefusal(on, read.server, { spec, hint: read.hint })) ?? spec;
+  const lacking = loaded.fields.find(({ key, isRequired }) => isRequired && at(spec, ...key.split(".")) === undefined);
+  if (lacking !== undefined) return refuse("missing-argument", `The field ${lacking.key} is missing.`, loaded.hint);
+  return (await specRefusal(connected, loaded.server, { spec, hint: loaded.hint })) ?? spec;
 }
 
-function inForm({ fields, hint }: Values): Refusal {
+function formRequiredRefusal({ fields, hint }: Values): Refusal {
   if (fields.length <= maxFields) return refuse("missing-argument", "The values must be entered in a form.", hint);
   const message = `The spec has ${fields.length} fields, and a form holds ${maxFields}.`;
   return refuse("over-limit", message, "Give the values as KEY=VALUE, or send a manifest: `/ops resource apply`");
 }
 
-function buildForm(read: Values, reason: string | null | undefined): Omit<OwnForm, "title"> | Refusal {
-  const { server, fields, pairs, command } = read;
-  if (fields.length > maxFields) return inForm(read);
+function buildForm(loaded: Values, reason: string | null | undefined): Omit<OwnForm, "title"> | Refusal {
+  const { server, fields, pairs, command } = loaded;
+  if (fields.length > maxFields) return formRequiredRefusal(loaded);
   return {
     intro: `Type ${server.type.name} of the operator ${server.operator.name}. Each value is one line.`,
     text: command,

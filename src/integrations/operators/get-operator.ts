@@ -23,8 +23,8 @@ export const getOperator = system.read({
   params: {
     name: optionalParsedWord({ usage: "NAME", summary: "one operator, with the fields of its types" }, readName),
   },
-  async observe(on, { name }) {
-    const registry = await readRegistry(on);
+  async observe(connected, { name }) {
+    const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
     const selected = name === undefined ? null : operatorNamed(registry, name);
     if (isRefusal(selected)) return selected;
@@ -32,11 +32,11 @@ export const getOperator = system.read({
       selected === null ? registry.operators.toSorted((a, b) => a.name.localeCompare(b.name)) : [selected];
     const types: (Server & { readonly fields: readonly Field[] })[] = [];
     for (const type of selected?.types ?? []) {
-      const schema = await readSchema(on, type);
+      const schema = await readSchema(connected, type);
       if (isRefusal(schema)) return schema;
       if (selected !== null) types.push({ operator: selected, type, fields: listFields(schema) });
     }
-    return { registry, operators, selected, types, listed: await listResources(on, operators, null) };
+    return { registry, operators, selected, types, listed: await listResources(connected, operators, null) };
   },
   answer({ registry, operators, selected, types, listed }): Message {
     if (operators.length === 0) {

@@ -35,20 +35,20 @@ export const getResource = system.read({
     name: optionalParsedWord({ usage: "NAME", summary: "one resource, with its spec and its run" }, readName),
     workspace: workspaceParam,
   },
-  async observe(on, { name, workspace = defaultWorkspace }): Promise<FoundResource | ResourceList | Refusal> {
-    if (name !== undefined) return findResource(on, { name, workspace });
-    const registry = await readRegistry(on);
+  async observe(connected, { name, workspace = defaultWorkspace }): Promise<FoundResource | ResourceList | Refusal> {
+    if (name !== undefined) return findResource(connected, { name, workspace });
+    const registry = await readRegistry(connected);
     return isRefusal(registry)
       ? registry
-      : { registry, listed: await listResources(on, registry.operators, workspace) };
+      : { registry, listed: await listResources(connected, registry.operators, workspace) };
   },
-  answer: (facts, { workspace = defaultWorkspace }, on) =>
-    "state" in facts ? details(facts, on.name) : table(facts, workspace),
+  answer: (facts, { workspace = defaultWorkspace }, server) =>
+    "state" in facts ? renderDetails(facts, server.name) : renderTable(facts, workspace),
 });
 
-function table({ registry, listed }: ResourceList, workspace: string): Message {
+function renderTable({ registry, listed }: ResourceList, workspace: string): Message {
   const owners = new Map<string, string>();
-  const ownerOf = (owner: string) => owners.get(owner) ?? owners.set(owner, oneLine(owner, 40)).get(owner) ?? "";
+  const formatOwner = (owner: string) => owners.get(owner) ?? owners.set(owner, oneLine(owner, 40)).get(owner) ?? "";
   const rows: string[][] = [];
   const seen = new Set<string>();
   const unanswered = new Map<string, string>();
@@ -56,7 +56,7 @@ function table({ registry, listed }: ResourceList, workspace: string): Message {
     const type = `${server.operator.name}/${server.type.name}`;
     if (isRefusal(answered)) unanswered.set(type, answered.message);
     for (const row of isRefusal(answered) ? [] : answered) {
-      rows.push([row.name, row.version, type, workspace, row.status, row.runtime, ownerOf(row.owner)]);
+      rows.push([row.name, row.version, type, workspace, row.status, row.runtime, formatOwner(row.owner)]);
       seen.add(row.name);
     }
   }
@@ -83,7 +83,7 @@ function table({ registry, listed }: ResourceList, workspace: string): Message {
   ]);
 }
 
-function details(found: FoundResource, instance: string): Message | Refusal {
+function renderDetails(found: FoundResource, instance: string): Message | Refusal {
   const { operator, type, state } = found;
   const { resource, run, doubt } = state;
   if (resource === null || run === null) return notThere(found);
@@ -102,8 +102,8 @@ function details(found: FoundResource, instance: string): Message | Refusal {
     .slice(0, 20)
     .map(([key, value]) => oneLine(`${key}: ${value}`, 500));
   const [label, verb] = isRunning(found) ? ["Stop", "stop"] : ["Re-run", "rerun"];
-  const on = instance === system.name ? "" : ` --instance ${instance}`;
-  const button: Button = { action: "run-command", label, value: `${commandOn(verb, state)}${on}` };
+  const instanceFlag = instance === system.name ? "" : ` --instance ${instance}`;
+  const button: Button = { action: "run-command", label, value: `${commandOn(verb, state)}${instanceFlag}` };
   const parts: readonly (Part | false)[] = [
     { kind: "heading", icon, text: summary },
     doubt !== "" && { kind: "text", text: [`Its state is not confirmed: ${oneLine(doubt, 500)}`] },

@@ -9,15 +9,15 @@ import { deleteResource, rerunResource, stopResource } from "./on-resource.ts";
 import { withWorkspace } from "./params.ts";
 import { system } from "./system.ts";
 
-const reading = (kind: string) => ({ words: [`get ${kind}`, `get ${kind}s`, `describe ${kind}`] });
+const readAliases = (kind: string) => ({ words: [`get ${kind}`, `get ${kind}s`, `describe ${kind}`] });
 
 export const operators: NatsSystem = {
   ...system,
   verbs: [
-    { ...getOperator, alsoTyped: reading("operator") },
+    { ...getOperator, alsoTyped: readAliases("operator") },
     { ...applyOperator, alsoTyped: { applyOf: "operator" } },
     deleteOperator,
-    { ...getResource, alsoTyped: reading("resource"), settle: withWorkspace },
+    { ...getResource, alsoTyped: readAliases("resource"), settle: withWorkspace },
     { ...applyResource, alsoTyped: { applyOf: "resource" } },
     createResource,
     editResource,

@@ -13,8 +13,8 @@ import { system } from "./system.ts";
 const formatResource = ({ state, operator }: FoundResource): string =>
   `the resource ${resourceId(state)} of ${operator.name}`;
 
-async function findRunnable(on: Connected, place: Place): Promise<FoundResource | Refusal> {
-  const found = await findResource(on, place);
+async function findRunnable(connected: Connected, place: Place): Promise<FoundResource | Refusal> {
+  const found = await findResource(connected, place);
   if (isRefusal(found)) return found;
   if (found.state.resource === null) return notThere(found);
   if (found.type.isRunnable) return found;
@@ -31,11 +31,11 @@ export const rerunResource = system.change({
   summary: "Run a resource again, with the same spec",
   examples: ["resource rerun nightly-orders", "resource rerun nightly-orders -w public"],
   params: placeParams,
-  async observe(on, args) {
-    const found = await findRunnable(on, resourcePlace(args));
+  async observe(connected, args) {
+    const found = await findRunnable(connected, resourcePlace(args));
     if (isRefusal(found)) return found;
     const hint = `The schema has changed. Correct the spec: \`/ops ${commandOn("edit", found.state)}\``;
-    return (await specRefusal(on, found, { spec: found.state.resource?.spec ?? {}, hint })) ?? found;
+    return (await specRefusal(connected, found, { spec: found.state.resource?.spec ?? {}, hint })) ?? found;
   },
   decide: (found) =>
     isRunning(found) ? stillRuns(found) : { ...onResource(found, "rerun"), title: `Re-run ${formatResource(found)}` },
@@ -50,7 +50,7 @@ export const stopResource = system.change({
   summary: "Stop the run of a resource",
   examples: ["resource stop backfill"],
   params: placeParams,
-  observe: (on, args) => findRunnable(on, resourcePlace(args)),
+  observe: (connected, args) => findRunnable(connected, resourcePlace(args)),
   decide(found) {
     const { state } = found;
     const { name, workspace } = state;
@@ -80,7 +80,7 @@ export const deleteResource = system.change({
   summary: "Delete a resource; its run is stopped first",
   examples: ["resource delete daily-customers"],
   params: { ...placeParams, force: onOff("do not stop its run: for a platform that is gone") },
-  observe: (on, args) => findResource(on, resourcePlace(args)),
+  observe: (connected, args) => findResource(connected, resourcePlace(args)),
   decide(found, { force }) {
     const draft = onResource(found, "delete");
     const { verb, args } = draft.plan.decidedAs;

@@ -30,7 +30,7 @@ export function flattenOperator(
 }
 
 /** The inverse of `flattenOperator`. */
-function fromLines(lines: JsonObject) {
+function unflattenOperator(lines: JsonObject) {
   const entries = Object.entries(lines);
   const withPrefix = (word: string) =>
     entries.filter(([key]) => key.startsWith(word)).map(([key]) => mapAt(lines, key));
@@ -43,39 +43,43 @@ export const operatorMark = (operator: RegisteredOperator | null): string =>
   digestOf(operator === null ? null : flattenOperator(operator));
 
 const parseOperator = (lines: Json): RegisteredOperator | null =>
-  lines === null ? null : fromLines(mapAt(lines)).operator;
+  lines === null ? null : unflattenOperator(mapAt(lines)).operator;
 
-export function operatorEffect(on: Connected, { effect, on: name, input, before }: EffectChange): Effect {
+export function operatorEffect(connected: Connected, { effect, on: name, input, before }: EffectChange): Effect {
   const next = effect === "operator-delete" ? null : parseOperator(input);
-  const judge = (registry: Registry) => {
-    const now = operatorMark(findOperator(registry, name));
-    return now === operatorMark(next) ? "done" : now === operatorMark(parseOperator(before)) ? "undone" : "other";
+  const effectState = (registry: Registry) => {
+    const current = operatorMark(findOperator(registry, name));
+    return current === operatorMark(next)
+      ? "done"
+      : current === operatorMark(parseOperator(before))
+        ? "undone"
+        : "other";
   };
-  function step(registry: Registry) {
-    if (judge(registry) === "done") return registry;
-    if (judge(registry) === "other")
+  function updateRegistry(registry: Registry) {
+    if (effectState(registry) === "done") return registry;
+    if (effectState(registry) === "other")
       return refuse(
         "plan-drifted",
         `The operator ${name} changed after the approval.`,
         `See \`/ops operator get ${name}\``,
       );
     const others = registry.operators.filter((operator) => operator.name !== name);
-    const wrong = next === null ? checkCanDelete(registry, name) : checkCanRegister(registry, next);
-    return wrong ?? { ...registry, operators: next === null ? others : [...others, next] };
+    const refusal = next === null ? checkCanDelete(registry, name) : checkCanRegister(registry, next);
+    return refusal ?? { ...registry, operators: next === null ? others : [...others, next] };
   }
   async function prepare(): Promise<void> {
-    await on.broker.makeBucket(bucket);
-    for (const schema of fromLines(input).schemas) await storeSchema(on, schema);
+    await connected.broker.makeBucket(bucket);
+    for (const schema of unflattenOperator(input).schemas) await storeSchema(connected, schema);
   }
   return {
     retry: "if-undone",
     async readState() {
-      const registry = await readRegistry(on);
-      return isRefusal(registry) ? registry : judge(registry);
+      const registry = await readRegistry(connected);
+      return isRefusal(registry) ? registry : effectState(registry);
     },
     async send(): Promise<SendOutcome> {
-      const prepared = next === null ? null : await refuseOnBrokerFailure(natsTitle(on), prepare());
-      const changed = isRefusal(prepared) ? prepared : await changeRegistry(on, step);
+      const prepared = next === null ? null : await refuseOnBrokerFailure(natsTitle(connected), prepare());
+      const changed = isRefusal(prepared) ? prepared : await changeRegistry(connected, updateRegistry);
       if (isRefusal(changed)) return { kind: "refused", refusal: changed };
       return changed.kind === "written" ? { kind: "done" } : changed;
     },

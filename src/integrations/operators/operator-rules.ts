@@ -31,28 +31,28 @@ export function checkCanRegister(registry: Registry, next: RegisteredOperator): 
     return `${type?.stream} ${type?.command} ${type?.query}`;
   };
   const before = findOperator(registry, next.name);
-  const lost = listDependents(registry, next.name).filter(
+  const orphaned = listDependents(registry, next.name).filter(
     ([id, [, type]]) => routeOf(before, type) !== routeOf(next, type) || !serves(next, id.split("/")[0] ?? ""),
   );
-  return hasDependents(
+  return checkNoDependents(
     `The operator ${next.name} can't lose a type, a subject or a workspace that is in use`,
-    lost.map(([id]) => id),
+    orphaned.map(([id]) => id),
   );
 }
 
 /** `listed`: the resources that the operator itself reports. */
 export function checkCanDelete(registry: Registry, name: string, listed: readonly string[] = []): Refusal | null {
   const ids = new Set([...listDependents(registry, name).map(([id]) => id), ...listed]);
-  return hasDependents(`The operator ${name} can't be deleted`, [...ids]);
+  return checkNoDependents(`The operator ${name} can't be deleted`, [...ids]);
 }
 
-function hasDependents(prefix: string, ids: readonly string[]): Refusal | null {
+function checkNoDependents(prefix: string, ids: readonly string[]): Refusal | null {
   const [workspace, name] = ids[0]?.split("/") ?? [];
   if (workspace === undefined || name === undefined) return null;
-  const named = `${ids.slice(0, 5).join(", ")}${ids.length > 5 ? ", …" : ""}`;
+  const idList = `${ids.slice(0, 5).join(", ")}${ids.length > 5 ? ", …" : ""}`;
   return refuse(
     "target-refuses",
-    `${prefix}: it has ${counted(ids.length, "dependent resource")} (${named}).`,
+    `${prefix}: it has ${counted(ids.length, "dependent resource")} (${idList}).`,
     `Delete ${ids.length === 1 ? "it" : "them"} first: \`/ops ${commandOn("delete", { workspace, name })}\``,
   );
 }

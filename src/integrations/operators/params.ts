@@ -29,9 +29,9 @@ export const resourcePlace = (args: { readonly name: string; readonly workspace:
 });
 
 /** Rules see the workspace even if nobody typed it. */
-export const withWorkspace = (typed: TypedArgs): TypedArgs => ({
-  ...typed,
-  workspace: typed.workspace ?? defaultWorkspace,
+export const withWorkspace = (args: TypedArgs): TypedArgs => ({
+  ...args,
+  workspace: args.workspace ?? defaultWorkspace,
 });
 
 export const commandOn = (verb: string, { workspace, name }: Place): string =>

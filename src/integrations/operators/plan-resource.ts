@@ -55,7 +55,7 @@ export function stillRuns({ state }: FoundResource): Refusal {
 
 /** Returns null if the spec may be sent. `hint` says how to correct it. */
 export async function specRefusal(
-  on: Connected,
+  connected: Connected,
   server: Server,
   { spec, hint }: { spec: JsonObject; hint: string },
 ): Promise<Refusal | null> {
@@ -65,7 +65,7 @@ export async function specRefusal(
       "resource.spec is larger than 32 kB.",
       "Refer to large data instead of sending it.",
     );
-  const schema = checkForCredential(spec, ["resource", "spec"]) ?? (await readSchema(on, server.type));
+  const schema = checkForCredential(spec, ["resource", "spec"]) ?? (await readSchema(connected, server.type));
   if (isRefusal(schema)) return schema;
   const faults = nestFaults(["resource", "spec"], (await loadValidation()).valueFaults(schema, spec));
   return refusalFor(
@@ -77,7 +77,7 @@ export async function specRefusal(
 
 /** Reads the resource's current state, if this operator may have one of that name in that workspace. */
 export async function placeFor(
-  on: Connected,
+  connected: Connected,
   registry: Registry,
   target: Server & Place,
 ): Promise<FoundResource | Refusal> {
@@ -95,7 +95,7 @@ export async function placeFor(
       `${resourceId(target)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
       `Choose another name, or delete it first: \`/ops ${commandOn("delete", target)}\``,
     );
-  const state = await askState(on, target, target);
+  const state = await askState(connected, target, target);
   return isRefusal(state) ? state : { operator, type, state };
 }
 
@@ -111,7 +111,10 @@ export function applyDraft(found: FoundResource, declared: Declared, verb: strin
   if (isRunning(found)) return stillRuns(found);
   const draft = onResource(found, "apply");
   const isSameSpec = canonicalJson(state.resource?.spec ?? null) === canonicalJson(declared.spec);
-  const also = [...(verb === "resource apply" ? [] : ["resource apply"]), ...(isSameSpec ? ["resource rerun"] : [])];
+  const otherVerbs = [
+    ...(verb === "resource apply" ? [] : ["resource apply"]),
+    ...(isSameSpec ? ["resource rerun"] : []),
+  ];
   const removed = Object.keys(state.resource?.spec ?? {}).filter((key) => !Object.hasOwn(declared.spec, key));
   return {
     ...draft,
@@ -121,7 +124,7 @@ export function applyDraft(found: FoundResource, declared: Declared, verb: strin
     plan: {
       ...draft.plan,
       decidedAs: asVerb(verb, found),
-      alsoDecidedAs: [{ verb: "apply", args: {} }, ...also.map((other) => asVerb(other, found))],
+      alsoDecidedAs: [{ verb: "apply", args: {} }, ...otherVerbs.map((other) => asVerb(other, found))],
     },
   };
 }

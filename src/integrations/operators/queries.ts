@@ -15,7 +15,11 @@ export interface Server {
 const formatServer = ({ operator }: Server): string => `The operator ${operator.name}`;
 const notUnderstood = (server: Server): Refusal => unreachable(formatServer(server), "its answer is not understood");
 
-async function ask({ broker }: Connected, server: Server, query: JsonObject): Promise<{ reply: JsonObject } | Refusal> {
+async function sendQuery(
+  { broker }: Connected,
+  server: Server,
+  query: JsonObject,
+): Promise<{ reply: JsonObject } | Refusal> {
   const envelope = { protocol: wire.protocol, operator: server.operator.name, type: server.type.name };
   const text = await refuseOnBrokerFailure(
     formatServer(server),
@@ -28,9 +32,9 @@ async function ask({ broker }: Connected, server: Server, query: JsonObject): Pr
   return typeof reply.error === "string" ? unreachable(formatServer(server), reply.error) : { reply };
 }
 
-export async function askState(on: Connected, server: Server, place: wire.Place): Promise<wire.State | Refusal> {
+export async function askState(connected: Connected, server: Server, place: wire.Place): Promise<wire.State | Refusal> {
   const { workspace, name } = place;
-  const answer = await ask(on, server, { query: "get", workspace, name });
+  const answer = await sendQuery(connected, server, { query: "get", workspace, name });
   if (isRefusal(answer)) return answer;
   const { state } = answer.reply;
   if (!isState(state) || state.workspace !== workspace || state.name !== name) return notUnderstood(server);
@@ -40,15 +44,15 @@ export async function askState(on: Connected, server: Server, place: wire.Place)
 
 /** Lists the resources of one workspace, or of all for null. */
 export async function askRows(
-  on: Connected,
+  connected: Connected,
   server: Server,
   workspace: string | null,
 ): Promise<readonly wire.Row[] | Refusal> {
-  const answer = await ask(on, server, { query: "list", workspace });
+  const answer = await sendQuery(connected, server, { query: "list", workspace });
   if (isRefusal(answer)) return answer;
   const rows = answer.reply.resources;
-  const isAskedFor = (row: Json): row is wire.Row => isRow(row) && (workspace === null || row.workspace === workspace);
-  return Array.isArray(rows) && rows.every(isAskedFor) ? rows : notUnderstood(server);
+  const isValidRow = (row: Json): row is wire.Row => isRow(row) && (workspace === null || row.workspace === workspace);
+  return Array.isArray(rows) && rows.every(isValidRow) ? rows : notUnderstood(server);
 }
 
 const isText = (value: unknown): value is string => typeof value === "string";

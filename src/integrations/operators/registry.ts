@@ -45,20 +45,22 @@ export interface Registry {
 
 export const resourceId = ({ workspace, name }: Place): string => `${workspace}/${name}`;
 
-export async function readRegistry(on: Connected): Promise<(Registry & { readonly revision: number }) | Refusal> {
-  const entry = await refuseOnBrokerFailure(natsTitle(on), on.broker.get(bucket, registryKey));
+export async function readRegistry(
+  connected: Connected,
+): Promise<(Registry & { readonly revision: number }) | Refusal> {
+  const entry = await refuseOnBrokerFailure(natsTitle(connected), connected.broker.get(bucket, registryKey));
   if (isRefusal(entry)) return entry;
   if (entry === null) return { operators: [], claims: {}, revision: 0 };
   const read = parseMessage(entry.text);
   if (read === null || !Array.isArray(read.operators) || !isJsonObject(read.claims))
-    return unreachable(natsTitle(on), `the key ${registryKey} of the bucket ${bucket} is not understood`);
+    return unreachable(natsTitle(connected), `the key ${registryKey} of the bucket ${bucket} is not understood`);
   // Only the bot may write this bucket.
   return { operators: read.operators, claims: read.claims as Registry["claims"], revision: entry.revision };
 }
 
 /** `step` runs again when somebody else wrote first. `unknown`: the write may have landed. */
 export async function changeRegistry(
-  on: Connected,
+  connected: Connected,
   step: (registry: Registry) => Registry | Refusal,
 ): Promise<
   | { readonly kind: "written"; readonly before: Registry }
@@ -66,7 +68,7 @@ export async function changeRegistry(
   | Refusal
 > {
   for (let attempt = 0; attempt < 50; attempt += 1) {
-    const before = await readRegistry(on);
+    const before = await readRegistry(connected);
     if (isRefusal(before)) return { kind: "unknown", says: before.message };
     const next = step(before);
     if (isRefusal(next)) return next;
@@ -74,8 +76,8 @@ export async function changeRegistry(
     if (Buffer.byteLength(text) > maxRegistryBytes)
       return refuse("over-limit", "The registry of operators is full.", "Delete resources that are no longer used.");
     const isSet = await refuseOnBrokerFailure(
-      natsTitle(on),
-      on.broker.set(bucket, registryKey, { text, revision: before.revision }),
+      natsTitle(connected),
+      connected.broker.set(bucket, registryKey, { text, revision: before.revision }),
     );
     if (isRefusal(isSet)) return isSet.code === "target-refuses" ? isSet : { kind: "unknown", says: isSet.message };
     if (isSet) return { kind: "written", before };
@@ -105,10 +107,13 @@ export async function storeSchema({ broker }: Connected, schema: JsonObject): Pr
   await broker.set(bucket, schemaKey(digestOf(schema)), { text: JSON.stringify({ protocol, schema }), revision: 0 });
 }
 
-export async function readSchema(on: Connected, type: ResourceType): Promise<JsonObject | Refusal> {
-  const entry = await refuseOnBrokerFailure(natsTitle(on), on.broker.get(bucket, schemaKey(type.schema)));
+export async function readSchema(connected: Connected, type: ResourceType): Promise<JsonObject | Refusal> {
+  const entry = await refuseOnBrokerFailure(natsTitle(connected), connected.broker.get(bucket, schemaKey(type.schema)));
   if (isRefusal(entry)) return entry;
   const schema = parseMessage(entry?.text ?? "")?.schema;
   if (isJsonObject(schema) && digestOf(schema) === type.schema) return schema;
-  return unreachable(natsTitle(on), `the schema of ${type.name} in the bucket ${bucket} is not the registered one`);
+  return unreachable(
+    natsTitle(connected),
+    `the schema of ${type.name} in the bucket ${bucket} is not the registered one`,
+  );
 }

@@ -35,7 +35,7 @@ function parseDeclared(lines: JsonObject): Declared {
 export const registrationId = ({ operator }: Server): string => operatorMark(operator).slice(7, 39);
 
 export function resourceEffect(
-  on: Connected,
+  connected: Connected,
   change: EffectChange,
   { action, key }: { action: Action; key: EffectKey },
 ): Effect {
@@ -53,15 +53,15 @@ export function resourceEffect(
     ...(action === "apply" && { resource: parseDeclared(input) }),
     ...(at(input, "force") === true && { force: true }),
   };
-  const serverIn = (registry: Registry) => serverNamed(registry, command.operator, command.type);
+  const findServer = (registry: Registry) => serverNamed(registry, command.operator, command.type);
   async function state() {
-    const registry = await readRegistry(on);
-    const server = isRefusal(registry) ? registry : serverIn(registry);
-    return isRefusal(server) ? server : askState(on, server, command);
+    const registry = await readRegistry(connected);
+    const server = isRefusal(registry) ? registry : findServer(registry);
+    return isRefusal(server) ? server : askState(connected, server, command);
   }
   /** When the resource becomes a dependent, the operator must be the approved one, and no other may own the name. */
   function claim(registry: Registry): Registry | Refusal {
-    const server = serverIn(registry);
+    const server = findServer(registry);
     if (isRefusal(server)) return server;
     const [operator = command.operator, type = command.type] = registry.claims[id] ?? [];
     if (
@@ -73,28 +73,32 @@ export function resourceEffect(
     return { ...registry, claims: { ...registry.claims, [id]: [operator, type, key] } };
   }
   /** Restores the claim only if no later command has claimed the name. */
-  const putBack = (earlier: Registry["claims"][string] | undefined) =>
-    changeRegistry(on, (registry) => {
-      const { [id]: now, ...others } = registry.claims;
-      return now?.[2] !== key ? registry : { ...registry, claims: earlier ? { ...others, [id]: earlier } : others };
+  const restoreClaim = (earlier: Registry["claims"][string] | undefined) =>
+    changeRegistry(connected, (registry) => {
+      const { [id]: current, ...others } = registry.claims;
+      return current?.[2] !== key ? registry : { ...registry, claims: earlier ? { ...others, [id]: earlier } : others };
     });
   async function send(_deadlineMs: number, now: number): Promise<SendOutcome> {
-    const claimed = await changeRegistry(on, claim);
+    const claimed = await changeRegistry(connected, claim);
     if (isRefusal(claimed)) return { kind: "refused", refusal: claimed };
     if (claimed.kind === "unknown") return claimed;
-    const server = serverIn(claimed.before);
+    const server = findServer(claimed.before);
     if (isRefusal(server)) return { kind: "refused", refusal: server };
     const { stream, command: subject } = server.type;
     try {
-      await on.broker.publish({ stream, subject }, key, JSON.stringify({ ...command, expiresAt: now + commandLifeMs }));
+      await connected.broker.publish(
+        { stream, subject },
+        key,
+        JSON.stringify({ ...command, expiresAt: now + commandLifeMs }),
+      );
       return { kind: "done", says: `The command is stored in the stream ${stream}.` };
     } catch (error) {
       if (!(error instanceof BrokerFailure)) throw error;
-      const refusal = toRefusal(natsTitle(on), error);
+      const refusal = toRefusal(natsTitle(connected), error);
       const earlier = claimed.before.claims[id];
       // An earlier attempt of this very command may still wait in the stream.
       if (error.kind === "unanswered" || earlier?.[2] === key) return { kind: "unknown", says: refusal.message };
-      await putBack(earlier);
+      await restoreClaim(earlier);
       return { kind: "refused", refusal };
     }
   }
@@ -102,12 +106,12 @@ export function resourceEffect(
     // The stream drops a repeat within its window, and the operator refuses it at any time.
     retry: "if-undone",
     async readState() {
-      const now = await state();
-      if (isRefusal(now)) return now;
-      if (now.commands.some((entry) => entry.key === key)) return "done";
-      return now.generation === command.after ? "undone" : "other";
+      const current = await state();
+      if (isRefusal(current)) return current;
+      if (current.commands.some((entry) => entry.key === key)) return "done";
+      return current.generation === command.after ? "undone" : "other";
     },
     send,
-    follow: watchCommand(command, { state, release: () => putBack(undefined) }),
+    follow: watchCommand(command, { state, release: () => restoreClaim(undefined) }),
   };
 }

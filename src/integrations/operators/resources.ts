@@ -25,14 +25,17 @@ export const serves = ({ workspaces }: RegisteredOperator, workspace: string): b
   workspaces.length === 0 || workspaces.includes(workspace);
 
 export function listResources(
-  on: Connected,
+  connected: Connected,
   operators: readonly RegisteredOperator[],
   workspace: string | null,
 ): Promise<readonly ListedResource[]> {
   const servers = operators
     .filter((operator) => workspace === null || serves(operator, workspace))
     .flatMap((operator) => operator.types.map((type) => ({ operator, type })));
-  return mapConcurrently(servers, 100, async (server) => ({ server, rows: await askRows(on, server, workspace) }));
+  return mapConcurrently(servers, 100, async (server) => ({
+    server,
+    rows: await askRows(connected, server, workspace),
+  }));
 }
 
 /** The type may be left out where the operator has only one. */
@@ -60,18 +63,18 @@ export interface FoundResource extends Server {
 }
 
 /** Also finds a resource that only the registry knows; its status is then `deleted`. */
-export async function findResource(on: Connected, place: Place): Promise<FoundResource | Refusal> {
-  const registry = await readRegistry(on);
+export async function findResource(connected: Connected, place: Place): Promise<FoundResource | Refusal> {
+  const registry = await readRegistry(connected);
   if (isRefusal(registry)) return registry;
-  const server = claimedBy(registry, place) ?? (await findUnclaimed(on, registry, place));
+  const server = claimedBy(registry, place) ?? (await findUnclaimed(connected, registry, place));
   if (isRefusal(server)) return server;
-  const state = await askState(on, server, place);
+  const state = await askState(connected, server, place);
   return isRefusal(state) ? state : { ...server, state };
 }
 
 /** After a restore of the registry, an operator may have resources that the registry lacks. */
-async function findUnclaimed(on: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
-  const listed = await listResources(on, operators, place.workspace);
+async function findUnclaimed(connected: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
+  const listed = await listResources(connected, operators, place.workspace);
   const namesIn = ({ rows }: ListedResource) => (isRefusal(rows) ? [] : rows.map(({ name }) => name));
   const found = listed.find((entry) => namesIn(entry).includes(place.name));
   if (found !== undefined) return found.server;

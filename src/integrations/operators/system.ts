@@ -10,23 +10,24 @@ export const system = defineNatsSystem<Connected>({
   name: "operators",
   title: "Operators",
   openOverNats: (connected) => connected,
-  async examine(on) {
-    const registry = await readRegistry(on);
+  async examine(connected) {
+    const registry = await readRegistry(connected);
     return isRefusal(registry) ? registry : null;
   },
-  async resources(on) {
-    const registry = await readRegistry(on);
+  async resources(connected) {
+    const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
     return Object.keys(registry.claims).map((id) => {
       const [workspace = "", name = ""] = id.split("/");
       return { workspace, name };
     });
   },
-  effects: (on) => ({
+  effects: (connected) => ({
     open(change, key) {
-      if (change.effect === "operator-apply" || change.effect === "operator-delete") return operatorEffect(on, change);
+      if (change.effect === "operator-apply" || change.effect === "operator-delete")
+        return operatorEffect(connected, change);
       const action = actions.find((name) => change.effect === `resource-${name}`);
-      return action === undefined ? null : resourceEffect(on, change, { action, key });
+      return action === undefined ? null : resourceEffect(connected, change, { action, key });
     },
   }),
 });

@@ -16,7 +16,7 @@ export const watchTimeoutMs = 6 * hourMs;
 export const silentForMs = commandLifeMs + 60_000;
 const intervalMs = { firstMs: 100, maxMs: 10_000 };
 
-type Sent = Omit<Command, "expiresAt">;
+type SentCommand = Omit<Command, "expiresAt">;
 type PollResult = GoalOutcome | { readonly kind: "going" | "silent"; readonly message: string };
 
 interface WatchOptions {
@@ -25,12 +25,12 @@ interface WatchOptions {
   readonly release: () => ReturnType<typeof changeRegistry>;
 }
 
-export function watchCommand(command: Sent, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
+export function watchCommand(command: SentCommand, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
   async function pollOnce(): Promise<PollResult> {
-    const now = await state();
-    if (isRefusal(now)) return { kind: "silent", message: now.message };
-    const result = judge(command, now);
-    const isGone = now.status === "deleted" && (result.kind === "reached" || result.kind === "failed");
+    const current = await state();
+    if (isRefusal(current)) return { kind: "silent", message: current.message };
+    const result = commandStatus(command, current);
+    const isGone = current.status === "deleted" && (result.kind === "reached" || result.kind === "failed");
     const freed = isGone ? await release() : null;
     if (freed === null || (!isRefusal(freed) && freed.kind === "written")) return result;
     return { kind: "silent", message: `${result.message} Its name is still in the registry.` };
@@ -54,7 +54,7 @@ export function watchCommand(command: Sent, { state, release }: WatchOptions): N
   };
 }
 
-function judge(command: Sent, { commands, status, run, doubt, generation }: State): PollResult {
+function commandStatus(command: SentCommand, { commands, status, run, doubt, generation }: State): PollResult {
   const id = resourceId(command);
   const { action, key } = command;
   const received = commands.find((entry) => entry.key === key);

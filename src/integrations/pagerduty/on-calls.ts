@@ -21,7 +21,7 @@ const pageSize = 100;
 /** Classic pagination ends at 10,000 entries; a month of one schedule has a few dozen. */
 const maxPages = 20;
 
-interface Time {
+interface TimeRange {
   readonly from: number;
   readonly until: number;
 }
@@ -34,40 +34,40 @@ export function onCalls(api: JsonApi, options: PagerDutySettings): ShiftSource {
   const settings: ShiftQuery = { ...options, api };
   return {
     async between(from, until) {
-      const escalated = await fromPolicies(settings, { from, until });
+      const policyShifts = await fetchPolicyShifts(settings, { from, until });
       // For a schedule that no escalation policy uses, /oncalls returns an empty list, as if nobody were on call.
-      if (isRefusal(escalated) || escalated.length > 0) return escalated;
-      return fromSchedule(settings, { from, until });
+      if (isRefusal(policyShifts) || policyShifts.length > 0) return policyShifts;
+      return fetchScheduleShifts(settings, { from, until });
     },
   };
 }
 
 /** A schedule in several escalation policies returns each shift several times. They count as one. */
-async function fromPolicies(settings: ShiftQuery, time: Time): Promise<readonly Shift[] | Refusal> {
+async function fetchPolicyShifts(settings: ShiftQuery, time: TimeRange): Promise<readonly Shift[] | Refusal> {
   const shifts: Shift[] = [];
   for (let page = 0; page < maxPages; page += 1) {
     const paged = { "schedule_ids[]": settings.schedule, limit: String(pageSize), offset: String(page * pageSize) };
-    const body = await ask(settings, "/oncalls", { ...during(time), ...paged });
+    const body = await fetchBody(settings, "/oncalls", { ...rangeParams(time), ...paged });
     if (isRefusal(body)) return body;
-    const more = toShifts(at(body, "oncalls"), settings, time);
-    if (isRefusal(more)) return more;
-    shifts.push(...more);
+    const pageShifts = toShifts(at(body, "oncalls"), settings, time);
+    if (isRefusal(pageShifts)) return pageShifts;
+    shifts.push(...pageShifts);
     if (at(body, "more") !== true) return shifts;
   }
   return refuseUnknownSchedule(settings, "it has too many shifts");
 }
 
 /** Reads the final schedule, with all layers and overrides applied. */
-async function fromSchedule(settings: ShiftQuery, time: Time): Promise<readonly Shift[] | Refusal> {
+async function fetchScheduleShifts(settings: ShiftQuery, time: TimeRange): Promise<readonly Shift[] | Refusal> {
   // With `overflow` a shift has its own beginning and end, not those that were asked for.
   const path = `/schedules/${encodeURIComponent(settings.schedule)}`;
-  const query = { ...during(time), overflow: "true" };
+  const query = { ...rangeParams(time), overflow: "true" };
   const answer = await send(settings, path, query);
   // A shift-based schedule keeps its id, and this path then answers 400.
   const isShiftBased =
     answer.kind === "answer" ? textAt(answer.body, "schedule", "type") === "schedule_v3" : answer.status === 400;
   const body = isShiftBased
-    ? await ask(settings, `/v3${path}`, { ...query, "include[]": "final_schedule" })
+    ? await fetchBody(settings, `/v3${path}`, { ...query, "include[]": "final_schedule" })
     : responseBody(answer, settings);
   if (isRefusal(body)) return body;
   const final = at(body, "schedule", "final_schedule");
@@ -87,7 +87,7 @@ function assignedEntries(final: Json | undefined): Json {
     }));
 }
 
-function toShifts(entries: Json | undefined, settings: ShiftQuery, time: Time): readonly Shift[] | Refusal {
+function toShifts(entries: Json | undefined, settings: ShiftQuery, time: TimeRange): readonly Shift[] | Refusal {
   const shifts = Array.isArray(entries) ? entries.map((entry: Json) => toShift(entry, settings, time)) : [null];
   const understood = shifts.filter((shift) => shift !== null);
   return understood.length === shifts.length
@@ -95,7 +95,7 @@ function toShifts(entries: Json | undefined, settings: ShiftQuery, time: Time): 
     : refuseUnknownSchedule(settings, "its answer is not understood");
 }
 
-const during = ({ from, until }: Time) => ({
+const rangeParams = ({ from, until }: TimeRange) => ({
   since: new Date(from).toISOString(),
   until: new Date(until).toISOString(),
   time_zone: "UTC",
@@ -106,7 +106,7 @@ type Query = Readonly<Record<string, string>>;
 const send = ({ api }: ShiftQuery, path: string, query: Query): Promise<JsonAnswer> =>
   api.send({ method: "GET", path, query, signal: AbortSignal.timeout(timeoutMs) });
 
-const ask = async (settings: ShiftQuery, path: string, query: Query): Promise<Json | Refusal> =>
+const fetchBody = async (settings: ShiftQuery, path: string, query: Query): Promise<Json | Refusal> =>
   responseBody(await send(settings, path, query), settings);
 
 function responseBody(answer: JsonAnswer, settings: ShiftQuery): Json | Refusal {
@@ -117,7 +117,7 @@ function responseBody(answer: JsonAnswer, settings: ShiftQuery): Json | Refusal 
 }
 
 /** Returns null if the entry is not an on-call entry. An entry without a start or an end is permanent. */
-function toShift(entry: Json, { people }: PagerDutySettings, range: Time): Shift | null {
+function toShift(entry: Json, { people }: PagerDutySettings, range: TimeRange): Shift | null {
   const id = textAt(entry, "user", "id");
   if (id === "") return null;
   const moment = (key: "start" | "end", permanent: number): number =>

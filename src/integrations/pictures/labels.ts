@@ -21,20 +21,20 @@ export interface PlacedLabel {
 
 const rows = [0, 1, 2];
 /** The fraction of the plot's width that one letter takes, with a margin. */
-const letter = 1 / 80;
+const letterWidth = 1 / 80;
 
 /** The newest moments are placed first. */
 export function placeLabels({ moments, fromMs, untilMs }: Picture): readonly PlacedLabel[] {
   const taken: { readonly row: number | null; readonly left: number; readonly right: number }[] = [];
   return moments
     .toSorted((a, b) => b.atMs - a.atMs)
-    .map(({ atMs, says: whole }) => {
-      const text = truncateEnd(whole, 30);
-      const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (text.length + 1) * letter];
+    .map(({ atMs, says: fullText }) => {
+      const text = truncateEnd(fullText, 30);
+      const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (text.length + 1) * letterWidth];
       const align = at < width ? "left" : "right";
       const [left, right] = align === "left" ? [at, at + width] : [at - width, at];
-      const near = taken.filter((other) => other.left < right && left < other.right);
-      const row = rows.find((index) => near.every((other) => other.row !== index)) ?? null;
+      const overlapping = taken.filter((other) => other.left < right && left < other.right);
+      const row = rows.find((index) => overlapping.every((other) => other.row !== index)) ?? null;
       taken.push({ row, left, right });
       return { atMs, text, row, align };
     });

@@ -24,24 +24,24 @@ interface PendingDraw {
 
 export function openPictures(clock: Clock): Pictures {
   let worker: Worker | null = null;
-  let next = 0;
+  let nextId = 0;
   const closing = new AbortController();
   const waiting = new Map<number, PendingDraw>();
-  const end = async (why: string): Promise<void> => {
+  const stopWorker = async (why: string): Promise<void> => {
     const ended = worker;
     worker = null;
     for (const { reject } of waiting.values()) reject(new Error(why));
     waiting.clear();
     await ended?.terminate();
   };
-  const begin = (): Worker => {
+  const startWorker = (): Worker => {
     const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
     const thread = new Worker(new URL(file, import.meta.url), {
       env: threadEnv(),
       resourceLimits: { maxOldGenerationSizeMb: 192 },
     });
     const onLost = (error?: unknown): void => {
-      if (worker === thread) void end(error instanceof Error ? error.message : "the thread that draws ended");
+      if (worker === thread) void stopWorker(error instanceof Error ? error.message : "the thread that draws ended");
     };
     thread.on("error", onLost).on("exit", () => onLost());
     thread.on("message", (drawn: DrawResult) => {
@@ -55,30 +55,30 @@ export function openPictures(clock: Clock): Pictures {
   };
   const endWhenIdle = async (id: number): Promise<void> => {
     await clock.wait(idleMs, closing.signal);
-    if (waiting.size === 0 && next === id + 1) await end("");
+    if (waiting.size === 0 && nextId === id + 1) await stopWorker("");
   };
   return {
     async draw(picture) {
-      worker ??= begin();
-      const id = next;
-      next += 1;
-      const over = new AbortController();
+      worker ??= startWorker();
+      const id = nextId;
+      nextId += 1;
+      const finished = new AbortController();
       const png = new Promise<Uint8Array>((resolve, reject) => waiting.set(id, { resolve, reject }));
-      void clock.wait(deadlineMs, over.signal).then(() => {
+      void clock.wait(deadlineMs, finished.signal).then(() => {
         // Whatever blocks the worker would block the next picture too.
-        if (waiting.has(id)) void end("it took too long");
+        if (waiting.has(id)) void stopWorker("it took too long");
       });
       worker.postMessage({ id, picture } satisfies DrawRequest);
       try {
         return await png;
       } finally {
-        over.abort();
+        finished.abort();
         void endWhenIdle(id);
       }
     },
     close: () => {
       closing.abort();
-      return end("the bot ends");
+      return stopWorker("the bot ends");
     },
   };
 }

@@ -39,7 +39,7 @@ function chartOption(picture: Picture) {
   const customValues = months === undefined ? chooseTicks(picture) : monthTicks(months);
   const last = shown.length === 1 && hasLateMoment(picture) ? shown.flatMap(lineValues).at(-1) : undefined;
   const lastText = last === undefined ? null : valueText(last, unit);
-  const place = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
+  const subtitle = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
   return {
     animation: false,
     backgroundColor: "#ffffff",
@@ -47,7 +47,7 @@ function chartOption(picture: Picture) {
     textStyle: { fontFamily },
     title: {
       text: truncateEnd(title, 70),
-      subtext: place,
+      subtext: subtitle,
       left: 14,
       top: 10,
       itemGap: 4,

@@ -19,13 +19,13 @@ const tokens = new RegExp(
 
 const operators = /^(and|or|unless|bool|group_left|group_right)$/i;
 /** What follows a function, an aggregation, or a metric with its own braces. */
-const notBare = /^\s*(?:[({]|(?:by|without)\s*\()/i;
+const followedByCallOrBraces = /^\s*(?:[({]|(?:by|without)\s*\()/i;
 
 const withoutComments = (query: string): string => query.replaceAll(comments, (_all, text?: string) => text ?? "");
 
 /** `matcher` is written as it appears inside braces. An invalid query stays invalid. */
-export function addMatcher(given: string, matcher: string): string {
-  const query = withoutComments(given);
+export function addMatcher(original: string, matcher: string): string {
+  const query = withoutComments(original);
   let result = "";
   let copied = 0;
   // After an operand, a word is a keyword such as `offset`, whichever dialect it is from.
@@ -33,7 +33,10 @@ export function addMatcher(given: string, matcher: string): string {
   for (const { 0: token, index, groups = {} } of query.matchAll(tokens)) {
     const end = index + token.length;
     const isOperand: boolean =
-      groups.name !== undefined && !isAfterOperand && !operators.test(token) && !notBare.test(query.slice(end));
+      groups.name !== undefined &&
+      !isAfterOperand &&
+      !operators.test(token) &&
+      !followedByCallOrBraces.test(query.slice(end));
     const isMetric = isOperand && !/^(inf|nan)$/i.test(token);
     const written =
       groups.braces !== undefined ? addInsideBraces(token, matcher) : isMetric ? `${token}{${matcher}}` : token;
@@ -49,10 +52,10 @@ export function addMatcher(given: string, matcher: string): string {
 function addInsideBraces(braces: string, matcher: string): string {
   const inner = braces.slice(1, -1).trim();
   if (inner === "") return `{${matcher}}`;
-  const each = inner.replaceAll(new RegExp(`(${string})(\\s*or\\s)?`, "gis"), (all, _text, or?: string) =>
+  const withMatchers = inner.replaceAll(new RegExp(`(${string})(\\s*or\\s)?`, "gis"), (all, _text, or?: string) =>
     or === undefined ? all : `${all}${matcher},`,
   );
-  return `{${matcher},${each}}`;
+  return `{${matcher},${withMatchers}}`;
 }
 
 /** The matchers that a query has on a label, each as its operator and its value without quotes. */

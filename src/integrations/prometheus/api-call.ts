@@ -27,8 +27,8 @@ export async function callPrometheus(
   const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...withSignal });
   // 400: the query can't be read. 422: it can't be carried out.
   if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
-    return wrongQuery(api, query.query, answer.says);
-  if (answer.kind === "refused") return answer.why.startsWith(tooLarge) ? tooMuch(api) : answer.refusal;
+    return badQueryRefusal(api, query.query, answer.says);
+  if (answer.kind === "refused") return answer.why.startsWith(tooLarge) ? tooLargeRefusal(api) : answer.refusal;
   if (answer.kind === "answer" && answer.status === 404) return api.message(`it has no /api/v1/${path}`);
   const data = answer.kind === "unknown" ? undefined : at(answer.body, "data");
   if (answer.kind === "unknown" || data === undefined || textAt(answer.body, "status") !== "success")
@@ -40,31 +40,31 @@ export async function callPrometheus(
 }
 
 /** Quotes the server's error, and the part of the query that it names as line:column. */
-function wrongQuery(api: JsonApi, query: string, message = ""): Refusal {
+function badQueryRefusal(api: JsonApi, query: string, message = ""): Refusal {
   const why = message.replace(/^invalid parameter "query": /, "");
-  const place = /^1:(\d+): /.exec(why)?.[1];
-  const from = Math.max(0, Number(place ?? 1) - 1);
-  const there = query.length > from ? `, here: ${query.slice(from, from + maxQuotedLength)}` : ", which is its end.";
-  const isTooFine = /points per timeseries|too many points/i.test(why);
+  const column = /^1:(\d+): /.exec(why)?.[1];
+  const from = Math.max(0, Number(column ?? 1) - 1);
+  const excerpt = query.length > from ? `, here: ${query.slice(from, from + maxQuotedLength)}` : ", which is its end.";
+  const hasTooManyPoints = /points per timeseries|too many points/i.test(why);
   return refuse(
     "bad-argument",
     `${api.system} can't answer this query: ${why || "it gives no reason"}.`,
-    isTooFine
+    hasTooManyPoints
       ? "Give a longer --step or a shorter --since. Example: `/ops metrics up --since 1h --step 1m`"
-      : place === undefined
+      : column === undefined
         ? "Correct the query and type it again."
-        : `See character ${place} of the query${there}`,
+        : `See character ${column} of the query${excerpt}`,
   );
 }
 
-const moreThanFits = "has more for it than can be shown.";
+const tooLargeText = "has more for it than can be shown.";
 
-export const isTooMuch = ({ message }: Refusal): boolean => message.endsWith(moreThanFits);
+export const isTooMuch = ({ message }: Refusal): boolean => message.endsWith(tooLargeText);
 
-function tooMuch(api: JsonApi): Refusal {
+function tooLargeRefusal(api: JsonApi): Refusal {
   return refuse(
     "bad-argument",
-    `${api.system} ${moreThanFits}`,
+    `${api.system} ${tooLargeText}`,
     "Name labels, use sum(…) by (…), or give a longer --step. Example: `/ops metrics sum(up) by (job) --since 1h --step 5m`",
   );
 }

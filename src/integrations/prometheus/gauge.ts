@@ -32,8 +32,8 @@ export function gauge(port: Prometheus): Gauge {
       const place = toPlace({ kind: "object", object });
       const seconds = Math.floor((range.untilMs - range.fromMs) / 1_000);
       if (place === null || seconds < 1) return null;
-      const mixed = checkOneCluster(port.title, port.view);
-      if (mixed !== null) return mixed;
+      const clusterRefusal = checkOneCluster(port.title, port.view);
+      if (clusterRefusal !== null) return clusterRefusal;
       const metrics = await port.names(requestSelectors(place), range);
       if (isRefusal(metrics)) return metrics;
       const queries = requestQueries(place, metrics, `${seconds}s`);
@@ -46,9 +46,9 @@ export function gauge(port: Prometheus): Gauge {
       if (isRefusal(failed)) return failed;
       // Metrics that stopped halfway still give a rate over the whole time.
       const { rate: recent = queries.rate } = requestQueries(place, metrics, `${recentSeconds}s`);
-      const lately = seconds > recentSeconds ? await port.at(recent, range.untilMs) : all;
-      if (isRefusal(lately)) return lately;
-      if (Number.isNaN(completeValue(lately))) return null;
+      const recentRate = seconds > recentSeconds ? await port.at(recent, range.untilMs) : all;
+      if (isRefusal(recentRate)) return recentRate;
+      if (Number.isNaN(completeValue(recentRate))) return null;
       const served = { count: completeValue(all) * seconds, errors: completeValue(failed) };
       return Object.values(served).every(Number.isFinite) ? served : null;
     },

@@ -34,8 +34,8 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
 /** A rule that names no cluster applies to all. */
 function appliesTo({ labels, query }: Rule, { label, values }: ClusterMatcher): boolean {
   const inQuery = matchersOn(query, label).flatMap(([operator, value]) => (operator === "=" ? [value] : []));
-  const named = labels[label] ? [labels[label]] : inQuery;
-  return named.length === 0 || named.some((value) => values.includes(value));
+  const ruleClusters = labels[label] ? [labels[label]] : inQuery;
+  return ruleClusters.length === 0 || ruleClusters.some((value) => values.includes(value));
 }
 
 /** PromQL that people wrote is sent unchanged if it chooses clusters itself. */

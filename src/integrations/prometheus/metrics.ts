@@ -28,7 +28,7 @@ const minStepMs = 15_000;
 const maxSinceMs = 90 * dayMs;
 
 /** The named queries whose equivalent can be recognised in an alerting rule. */
-const alertedOn = ["errors", "latency"];
+const queriesWithThresholds = ["errors", "latency"];
 const rulesTimeoutMs = 1_000;
 
 const kinds = [
@@ -67,38 +67,38 @@ export const metrics = system.read({
     step: parsedFlag(step, withExample("metrics errors checkout --since 1h --step 1m", readStep)),
   },
   observe: async (prometheus, typed, { requestedAt, person }) => {
-    const { query, target, since: given, step: every } = typed;
+    const { query, target, since: sinceMs, step: requestedStepMs } = typed;
     const hasNoTarget = target === undefined || target.kind === "everything";
     const place = hasNoTarget ? null : toPlace(target);
     if (!hasNoTarget && place === null) return needsPlace(query);
-    const time = given ?? (place === null && every === undefined ? null : defaultSinceMs);
-    const stepMs = every ?? Math.max(minStepMs, Math.ceil((time ?? 0) / maxSamples / 1_000) * 1_000);
-    const range = { fromMs: requestedAt - (time ?? 0), untilMs: requestedAt, stepMs };
-    const tooMany = time === null ? null : checkPointCount(prometheus, range, typed);
+    const spanMs = sinceMs ?? (place === null && requestedStepMs === undefined ? null : defaultSinceMs);
+    const stepMs = requestedStepMs ?? Math.max(minStepMs, Math.ceil((spanMs ?? 0) / maxSamples / 1_000) * 1_000);
+    const range = { fromMs: requestedAt - (spanMs ?? 0), untilMs: requestedAt, stepMs };
+    const tooMany = spanMs === null ? null : checkPointCount(prometheus, range, typed);
     if (tooMany !== null) return tooMany;
-    const shown = time === null ? null : { ...range, zone: person.zone };
+    const shown = spanMs === null ? null : { ...range, zone: person.zone };
     if (place !== null) return runNamedQuery(prometheus, typed, { place, range, shown });
     const port = portForQuery(prometheus, query);
-    const found = time === null ? await port.at(query, requestedAt) : await overOrStep(port, query, { range, typed });
+    const found = spanMs === null ? await port.at(query, requestedAt) : await overOrStep(port, query, { range, typed });
     if (isRefusal(found)) return found;
     // A metric may have the same name as a named query.
     if (found.series.length === 0 && isNamed(prometheus, query)) return needsPlace(query);
     return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
-  answer: (result, { query, target, since: askedMs }, on, { isForProgram = false }) => {
+  answer: (result, { query, target, since: requestedMs }, on, { isForProgram = false }) => {
     const { view, named } = result;
     const cluster = target === undefined ? null : targetCluster(target);
-    const isPlain =
+    const omitsClusters =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
-    const clusters = isPlain ? "" : ` (${formatClusters(view)})`;
-    const noted = withClusterNote(
+    const clusters = omitsClusters ? "" : ` (${formatClusters(view)})`;
+    const withNote = withClusterNote(
       seriesMessage({ ...result, query: named?.query ?? query, clusters, on, isForProgram }),
       {
         title: on.title,
         view,
       },
     );
-    const answer = withGapsFirst(noted, askedMs === undefined ? [] : coverageGaps(result, on.title));
+    const answer = withGapsFirst(withNote, requestedMs === undefined ? [] : coverageGaps(result, on.title));
     // A lone word that is no metric may be a workload. Metrics have underscores.
     return result.series.length === 0 && named === null && !/[\s_({]/.test(query)
       ? { ...answer, isEmpty: true }
@@ -110,9 +110,9 @@ export const metrics = system.read({
 function coverageGaps({ series, range }: MetricsResult, title: string): readonly string[] {
   const starts = series.flatMap(({ samples: [first] }) => (first === undefined ? [] : [first[0]]));
   if (range === null || starts.length === 0) return [];
-  const [first, askedMs] = [starts.reduce((a, b) => Math.min(a, b)), range.untilMs - range.fromMs];
-  if (first - range.fromMs <= Math.max(2 * range.stepMs, askedMs / 20)) return [];
-  return [`This covers ${onlyTheLast(range.untilMs - first, askedMs)}: ${title} has no earlier values for it.`];
+  const [first, requestedMs] = [starts.reduce((a, b) => Math.min(a, b)), range.untilMs - range.fromMs];
+  if (first - range.fromMs <= Math.max(2 * range.stepMs, requestedMs / 20)) return [];
+  return [`This covers ${onlyTheLast(range.untilMs - first, requestedMs)}: ${title} has no earlier values for it.`];
 }
 
 async function runNamedQuery(
@@ -125,7 +125,7 @@ async function runNamedQuery(
   const [found, limits, rules] = await Promise.all([
     overOrStep(prometheus, named.query, { range, typed }),
     named.limit === null ? null : prometheus.at(named.limit, range.untilMs),
-    alertedOn.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesTimeoutMs)) : [],
+    queriesWithThresholds.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesTimeoutMs)) : [],
   ]);
   if (isRefusal(found)) return found;
   // The plot is still useful without limits and thresholds.

@@ -30,29 +30,29 @@ const requestMetrics: Readonly<Record<keyof RequestQueries, QueryDescription>> =
   latency: { description: "response time, 95th percentile", unit: "seconds" },
 };
 
-const running = ['container!=""', 'image!=""'];
-const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
+const containerMatchers = ['container!=""', 'image!=""'];
+const kubeletNote = "It comes from the kubelet's metrics (cAdvisor).";
 
 /** For several pods the highest value counts, because that pod reaches its limit first. */
 const containerMetrics: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
     description: "CPU cores, the busiest pod",
     unit: "",
-    needs: kubelet,
+    needs: kubeletNote,
     limit: limitQuery(place, "cpu"),
-    query: `max by (container) (rate(container_cpu_usage_seconds_total${selector(place, ...running)}[5m]))`,
+    query: `max by (container) (rate(container_cpu_usage_seconds_total${selector(place, ...containerMatchers)}[5m]))`,
   }),
   memory: (place) => ({
     description: "memory, the fullest pod",
     unit: "bytes",
-    needs: kubelet,
+    needs: kubeletNote,
     limit: limitQuery(place, "memory"),
-    query: `max by (container) (container_memory_working_set_bytes${selector(place, ...running)})`,
+    query: `max by (container) (container_memory_working_set_bytes${selector(place, ...containerMatchers)})`,
   }),
   throttled: (place) => ({
     description: "time throttled at the CPU limit",
     unit: "share",
-    needs: `${kubelet} Only CPU limits throttle.`,
+    needs: `${kubeletNote} Only CPU limits throttle.`,
     query: throttledQuery(place),
   }),
   restarts: (place) => ({
@@ -79,26 +79,26 @@ export async function namedQuery(
   name: string,
   { place, range }: { readonly place: Place; readonly range: Omit<Range, "stepMs"> },
 ): Promise<NamedQuery | Refusal> {
-  if (Object.hasOwn(prometheus.queries, name)) return ownQuery(prometheus.queries[name] ?? "", name, place);
+  if (Object.hasOwn(prometheus.queries, name)) return configuredQuery(prometheus.queries[name] ?? "", name, place);
   if (isRequestMetric(name)) {
     const metrics = await prometheus.names(requestSelectors(place), range);
     if (isRefusal(metrics)) return metrics;
     const query = requestQueries(place, metrics)[name];
-    if (query === undefined) return noRequests(prometheus, name, place);
+    if (query === undefined) return noRequestMetricsRefusal(prometheus, name, place);
     return { ...requestMetrics[name], query, limit: null, needs: "It needs requests in this time." };
   }
   const make = Object.hasOwn(containerMetrics, name) ? containerMetrics[name] : undefined;
-  return make === undefined ? noQuery(prometheus, name, place) : { limit: null, ...make(place) };
+  return make === undefined ? unknownQueryRefusal(prometheus, name, place) : { limit: null, ...make(place) };
 }
 
-function ownQuery(query: string, name: string, place: Place): NamedQuery | Refusal {
+function configuredQuery(query: string, name: string, place: Place): NamedQuery | Refusal {
   if (place.workload === null && needsWorkload(query))
     return refuse("missing-argument", `“${name}” is about one workload, not a namespace.`, "Name the workload.");
   const needs = "The query is the configuration's own.";
   return { query: fillTemplate(query, place), description: name, unit: unitOfQuery(query), limit: null, needs };
 }
 
-function noRequests({ title }: Prometheus, name: string, place: Place): Refusal {
+function noRequestMetricsRefusal({ title }: Prometheus, name: string, place: Place): Refusal {
   const what = name === "latency" ? "response times" : "requests";
   return refuse(
     "no-metrics",
@@ -107,7 +107,7 @@ function noRequests({ title }: Prometheus, name: string, place: Place): Refusal 
   );
 }
 
-function noQuery({ queries }: Prometheus, name: string, place: Place): Refusal {
+function unknownQueryRefusal({ queries }: Prometheus, name: string, place: Place): Refusal {
   const all = [...builtIn, ...Object.keys(queries)];
   const near = nearest(name, all);
   const suggestions = near.map((similar) => `metrics ${similar} ${placeText(place)}`);

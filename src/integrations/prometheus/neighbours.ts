@@ -16,26 +16,30 @@ export async function readNeighbours(
   object: ObjectRef,
   { before, after }: BeforeAndAfter<TimeRange>,
 ): Promise<readonly BeforeAndAfter<Requests>[] | Refusal> {
-  const own = toPlace({ kind: "object", object });
-  if (own === null) return [];
-  const place: Place = { namespace: own.namespace, workload: null, pods: null };
+  const workloadPlace = toPlace({ kind: "object", object });
+  if (workloadPlace === null) return [];
+  const place: Place = { namespace: workloadPlace.namespace, workload: null, pods: null };
   const metrics = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), after));
   if (isRefusal(metrics)) return metrics;
   const read = async (family: Family): Promise<readonly BeforeAndAfter<Requests>[] | Refusal> => {
     const { counter, where = selector, by } = family;
-    const others = where(place, by === undefined ? `pod!~${quote(own.pods ?? "")}` : `${by}!=${quote(object.name)}`);
-    const lengthOf = ({ fromMs, untilMs }: TimeRange): number => Math.ceil((untilMs - fromMs) / 1_000);
-    const rate = (range: TimeRange): string => withWorkload(`rate(${counter}${others}[${lengthOf(range)}s])`, by);
+    const others = where(
+      place,
+      by === undefined ? `pod!~${quote(workloadPlace.pods ?? "")}` : `${by}!=${quote(object.name)}`,
+    );
+    const durationSeconds = ({ fromMs, untilMs }: TimeRange): number => Math.ceil((untilMs - fromMs) / 1_000);
+    const rate = (range: TimeRange): string =>
+      withWorkload(`rate(${counter}${others}[${durationSeconds(range)}s])`, by);
     const sum = `sum by (${by ?? "workload"}, ${statusLabels(family)})`;
     const pending = [before, after].map((range) => port.at(`${sum} (${rate(range)})`, range.untilMs));
     const found = await requireComplete(port, pending);
     if (isRefusal(found)) return found;
     const [earlier, later] = found.map((all) => Map.groupBy(all, ({ labels }) => labels[by ?? "workload"]));
-    const counted = (series: readonly Series[] | undefined, range: TimeRange): Requests =>
-      toTrafficPoints(series ?? [], family, 1_000 * lengthOf(range))[0] ?? noRequests;
+    const countRequests = (series: readonly Series[] | undefined, range: TimeRange): Requests =>
+      toTrafficPoints(series ?? [], family, 1_000 * durationSeconds(range))[0] ?? noRequests;
     return [...(later ?? [])].map(([name, series]) => ({
-      before: counted(earlier?.get(name), before),
-      after: counted(series, after),
+      before: countRequests(earlier?.get(name), before),
+      after: countRequests(series, after),
     }));
   };
   const all = await Promise.all(countedFamilies(metrics).map(read));

@@ -10,7 +10,7 @@ type Variable = (typeof variables)[number];
 
 /** Comments, strings in their three kinds of quotes, and variables outside of them. */
 const pieces = /#[^\n]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|\$\w+/gs;
-const inText = new RegExp(`\\$(${variables.join("|")})\\b`, "g");
+const variablePattern = new RegExp(`\\$(${variables.join("|")})\\b`, "g");
 
 const template = s.kind<string>({ type: "string", minLength: 1, maxLength: 4_000 });
 
@@ -24,7 +24,7 @@ export const ownQueries = s.map(
         ...(/^[A-Za-z](?:[\w-]{0,60}\w)?$/.test(name)
           ? []
           : [problem(name, "A name has letters, digits, - and _ only.", name)]),
-        ...findQueryProblems(String(query)).map((wrong) => problem(name, wrong.message, wrong.actual)),
+        ...findQueryProblems(String(query)).map((fault) => problem(name, fault.message, fault.actual)),
       ]),
   },
 );
@@ -33,7 +33,7 @@ const problem = (name: string, message: string, actual: string): s.Problem => ({
 
 function findQueryProblems(query: string): readonly { readonly message: string; readonly actual: string }[] {
   return [...query.matchAll(pieces)].flatMap(([piece]) => {
-    if (piece.startsWith("`") && piece.search(inText) !== -1)
+    if (piece.startsWith("`") && piece.search(variablePattern) !== -1)
       return [{ message: "Nothing is put into text in backticks. Write it in double quotes.", actual: piece }];
     if (!piece.startsWith("$") || isVariable(piece.slice(1))) return [];
     return [
@@ -53,6 +53,6 @@ export function fillTemplate(query: string, { namespace, workload, pods }: Place
     const [first] = piece;
     if (first === "$") return isVariable(piece.slice(1)) ? quote(values[piece.slice(1) as Variable]) : piece;
     if (first !== '"' && first !== "'") return piece;
-    return piece.replaceAll(inText, (_whole, name: Variable) => escapeText(values[name], first));
+    return piece.replaceAll(variablePattern, (_whole, name: Variable) => escapeText(values[name], first));
   });
 }

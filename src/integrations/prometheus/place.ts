@@ -23,6 +23,6 @@ export const placeText = ({ namespace, workload }: Place): string =>
 
 /** Builds the selector for its pods' metrics, with further matchers, in braces. */
 export function selector({ namespace, pods }: Place, ...more: readonly string[]): string {
-  const own = [`namespace=${quote(namespace)}`, ...(pods === null ? [] : [`pod=~${quote(pods)}`])];
-  return `{${[...own, ...more].join(",")}}`;
+  const placeMatchers = [`namespace=${quote(namespace)}`, ...(pods === null ? [] : [`pod=~${quote(pods)}`])];
+  return `{${[...placeMatchers, ...more].join(",")}}`;
 }

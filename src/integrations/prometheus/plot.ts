@@ -16,12 +16,12 @@ export interface PlotInput extends Pick<Picture, "fromMs" | "untilMs" | "zone" |
   readonly thresholds?: Picture["bounds"];
 }
 
-export function buildPlot(plotted: PlotInput): Attachment {
-  return plotFile(buildPicture(plotted), `The plot of ${plotted.title} can't be drawn. The answer has its figures.`);
+export function buildPlot(input: PlotInput): Attachment {
+  return plotFile(buildPicture(input), `The plot of ${input.title} can't be drawn. The answer has its figures.`);
 }
 
-export function buildPicture(plotted: PlotInput): Picture {
-  const { fromMs, untilMs, stepMs, zone, title, unit, series, limits, thresholds = [] } = plotted;
+export function buildPicture(input: PlotInput): Picture {
+  const { fromMs, untilMs, stepMs, zone, title, unit, series, limits, thresholds = [] } = input;
   const { seriesName } = compareSeriesLabels(series);
   return {
     fromMs,

@@ -27,17 +27,17 @@ export interface SeriesView extends Omit<MetricsResult, "view"> {
 /** The number of rows that a phone shows without scrolling. */
 const maxRows = 10;
 /** Programs get the columns LAST, LOW, HIGH and COURSE. */
-const lowFirst = [1, 3, 2, 4];
+const programColumnOrder = [1, 3, 2, 4];
 
 export function seriesMessage(shown: SeriesView): Message {
-  const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
+  const { series: unsorted, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
   const when = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
   const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.description}`}${clusters}`;
   const subject: Text = named === null ? [code(query), clusters] : [bold(title)];
-  const warned = warnings.map(
+  const warningParts = warnings.map(
     (message): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${message}`] }),
   );
-  const series = highestFirst(answered);
+  const series = highestFirst(unsorted);
   const unit = named?.unit ?? unitOfQuery(query);
   const [only] = series;
   if (only === undefined)
@@ -47,7 +47,7 @@ export function seriesMessage(shown: SeriesView): Message {
         kind: "small",
         text: [named?.needs ?? "Check the metric's name and its labels, or look further back with --since."],
       },
-      ...warned,
+      ...warningParts,
     ]);
   if (series.length === 1 && range === null) {
     const value = lastText(only, unit);
@@ -55,7 +55,7 @@ export function seriesMessage(shown: SeriesView): Message {
     return message(`${value}: ${title}`, [
       { kind: "text", text: [bold(value), "  ", ...subject] },
       ...(labels === "" ? [] : [{ kind: "small", text: [labels] } as const]),
-      ...warned,
+      ...warningParts,
     ]);
   }
   const summary = named === null ? `${series.length} series ${when}: ${title}` : `${lastText(only, unit)}: ${title}`;
@@ -65,7 +65,7 @@ export function seriesMessage(shown: SeriesView): Message {
       { kind: "text", text: [...subject, ` ${when}, ${on.title}`] },
       ...renderTable(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
       ...limitText(limits, unit),
-      ...warned,
+      ...warningParts,
     ],
     range === null ? [] : [buildPlot({ ...range, title, unit, series, limits, thresholds })],
   );
@@ -85,7 +85,7 @@ function renderTable(
   const [only] = series;
   if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...renderTrend(only, unit)];
   const shown = series.slice(0, maxRows);
-  const rows = shown.map((row) => [seriesName(row), lastText(row, unit), ...(isOverTime ? overTime(row, unit) : [])]);
+  const rows = shown.map((row) => [seriesName(row), lastText(row, unit), ...(isOverTime ? trendCells(row, unit) : [])]);
   const columns = [label?.toUpperCase() ?? "SERIES", ...(isOverTime ? ["LAST", "HIGH", "LOW", "COURSE"] : ["VALUE"])];
   const more = series.length - shown.length;
   return [
@@ -95,7 +95,7 @@ function renderTable(
           kind: "table",
           columns,
           rows,
-          ...(isOverTime ? { programOrder: [...(series.length === 1 ? [] : [0]), ...lowFirst] } : {}),
+          ...(isOverTime ? { programOrder: [...(series.length === 1 ? [] : [0]), ...programColumnOrder] } : {}),
         }
       : phoneTable({ columns, rows }, { verdict: ["VALUE", "LAST"] }),
     ...(more === 0
@@ -108,7 +108,7 @@ function renderTable(
 
 /** Rendered as lines, because a phone cuts off a table of four columns. */
 function renderTrend(series: Series, unit: Unit): readonly Part[] {
-  const [high, low, course = ""] = overTime(series, unit);
+  const [high, low, course = ""] = trendCells(series, unit);
   return [
     { kind: "text", text: [`${course} last `.trimStart(), bold(lastText(series, unit))] },
     { kind: "text", text: [`High ${high}, low ${low}`] },
@@ -142,7 +142,7 @@ function lastText(series: Series, unit: Unit): string {
   return last === undefined ? "–" : valueText(last[1], seriesUnit(series, unit));
 }
 
-function overTime(series: Series, unit: Unit): readonly string[] {
+function trendCells(series: Series, unit: Unit): readonly string[] {
   const values = series.samples.map(([, value]) => value).filter(Number.isFinite);
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];

@@ -30,7 +30,7 @@ const families: readonly Family[] = [
     status: ["response_code"],
     failedGrpc: `${grpcStatus}=~"${failedGrpcCodes.join("|")}"`,
     by: "destination_workload",
-    where: inMesh,
+    where: meshSelector,
   },
   {
     counter: "http_server_request_duration_seconds_count",
@@ -55,10 +55,10 @@ const families: readonly Family[] = [
   },
 ];
 
-function inMesh({ namespace, workload }: Place, ...more: readonly string[]): string {
-  const own = ['reporter="destination"', `destination_workload_namespace=${quote(namespace)}`];
-  const which = workload === null ? [] : [`destination_workload=${quote(workload)}`];
-  return `{${[...own, ...which, ...more].join(",")}}`;
+function meshSelector({ namespace, workload }: Place, ...more: readonly string[]): string {
+  const baseMatchers = ['reporter="destination"', `destination_workload_namespace=${quote(namespace)}`];
+  const workloadMatchers = workload === null ? [] : [`destination_workload=${quote(workload)}`];
+  return `{${[...baseMatchers, ...workloadMatchers, ...more].join(",")}}`;
 }
 
 /** Returns, for each family, the selector of its metrics in a scope. */
@@ -83,11 +83,11 @@ export interface RequestQueries {
 
 /** `metrics` lists the metric names that exist. Queries that need other metrics are left out. */
 export function requestQueries(place: Place, metrics: readonly string[], window = "5m"): Partial<RequestQueries> {
-  const [counted] = countedFamilies(metrics);
-  const timed = families.find(({ buckets }) => metrics.includes(buckets));
+  const [counterFamily] = countedFamilies(metrics);
+  const latencyFamily = families.find(({ buckets }) => metrics.includes(buckets));
   return {
-    ...(counted && counterQueries(place, counted, window)),
-    ...(timed && { latency: latencyQuery(place, timed, window) }),
+    ...(counterFamily && counterQueries(place, counterFamily, window)),
+    ...(latencyFamily && { latency: latencyQuery(place, latencyFamily, window) }),
   };
 }
 

@@ -16,7 +16,7 @@ export interface Rise {
   readonly since: number | null;
 }
 
-const timesUsual = 3;
+const baselineFactor = 3;
 /** A single value may be noise. */
 const minInARow = 2;
 
@@ -29,10 +29,10 @@ export function findRise(
   const finite = samples.filter(([, value]) => Number.isFinite(value));
   const last = finite.at(-1);
   if (last === undefined || last[0] < untilMs - 3 * stepMs) return null;
-  const usual = median(finite.filter(([at]) => at < fromMs).map(([, value]) => value));
-  if (usual === null && needsBaseline) return null;
-  const high = Math.min(surely, Math.max(min, timesUsual * (usual ?? 0)));
-  const before = finite.findLastIndex(([, value]) => value < high);
+  const baseline = median(finite.filter(([at]) => at < fromMs).map(([, value]) => value));
+  if (baseline === null && needsBaseline) return null;
+  const threshold = Math.min(surely, Math.max(min, baselineFactor * (baseline ?? 0)));
+  const before = finite.findLastIndex(([, value]) => value < threshold);
   if (finite.length - 1 - before < minInARow) return null;
   return { value: last[1], since: before === -1 ? null : (finite[before + 1]?.[0] ?? null) };
 }

@@ -46,10 +46,10 @@ function rulesMessage(
   found: readonly Rule[],
   { which, title }: { readonly which: string; readonly title: string },
 ): Message {
-  const isFor = which === "" ? [] : [" for ", code(which)];
+  const filterText = which === "" ? [] : [" for ", code(which)];
   if (found.length === 0)
     return message(`${title} has no such rule.`, [
-      { kind: "text", icon: "info", text: [`${title} has no rules`, ...isFor, "."] },
+      { kind: "text", icon: "info", text: [`${title} has no rules`, ...filterText, "."] },
     ]);
   const rank = ({ error, state }: Rule): number => (error === "" ? 1 + order.indexOf(state) : 0);
   const sorted = found.toSorted((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1));
@@ -62,7 +62,7 @@ function rulesMessage(
   const count = counted(found.length, "rule");
   const text = counts.filter((part) => part !== "").join(", ");
   return message(`${count} on ${title}: ${text}`, [
-    { kind: "text", text: [bold(count), ...isFor, ` on ${title}: ${text}`] },
+    { kind: "text", text: [bold(count), ...filterText, ` on ${title}: ${text}`] },
     {
       kind: "list",
       rows: sorted.map(renderRow),

@@ -16,14 +16,14 @@ export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
     series.every(({ labels }) => labels[name] === value),
   );
   const names = new Set(shared.map(([name]) => name));
-  const own = (entry: Series) => Object.entries(entry.labels).filter(([name]) => !names.has(name));
+  const distinctLabels = (entry: Series) => Object.entries(entry.labels).filter(([name]) => !names.has(name));
   const different = new Set<string>();
   for (const { labels } of series) for (const name of Object.keys(labels)) if (!names.has(name)) different.add(name);
   const label = different.size === 1 ? ([...different][0] ?? null) : null;
   return {
     shared,
     label,
-    seriesName: (entry) => (label === null ? labelText(own(entry)) : (entry.labels[label] ?? "")),
+    seriesName: (entry) => (label === null ? labelText(distinctLabels(entry)) : (entry.labels[label] ?? "")),
   };
 }
 

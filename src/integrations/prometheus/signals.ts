@@ -51,23 +51,23 @@ const stepMs = 120_000;
 const minAffectedRequests = 5;
 
 export const signals = (port: Prometheus): Signals => ({
-  async about({ namespace, ...asked }) {
-    if (namespace === null || asked.workload === null) return [];
-    const mixed = checkOneCluster(port.title, port.view);
-    if (mixed !== null) return mixed;
-    const [place, deadline] = [{ ...asked, namespace }, AbortSignal.timeout(timeoutMs)];
-    const [noticed, throttled] = await Promise.all([
-      symptoms(port, place, deadline),
+  async about({ namespace, ...signalPlace }) {
+    if (namespace === null || signalPlace.workload === null) return [];
+    const clusterRefusal = checkOneCluster(port.title, port.view);
+    if (clusterRefusal !== null) return clusterRefusal;
+    const [place, deadline] = [{ ...signalPlace, namespace }, AbortSignal.timeout(timeoutMs)];
+    const [symptomSignals, throttled] = await Promise.all([
+      findSymptoms(port, place, deadline),
       throttling(port, place, deadline),
     ]);
-    if (isRefusal(noticed)) return noticed;
+    if (isRefusal(symptomSignals)) return symptomSignals;
     // Symptoms are still reported if the throttling query failed.
-    if (isRefusal(throttled)) return noticed.length > 0 ? noticed : throttled;
-    return [...noticed, ...throttled];
+    if (isRefusal(throttled)) return symptomSignals.length > 0 ? symptomSignals : throttled;
+    return [...symptomSignals, ...throttled];
   },
 });
 
-async function symptoms(
+async function findSymptoms(
   port: Prometheus,
   { namespace, workload, pods, fromMs, untilMs, zone }: SignalPlace & Place,
   deadline: AbortSignal,
@@ -78,12 +78,12 @@ async function symptoms(
   const metrics = await port.names(requestSelectors(place), range, deadline);
   if (isRefusal(metrics)) return metrics;
   const queries = requestQueries(place, metrics);
-  const asked = [
+  const metricQueries = [
     ...(queries.errors === undefined ? [] : [{ of: errors, query: queries.errors }]),
     ...(queries.latency === undefined ? [] : [{ of: latency, query: queries.latency }]),
   ];
   const answers = await Promise.all(
-    asked.map(async (entry) => ({ ...entry, answer: await port.over(entry.query, range, deadline) })),
+    metricQueries.map(async (entry) => ({ ...entry, answer: await port.over(entry.query, range, deadline) })),
   );
   const risen: RisenMetric[] = [];
   for (const { of, query, answer } of answers) {

@@ -58,11 +58,11 @@ function createClient(api: JsonApi, tenant: string | undefined): Omit<Prometheus
   return {
     at: (query, ms, signal) => series("query", { query, time: toSeconds(ms) }, signal),
     over: (query, { fromMs, untilMs, stepMs }, signal) =>
-      series("query_range", { query, ...between({ fromMs, untilMs }), step: toSeconds(stepMs) }, signal),
+      series("query_range", { query, ...rangeParams({ fromMs, untilMs }), step: toSeconds(stepMs) }, signal),
     names: (selectors, range, signal) =>
       read({
         path: "label/__name__/values",
-        query: { "match[]": selectors, ...between(range) },
+        query: { "match[]": selectors, ...rangeParams(range) },
         signal,
         reader: (data) => (Array.isArray(data) ? data.map(String) : null),
       }),
@@ -82,6 +82,9 @@ interface ReadRequest<T> extends Omit<CallOptions, "headers"> {
   readonly reader: (data: Json) => T | null;
 }
 
-const between = ({ fromMs, untilMs }: Omit<Range, "stepMs">) => ({ start: toSeconds(fromMs), end: toSeconds(untilMs) });
+const rangeParams = ({ fromMs, untilMs }: Omit<Range, "stepMs">) => ({
+  start: toSeconds(fromMs),
+  end: toSeconds(untilMs),
+});
 
 const notUnderstood = (api: JsonApi): Refusal => api.unreachable("its answer is not understood");

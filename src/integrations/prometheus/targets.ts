@@ -32,16 +32,16 @@ export const targets = system.read({
 
 function targetsMessage(found: readonly ScrapeTarget[], title: string): Message {
   const down = found.filter(({ health }) => health === "down");
-  const fresh = found.filter(({ health }) => health === "unknown").length;
+  const unscraped = found.filter(({ health }) => health === "unknown").length;
   const jobs = [...Map.groupBy(found, ({ job }) => job)];
-  const waiting: readonly Piece[] =
-    fresh === 0 ? [] : [{ kind: "small", text: [`${fresh} not scraped yet, or not found out.`] }];
+  const unscrapedNote: readonly Piece[] =
+    unscraped === 0 ? [] : [{ kind: "small", text: [`${unscraped} not scraped yet, or not found out.`] }];
   if (down.length === 0) {
     const all = found.length === 0 ? `${title} scrapes nothing` : `No target of ${title} is down`;
     return message(`${all}.`, [
       { kind: "text", icon: found.length === 0 ? "warn" : "ok", text: [`${all}.`] },
       { kind: "small", text: [`${counted(found.length, "target")} in ${counted(jobs.length, "job")}.`] },
-      ...waiting,
+      ...unscrapedNote,
     ]);
   }
   const broken = jobs
@@ -52,7 +52,7 @@ function targetsMessage(found: readonly ScrapeTarget[], title: string): Message 
   return message(`${count} on ${title}`, [
     { kind: "text", text: [bold(count), ` on ${title}`] },
     { kind: "list", rows: broken.map(renderRow), toSee: "To see all of them, type for example: metrics up == 0" },
-    ...waiting,
+    ...unscrapedNote,
   ]);
 }
 
@@ -63,13 +63,16 @@ interface Job {
 }
 
 function renderRow({ job, all, down }: Job): readonly Piece[] {
-  const isWhole = down.length === all.length;
+  const areAllDown = down.length === all.length;
   const more = down.length - maxPerJob;
   return [
     {
       kind: "text",
-      icon: isWhole ? "high" : "medium",
-      text: [bold(job), `: ${all.length === 1 ? "" : `${isWhole ? "all" : `${down.length} of`} ${all.length} `}down`],
+      icon: areAllDown ? "high" : "medium",
+      text: [
+        bold(job),
+        `: ${all.length === 1 ? "" : `${areAllDown ? "all" : `${down.length} of`} ${all.length} `}down`,
+      ],
     },
     ...down.slice(0, maxPerJob).map(
       ({ instance, error, scrapedMs }): Piece => ({

@@ -18,8 +18,10 @@ export function findThreshold(
     const value = /[^<>=!]>=?\s*([0-9.]+)$/.exec(rule.query.trim())?.[1];
     const isAlike = new RegExp(`\\b${metric}\\b`).test(rule.query) && queryShape(rule.query) === queryShape(query);
     const subjects = [...rule.query.matchAll(subjectLabels)].map(([, name]) => name);
-    const isHere = subjects.every((name) => [namespace, workload, `${namespace}/${workload}`].includes(name ?? ""));
-    if (rule.state === "recording" || value === undefined || !isAlike || !isHere) return [];
+    const isAboutPlace = subjects.every((name) =>
+      [namespace, workload, `${namespace}/${workload}`].includes(name ?? ""),
+    );
+    if (rule.state === "recording" || value === undefined || !isAlike || !isAboutPlace) return [];
     return [{ value: Number(value), says: `alert ${rule.name}` }];
   });
   return found.toSorted((a, b) => a.value - b.value).slice(0, 1);

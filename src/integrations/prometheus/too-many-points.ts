@@ -36,8 +36,8 @@ export async function overOrStep(
   const message = `This gives ${series} series, with more values than can be shown.`;
   const steps = Math.floor(maxValues / series) - labelsAsValues - 1;
   if (steps < 1) return refuse("bad-argument", message, "Name labels, or use sum(…) by (…).");
-  const fits = roundUp(Math.max((range.untilMs - range.fromMs) / steps, 2 * range.stepMs));
-  const command = commandWith(typed, range.untilMs - range.fromMs, fits);
+  const suggestedStepMs = roundUp(Math.max((range.untilMs - range.fromMs) / steps, 2 * range.stepMs));
+  const command = formatMetricsCommand(typed, range.untilMs - range.fromMs, suggestedStepMs);
   return refuse("bad-argument", message, `Name labels, use sum(…) by (…), or type ${orCommands([command])}`);
 }
 
@@ -46,20 +46,24 @@ export function checkPointCount(
   { fromMs, untilMs, stepMs }: Range,
   typed: TypedQuery,
 ): Refusal | null {
-  const time = untilMs - fromMs;
-  const points = Math.floor(time / stepMs) + 1;
+  const spanMs = untilMs - fromMs;
+  const points = Math.floor(spanMs / stepMs) + 1;
   if (points <= maxPoints) return null;
-  const [min, longest] = [time / (maxPoints - 1), (maxPoints - 1) * stepMs];
-  const fits = roundUp(min);
+  const [min, longest] = [spanMs / (maxPoints - 1), (maxPoints - 1) * stepMs];
+  const suggestedStepMs = roundUp(min);
   const shorter = Math.floor(longest / unitFor(longest)) * unitFor(longest);
   return refuse(
     "bad-argument",
     `This gives ${points} values of each series, and ${title} gives ${maxPoints} at most.`,
-    `Type ${orCommands([commandWith(typed, time, fits), commandWith(typed, shorter, stepMs)])}`,
+    `Type ${orCommands([formatMetricsCommand(typed, spanMs, suggestedStepMs), formatMetricsCommand(typed, shorter, stepMs)])}`,
   );
 }
 
-function commandWith({ query, target, cluster, instance }: TypedQuery, sinceMs: number, stepMs: number): string {
+function formatMetricsCommand(
+  { query, target, cluster, instance }: TypedQuery,
+  sinceMs: number,
+  stepMs: number,
+): string {
   const place = placeWord(target);
   return [
     // A backtick or a line break can't stand between the backticks of a command.

@@ -13,7 +13,7 @@ import { statusLabels, toTrafficPoints, withFirstErrors } from "./traffic-points
 
 /** In seconds. The short ranges are for series that began recently. */
 const probedRanges = [4, 60, 600];
-/** With scrapes this frequent, nothing stays unseen for long. */
+/** With scrapes at least this frequent, no extra sample is read across the moment of the change. */
 const frequentMs = 5_000;
 /** The hash in the name of a Deployment's or Rollout's pod. */
 const revisionInPod = ".*-([^-]+)-[^-]+";
@@ -40,12 +40,12 @@ export async function readTraffic(
   // The first errors of a pod make a new series, which has no rate until it is scraped again.
   const firstSamples = byRevision(`${counter} * (count_over_time(${counter}[600s]) == 1)`);
   const acrossMs = before.untilMs + intervalMs / 2;
-  const over = ({ fromMs, untilMs }: TimeRange): Promise<PromqlResult | Refusal> =>
+  const queryRange = ({ fromMs, untilMs }: TimeRange): Promise<PromqlResult | Refusal> =>
     port.over(query, { fromMs: untilMs - Math.floor((untilMs - fromMs) / stepMs) * stepMs, untilMs, stepMs });
   const [found, latency] = await Promise.all([
     requireComplete(port, [
-      over(before),
-      over(after),
+      queryRange(before),
+      queryRange(after),
       port.at(firstSamples, before.untilMs),
       ...(intervalMs > frequentMs ? [port.at(query, acrossMs), port.at(firstSamples, acrossMs)] : []),
     ]),
@@ -54,7 +54,7 @@ export async function readTraffic(
   if (isRefusal(found)) return found;
   const [earlier = [], later = [], first = [], across = [], firstAcross = []] = found;
   const points = (series: readonly Series[]): Traffic["after"] => toTrafficPoints(series, family, stepMs);
-  const withFirst = (all: Traffic["after"], counts: readonly Series[]): Traffic["after"] =>
+  const addFirstErrors = (all: Traffic["after"], counts: readonly Series[]): Traffic["after"] =>
     withFirstErrors(all, toTrafficPoints(counts, family, (1_000 * stepMs) / intervalMs)[0]);
   const lastMs = points(earlier).at(-1)?.atMs;
   if (lastMs === undefined) return null;
@@ -63,9 +63,9 @@ export async function readTraffic(
   return {
     stepMs,
     spanMs: seconds * 1_000,
-    before: withFirst(points(earlier), first),
+    before: addFirstErrors(points(earlier), first),
     after: points(later),
-    across: withFirst(points(across), firstAcross)[0] ?? null,
+    across: addFirstErrors(points(across), firstAcross)[0] ?? null,
     ofOldPods: old.length < later.length ? points(old) : null,
     latency,
   };

@@ -49,14 +49,15 @@ const measuredQuantity = (metric: string): string | undefined =>
 
 /** Whether both sides measure the same thing. A mean, such as seconds per request, is not a share. */
 function isShare(part: string, whole: string): boolean {
-  const [[above], below] = [metricNames(part), metricNames(whole)];
-  const [first] = below;
-  if (above === undefined || first === undefined) return false;
-  const counts = (side: string): boolean => functionCalls(side).some((name) => name.startsWith("count"));
-  if (counts(part) || counts(whole)) return counts(part) && counts(whole);
-  if (below.includes(above) || first === above.replace(/_bucket$/, "_count") || capacity.test(first)) return true;
+  const [[numerator], denominators] = [metricNames(part), metricNames(whole)];
+  const [first] = denominators;
+  if (numerator === undefined || first === undefined) return false;
+  const isCount = (side: string): boolean => functionCalls(side).some((name) => name.startsWith("count"));
+  if (isCount(part) || isCount(whole)) return isCount(part) && isCount(whole);
+  if (denominators.includes(numerator) || first === numerator.replace(/_bucket$/, "_count") || capacity.test(first))
+    return true;
   return (
-    measuredQuantity(above) === measuredQuantity(first) &&
-    (measuredQuantity(above) !== undefined || outcome.test(above))
+    measuredQuantity(numerator) === measuredQuantity(first) &&
+    (measuredQuantity(numerator) !== undefined || outcome.test(numerator))
   );
 }

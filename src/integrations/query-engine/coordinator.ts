@@ -60,7 +60,7 @@ interface Connection {
 }
 
 /** The timeout for all calls of one lookup: a resize must not wait long for an engine that hangs. */
-const withinMs = 6_000;
+const timeoutMs = 6_000;
 /** A list has no pages, and holds the whole SQL of each query. */
 const maxBytes = 32_000_000;
 
@@ -71,8 +71,8 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
     product: dialect.product,
     workers,
     acceptableWaitMs,
-    active: () => listActive(connection, AbortSignal.timeout(withinMs)),
-    load: () => load(connection, AbortSignal.timeout(withinMs)),
+    active: () => listActive(connection, AbortSignal.timeout(timeoutMs)),
+    load: () => readLoad(connection, AbortSignal.timeout(timeoutMs)),
     queryState: (id) => readQueryStatus(connection, id),
     kill: (id, message, deadlineMs) => kill(connection, { id, message }, AbortSignal.timeout(deadlineMs)),
   };
@@ -100,7 +100,7 @@ async function listActive(connection: Connection, signal: AbortSignal): Promise<
   return [...found.values()];
 }
 
-async function load(connection: Connection, signal: AbortSignal): Promise<Load | Refusal> {
+async function readLoad(connection: Connection, signal: AbortSignal): Promise<Load | Refusal> {
   const { api, dialect, headers } = connection;
   const queries = await listActive(connection, signal);
   if (isRefusal(queries)) return queries;
@@ -123,7 +123,7 @@ async function load(connection: Connection, signal: AbortSignal): Promise<Load |
  */
 async function readQueryStatus(connection: Connection, id: string): Promise<QueryStatus | Refusal> {
   const { api, dialect, headers } = connection;
-  const queries = await listActive(connection, AbortSignal.timeout(withinMs));
+  const queries = await listActive(connection, AbortSignal.timeout(timeoutMs));
   // An overloaded engine may not deliver its lists, and that is when a query must be killed.
   const listed = isRefusal(queries) ? undefined : queries.find((entry) => entry.id === id);
   if (listed !== undefined) return { kind: "active", query: listed };

@@ -26,7 +26,7 @@ export const killQuery = system.change({
   observe: async (coordinator, { query: id }) => {
     const status = await coordinator.queryState(id);
     if (isRefusal(status)) return status;
-    return status.kind === "active" ? status.query : notActive(status, id, coordinator.product);
+    return status.kind === "active" ? status.query : notActiveRefusal(status, id, coordinator.product);
   },
   // Omit the query's text, because everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
@@ -43,7 +43,7 @@ export const killQuery = system.change({
   }),
 });
 
-function notActive(status: QueryStatus, id: string, product: string): Refusal {
+function notActiveRefusal(status: QueryStatus, id: string, product: string): Refusal {
   if (status.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, listHint);
   const ending =
     status.kind === "failed" ? `failed (${status.error})` : status.kind === "killed" ? "been killed" : "finished";

@@ -23,7 +23,7 @@ const maxQueued = 1;
 const maxFolded = 10;
 
 export function queriesMessage(queries: readonly Query[], context: ListContext): Message {
-  const running = queries.filter(({ isQueued }) => !isQueued).toSorted((a, b) => ranMs(b) - ranMs(a));
+  const running = queries.filter(({ isQueued }) => !isQueued).toSorted((a, b) => runningMs(b) - runningMs(a));
   const queued = queries.filter(({ isQueued }) => isQueued).toSorted((a, b) => b.elapsedMs - a.elapsedMs);
   const title = `${context.cluster} (${context.product}): ${running.length} running, ${queued.length} queued`;
   const remarks = [
@@ -69,17 +69,17 @@ function renderOthers(listed: readonly Query[], count: number): readonly Piece[]
 function killMenu(queries: readonly Query[], { instance }: ListContext): readonly Piece[] {
   if (queries.length === 0) return [];
   const choices = queries.map((query) => ({
-    label: `${oneLine(formatUser(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(ranMs(query))}`}, ${query.id}`,
+    label: `${oneLine(formatUser(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(runningMs(query))}`}, ${query.id}`,
     command: `kill query ${query.id} --instance ${instance}`,
   }));
   return [{ kind: "menu", label: "Kill a query", choices }];
 }
 
-const ranMs = ({ elapsedMs, queuedMs }: Query): number => elapsedMs - queuedMs;
+const runningMs = ({ elapsedMs, queuedMs }: Query): number => elapsedMs - queuedMs;
 
 export function stateText(query: Query): string {
   const { isQueued, elapsedMs, cpuMs, memoryBytes, group } = query;
   if (isQueued) return `queued for ${formatDuration(elapsedMs)}${group === "" ? "" : ` in the group ${group}`}`;
   const memory = Number((memoryBytes / 2 ** 30).toFixed(2));
-  return `running for ${formatDuration(ranMs(query))}, CPU ${formatDuration(cpuMs)}, ${memory} GiB`;
+  return `running for ${formatDuration(runningMs(query))}, CPU ${formatDuration(cpuMs)}, ${memory} GiB`;
 }

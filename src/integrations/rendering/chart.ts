@@ -55,10 +55,10 @@ async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies
   await files.use(posix.join(folder, "values.yaml"), "defaults");
   await files.use(folder, "folder");
   const waiting = ["."];
-  for (const below of waiting)
-    for (const [name, kind] of await files.list(posix.join(folder, below))) {
+  for (const subfolder of waiting)
+    for (const [name, kind] of await files.list(posix.join(folder, subfolder))) {
       await work.step();
-      const [relative, path] = [posix.join(below, name), posix.join(folder, below, name)];
+      const [relative, path] = [posix.join(subfolder, name), posix.join(folder, subfolder, name)];
       const isFolder = (await files.find(path))?.kind === "folder";
       if (kind === "link") await files.use(path, isFolder ? "folder" : "other");
       if (isFolder) waiting.push(relative);

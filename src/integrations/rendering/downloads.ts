@@ -10,7 +10,7 @@ import { createFiles, type Files, memoryStorage } from "./files.ts";
 import { cannotRender, orThrow } from "./refused.ts";
 import { allowedAddress, download } from "./remote.ts";
 
-interface ChartAt extends ChartVersion {
+interface ChartLocation extends ChartVersion {
   /** The URL of the chart's repository, or the path above the chart in a registry. */
   readonly url: string;
 }
@@ -20,7 +20,7 @@ type Remote =
   | { readonly kind: "base"; readonly archive: string; readonly files: Files; readonly folder: string };
 
 export interface Downloads {
-  chart(chart: ChartAt, cluster: string): Promise<Buffer>;
+  chart(chart: ChartLocation, cluster: string): Promise<Buffer>;
   remote(address: string, allowed: readonly string[]): Promise<Remote>;
 }
 
@@ -30,7 +30,7 @@ export interface DownloadParts {
 }
 
 /** One plan renders an app several times. The check before a commit must see what was published since. */
-const keptMs = 30_000;
+const cacheMs = 30_000;
 const maxKept = 8;
 
 /** Argo CD writes a registry without `oci://`. */
@@ -39,7 +39,7 @@ const withoutScheme = (url: string): string => url.replace(/^oci:\/\//, "").repl
 export function openDownloads({ clock, chartRepositories }: DownloadParts, manifests: Manifests): Downloads {
   const cache = makeCache<Buffer>(maxKept);
   const cached = (key: string, load: () => Promise<Buffer>) =>
-    cache(`${Math.floor(clock.now() / keptMs)} ${key}`, load);
+    cache(`${Math.floor(clock.now() / cacheMs)} ${key}`, load);
   return {
     async chart({ url, name, version }, cluster) {
       const repository = chartRepositories(cluster).find(
@@ -71,6 +71,8 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
 export async function unpack(archive: Buffer, title: string): Promise<Files> {
   const files = await listFiles(archive);
   if (files === null) throw cannotRender(`${title} is no archive of plain files, or is too large`);
-  const own = files.filter(({ name }) => !/\/charts\/[^/]+\.tgz\//.test(name));
-  return createFiles(memoryStorage(new Map(own.map(({ name, data }) => [name.slice(name.indexOf("/") + 1), data]))));
+  const outerFiles = files.filter(({ name }) => !/\/charts\/[^/]+\.tgz\//.test(name));
+  return createFiles(
+    memoryStorage(new Map(outerFiles.map(({ name, data }) => [name.slice(name.indexOf("/") + 1), data]))),
+  );
 }

@@ -83,19 +83,19 @@ export interface Overlay {
 }
 
 export function createFiles(storage: Storage, { edited, used }: Overlay = {}): Files {
-  const existing = async (path: string, kind: "file" | "folder"): Promise<string> => {
+  const requirePath = async (path: string, kind: "file" | "folder"): Promise<string> => {
     const found = await find(storage, path, maxLinks);
     if (found?.kind !== kind) throw cannotRender(`there is no ${kind} ${path}`);
     return found.path;
   };
   const read = async (file: string): Promise<Buffer> => {
-    const path = await existing(file, "file");
+    const path = await requirePath(file, "file");
     const text = edited?.get(path);
     return text === undefined ? storage.read(path) : Buffer.from(text);
   };
   return {
     find: (path) => find(storage, path, maxLinks),
-    list: async (folder) => storage.list(await existing(folder, "folder")),
+    list: async (folder) => storage.list(await requirePath(folder, "folder")),
     read,
     async text(file) {
       const text = decodeText(await read(file));
@@ -114,14 +114,14 @@ async function find(storage: Storage, path: string, linksLeft: number): ReturnTy
   const names = path === "." ? [] : path.split("/");
   let folder = ".";
   for (const [index, name] of names.entries()) {
-    const [here, rest] = [folder === "." ? name : `${folder}/${name}`, names.slice(index + 1)];
+    const [currentPath, rest] = [folder === "." ? name : `${folder}/${name}`, names.slice(index + 1)];
     const kind = (await storage.list(folder)).get(name);
     if (kind === undefined) return null;
-    if (kind === "file") return rest.length === 0 ? { path: here, kind } : null;
-    if (kind === "link" && linksLeft === 0) throw cannotRender(`the link ${here} leads in a circle`);
+    if (kind === "file") return rest.length === 0 ? { path: currentPath, kind } : null;
+    if (kind === "link" && linksLeft === 0) throw cannotRender(`the link ${currentPath} leads in a circle`);
     if (kind === "link")
-      return find(storage, posix.join(joinInside(folder, await storage.target(here)), ...rest), linksLeft - 1);
-    folder = here;
+      return find(storage, posix.join(joinInside(folder, await storage.target(currentPath)), ...rest), linksLeft - 1);
+    folder = currentPath;
   }
   return { path: folder, kind: "folder" };
 }

@@ -65,16 +65,16 @@ export async function kustomize(work: Work, build: Build): Promise<readonly stri
   );
 }
 
-async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void> {
+async function visit(walk: Walk, place: Place, kustomization: JsonObject): Promise<void> {
   const where = `the kustomization of ${place.folder}`;
   if ((await place.files.find(place.folder))?.path !== place.folder) throw unsupported(`a link to ${where}`);
-  blockRender(walk.work, checkFields(given, where));
-  const checked: Record<string, Json> = { ...given };
+  blockRender(walk.work, checkFields(kustomization, where));
+  const checked: Record<string, Json> = { ...kustomization };
   const mapItems = async (key: string, change: (item: Json) => Promise<Json>): Promise<void> => {
     const changed: Json[] = [];
-    // The later of two patches wins, so it is the narrower input.
-    for (const item of listAt(given, key).toReversed()) changed.push(item === null ? null : await change(item));
-    if (Array.isArray(given[key])) checked[key] = changed.toReversed();
+    // The later of two patches wins, so it is recorded as an input first.
+    for (const item of listAt(kustomization, key).toReversed()) changed.push(item === null ? null : await change(item));
+    if (Array.isArray(kustomization[key])) checked[key] = changed.toReversed();
   };
   const file = (reference: Json | undefined, role: RenderInput["role"]) =>
     copyFile(walk, place, String(reference), role);
@@ -91,10 +91,10 @@ async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void>
   for (const key of ["configMapGenerator", "secretGenerator"])
     await mapItems(key, (item) => copyGenerator(walk, place, item));
   for (const key of ["configurations", "crds"]) await mapItems(key, (item) => file(item, "other"));
-  if (given.openapi !== undefined) checked.openapi = await withPath("other")(given.openapi);
+  if (kustomization.openapi !== undefined) checked.openapi = await withPath("other")(kustomization.openapi);
   for (const key of ["components", "resources", "bases"])
     await mapItems(key, (item) => copyResource(walk, place, String(item)));
-  await useChartFiles(place, given);
+  await useChartFiles(place, kustomization);
   if (walk.work.isRendering)
     addCopy(walk.copies, posix.join(place.root, place.folder, "kustomization.yaml"), asYaml(checked));
 }
@@ -192,10 +192,10 @@ async function copyRemote(walk: Walk, place: Place, address: string): Promise<st
 }
 
 /** `helmCharts` is not rendered, but its inputs are known. */
-async function useChartFiles({ files, folder }: Place, given: JsonObject): Promise<void> {
-  const charts = listAt(given, "helmCharts").filter(isJsonObject);
+async function useChartFiles({ files, folder }: Place, kustomization: JsonObject): Promise<void> {
+  const charts = listAt(kustomization, "helmCharts").filter(isJsonObject);
   const values = charts.flatMap((chart) => [textAt(chart, "valuesFile"), ...textsAt(chart, "additionalValuesFiles")]);
   for (const file of values) if (file !== "" && !isAddress(file)) await files.use(joinInside(folder, file), "values");
   if (charts.length > 0)
-    await files.use(joinInside(folder, textAt(given, "helmGlobals", "chartHome") || "charts"), "folder");
+    await files.use(joinInside(folder, textAt(kustomization, "helmGlobals", "chartHome") || "charts"), "folder");
 }

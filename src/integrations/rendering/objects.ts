@@ -51,10 +51,10 @@ export function inNamespace(objects: readonly KubeObject[], namespace: string, a
       .flatMap((id) => (id[0] === "" ? [id.slice(-2).join("/")] : [])),
   ]);
   return objects.map((object) => {
-    const { namespace: own, ...metadata } = mapAt(object, "metadata");
+    const { namespace: declared, ...metadata } = mapAt(object, "metadata");
     if (clusterKinds.has(kindKey(object)) || kindKey(object).startsWith("admissionregistration.k8s.io/"))
       return { ...object, metadata };
-    return own || namespace === "" ? object : { ...object, metadata: { ...metadata, namespace } };
+    return declared || namespace === "" ? object : { ...object, metadata: { ...metadata, namespace } };
   });
 }
 

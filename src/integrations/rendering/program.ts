@@ -37,15 +37,15 @@ export function addCopy(files: Copies, path: string, data: string | Buffer): voi
 
 const copiedBytes = new WeakMap<Copies, number>();
 
-export function programRunner(searchPath: string, given: Partial<ProgramLimits> = {}): RunProgram {
-  const limits = { ...defaultLimits, ...given };
-  const inTurn = limitConcurrency(Math.min(availableParallelism(), 4));
+export function programRunner(searchPath: string, overrides: Partial<ProgramLimits> = {}): RunProgram {
+  const limits = { ...defaultLimits, ...overrides };
+  const runLimited = limitConcurrency(Math.min(availableParallelism(), 4));
   return (program, args, files) =>
-    inTurn(async () => {
+    runLimited(async () => {
       const path = findProgram(program, searchPath);
-      const install = `The bot's admin must install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`;
-      if (path === null) throw cannotRender(`the ${program} program is not on its PATH`, install);
-      const { output, error } = await inFolder(files, (home) => execute(path, args, { ...limits, home }));
+      const installHint = `The bot's admin must install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`;
+      if (path === null) throw cannotRender(`the ${program} program is not on its PATH`, installHint);
+      const { output, error } = await withTempFolder(files, (home) => execute(path, args, { ...limits, home }));
       if (error === null) return output;
       throw cannotRender(
         `${program} failed: ${await safeError(error, files)}`,
@@ -70,11 +70,11 @@ function limitConcurrency(slots: number): <T>(work: () => Promise<T>) => Promise
   };
 }
 
-let swept: Promise<void> | undefined;
+let cleanup: Promise<void> | undefined;
 
-async function inFolder<T>(files: Copies, use: (home: string) => Promise<T>): Promise<T> {
-  swept ??= removeLeftovers();
-  await swept;
+async function withTempFolder<T>(files: Copies, use: (home: string) => Promise<T>): Promise<T> {
+  cleanup ??= removeLeftovers();
+  await cleanup;
   const home = await mkdtemp(join(tmpdir(), `${prefix}${process.pid}-`));
   try {
     for (const folder of new Set([...files.keys()].map(dirname))) await mkdir(join(home, folder), { recursive: true });
@@ -110,20 +110,20 @@ function execute(
   const env = { HOME: home, TMPDIR: home, HELM_NO_PLUGINS: "1" };
   const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: outputBytes } as const;
   return new Promise((resolve) => {
-    let killedFor = `it took more than ${withinMs / 1_000} s`;
+    let killReason = `it took more than ${withinMs / 1_000} s`;
     const child = execFile(program, args, options, (failure, output, errors) => {
-      clearInterval(watching);
+      clearInterval(memoryTimer);
       if (failure?.code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER")
-        killedFor = `it printed more than ${outputBytes / 1e6} MB`;
+        killReason = `it printed more than ${outputBytes / 1e6} MB`;
       const errorText = /^Error: (.*)/ms.exec(errors)?.[1]?.replaceAll(`${home}/`, "");
-      const error = child.killed ? killedFor : (errorText ?? `it ended with ${failure?.signal ?? failure?.code}`);
+      const error = child.killed ? killReason : (errorText ?? `it ended with ${failure?.signal ?? failure?.code}`);
       resolve({ output, error: failure === null ? null : error });
     });
     child.stdin?.on("error", () => undefined).end();
-    const watching = setInterval(async () => {
+    const memoryTimer = setInterval(async () => {
       const status = await readFile(`/proc/${child.pid}/status`, "utf8").catch(() => "");
       if (Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0) * 1_024 <= memoryBytes) return;
-      killedFor = `it needed more than ${memoryBytes / 1e6} MB of memory`;
+      killReason = `it needed more than ${memoryBytes / 1e6} MB of memory`;
       child.kill("SIGKILL");
     }, 100);
   });

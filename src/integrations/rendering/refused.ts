@@ -12,10 +12,10 @@ export class Refused extends Error {
   }
 }
 
-const byHand = "Make this change in Git by hand. docs/use/delivery/rendering.md lists what the bot can render.";
+const defaultHint = "Make this change in Git by hand. docs/use/delivery/rendering.md lists what the bot can render.";
 
 /** `why` completes "The bot can't render the app:". It may quote the repository. */
-export function cannotRender(why: string, hint: string = byHand): Refused {
+export function cannotRender(why: string, hint: string = defaultHint): Refused {
   return new Refused(refuse("cannot-render", `The bot can't render the app: ${oneLine(why, 600)}.`, hint));
 }
 

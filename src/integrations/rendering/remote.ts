@@ -16,13 +16,13 @@ const maxRedirects = 5;
 
 /** Splits an address as kustomize does: internal/git/repospec.go. */
 export function allowedAddress(address: string, allowed: readonly string[]): RemoteAddress {
-  const whole = address.replace(/^git::/, "").replace(/^github\.com\//, "https://$&");
-  if (!isAllowed(whole, allowed))
+  const normalized = address.replace(/^git::/, "").replace(/^github\.com\//, "https://$&");
+  if (!isAllowed(normalized, allowed))
     throw cannotRender(
       `it loads ${address}, which is not among the repository's allowedRemotes`,
       "The bot's admin can allow that address: see docs/use/delivery/rendering.md.",
     );
-  const url = URL.parse(whole);
+  const url = URL.parse(normalized);
   if (url === null || !/^https?:$/.test(url.protocol)) throw unsupported(`${address}, which is no address of https`);
   if (/\.(?:ya?ml|json)$/.test(url.pathname)) return { urls: [url.href], folder: null };
   const [, repository, folder = ""] =
@@ -30,10 +30,10 @@ export function allowedAddress(address: string, allowed: readonly string[]): Rem
   const ref = url.searchParams.get("ref") ?? url.searchParams.get("version") ?? "HEAD";
   if (repository === undefined || !/^\w[\w./+-]*$/.test(ref) || ref.includes(".."))
     throw unsupported(`the address ${address}`);
-  const home = `${url.origin}${repository}`;
+  const repositoryUrl = `${url.origin}${repository}`;
   // The first URL is for GitHub, Gitea and Forgejo, and the second for GitLab.
   return {
-    urls: [`${home}/archive/${ref}.tar.gz`, `${home}/-/archive/${ref}/base.tar.gz`],
+    urls: [`${repositoryUrl}/archive/${ref}.tar.gz`, `${repositoryUrl}/-/archive/${ref}/base.tar.gz`],
     folder: joinInside(".", `./${percentDecoded(folder)}`),
   };
 }
@@ -41,9 +41,9 @@ export function allowedAddress(address: string, allowed: readonly string[]): Rem
 /** A prefix must end at a whole path segment, so `…/acme` does not allow `…/acme-other`. */
 function isAllowed(address: string, allowed: readonly string[]): boolean {
   if (/[\\\s\p{Cc}]|\/\.\.|%(?:2e|2f|5c)/iu.test(address)) return false;
-  const continues = (start: string): boolean =>
+  const endsAtSegment = (start: string): boolean =>
     start.endsWith("/") || /^(?:$|[/?]|\.git(?:$|[/?]))/.test(address.slice(start.length));
-  return allowed.some((start) => start !== "" && address.startsWith(start) && continues(start));
+  return allowed.some((start) => start !== "" && address.startsWith(start) && endsAtSegment(start));
 }
 
 /** It sends no credential. Hosts redirect to their storage, which must be public unless it is allowed too. */

@@ -32,9 +32,9 @@ export interface UserBatcherSettings {
 export function makeUserBatcher({ api, clock, onUser }: UserBatcherSettings): UserBatcher {
   let waiting = new Map<string, PromiseWithResolvers<Json>>();
   /** The number of pages in the whole directory, as far as is known. */
-  let pagesOfAll = 0;
+  let directoryPages = 0;
 
-  async function askOne(client: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
+  async function lookUpUser(client: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
     try {
       answer.resolve(at(await client.call("users.info", { user: userId }), "user") ?? null);
     } catch (error) {
@@ -57,19 +57,19 @@ export function makeUserBatcher({ api, clock, onUser }: UserBatcherSettings): Us
         batch.get(userId)?.resolve(user);
       }
       page += 1;
-      pagesOfAll = Math.max(pagesOfAll, nextCursor(answer) === "" ? page : page + 1);
+      directoryPages = Math.max(directoryPages, nextCursor(answer) === "" ? page : page + 1);
       if (found.size >= batch.size) return;
     }
   }
 
-  async function askAll(batch: PendingLookup): Promise<void> {
+  async function lookUpBatch(batch: PendingLookup): Promise<void> {
     const max = batch.size < minBatch ? 0 : Math.min(maxPages, Math.floor(batch.size / lookupsPerPage));
     const found = new Set<string>();
     // If a page fails, the remaining users are looked up one by one, and each lookup fails separately.
-    if (pagesOfAll <= max) await readPages(batch, found, max).catch(() => undefined);
+    if (directoryPages <= max) await readPages(batch, found, max).catch(() => undefined);
     const client = batch.size < minBatch ? api : api.bulk;
     await Promise.all(
-      [...batch].map(([userId, answer]) => (found.has(userId) ? null : askOne(client, userId, answer))),
+      [...batch].map(([userId, answer]) => (found.has(userId) ? null : lookUpUser(client, userId, answer))),
     );
   }
 
@@ -83,7 +83,7 @@ export function makeUserBatcher({ api, clock, onUser }: UserBatcherSettings): Us
         setImmediate(() => {
           const batch = waiting;
           waiting = new Map();
-          void askAll(batch);
+          void lookUpBatch(batch);
         });
       waiting.set(userId, answer);
       return answer.promise;

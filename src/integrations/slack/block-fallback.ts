@@ -22,7 +22,7 @@ const blockErrors = /block|table|^invalid_arguments$|^view_too_large$|^feature_n
 /** Slack has returned these errors for blocks that it could not process. */
 const internalErrors = ["internal_error", "fatal_error", "HTTP 500"];
 
-/** The outbox leaves time for one call before another replica may take a message over, and a little more. */
+/** A resend must start within this time, because the outbox allows little more than one call before another replica takes over. */
 const resendWithinMs = 1_500;
 
 /** Resends only after a refusal, when nothing was shown. After other failures, callers look for the post before they retry. */
@@ -39,7 +39,7 @@ export function withBlockFallback(api: Api, { support, clock, log }: Fallback): 
     support.refused(method, blocks);
     logRefusal(log, method, blocks);
     // Unlike Slack's refusal, this is a failure that every caller retries.
-    if (method.startsWith("chat.") && clock.now() - startedAt > resendWithinMs) throw new RefusedLate();
+    if (method.startsWith("chat.") && clock.now() - startedAt > resendWithinMs) throw new LateBlockRefusal();
     return api.call(method, withOlderBlocks(args)).catch((error: unknown) => {
       if (isAboutBlocks(error)) support.forget(method, blocks);
       throw error;
@@ -54,7 +54,7 @@ export function withBlockFallback(api: Api, { support, clock, log }: Fallback): 
   };
 }
 
-class RefusedLate extends Error {
+class LateBlockRefusal extends Error {
   override readonly name = "RefusedLate";
 }
 

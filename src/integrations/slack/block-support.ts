@@ -25,7 +25,7 @@ export class BlockSupport {
   /** By way and type. */
   readonly #avoidedUntil = new Map<string, number>();
   /** By type. */
-  readonly #takenUntil = new Map<string, number>();
+  readonly #acceptedUntil = new Map<string, number>();
 
   constructor(clock: Pick<Clock, "now">, style: BlockStyle) {
     this.#clock = clock;
@@ -52,7 +52,7 @@ export class BlockSupport {
   }
 
   takenByUrl(blocks: Blocks): void {
-    for (const type of unprovenTypes(blocks)) this.#takenUntil.set(type, this.#clock.now() + rememberedMs);
+    for (const type of unprovenTypes(blocks)) this.#acceptedUntil.set(type, this.#clock.now() + rememberedMs);
   }
 
   /**
@@ -61,14 +61,14 @@ export class BlockSupport {
    */
   forAck(blocks: Blocks): Blocks | null {
     const chosen = blocks.some(isNewer) && this.avoids(responseUrl, blocks) ? olderBlocks(blocks, "message") : blocks;
-    const isTaken = (type: string): boolean => (this.#takenUntil.get(type) ?? 0) > this.#clock.now();
-    return unprovenTypes(chosen).every(isTaken) ? chosen : null;
+    const isAccepted = (type: string): boolean => (this.#acceptedUntil.get(type) ?? 0) > this.#clock.now();
+    return unprovenTypes(chosen).every(isAccepted) ? chosen : null;
   }
 
   #avoid(way: string, blocks: Blocks, forMs: number): void {
     for (const { type } of blocks.filter(isNewer)) {
       this.#avoidedUntil.set(`${way} ${type}`, this.#clock.now() + forMs);
-      this.#takenUntil.delete(type);
+      this.#acceptedUntil.delete(type);
     }
   }
 }

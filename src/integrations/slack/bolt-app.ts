@@ -21,7 +21,7 @@ interface Delivery {
 /** A receiver sets `isReplay` among a payload's custom properties if it has delivered the same request before. */
 export class BoltApp extends App {
   readonly #settings: BoltSettings;
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
 
   constructor(settings: BoltSettings) {
     super({
@@ -46,20 +46,20 @@ export class BoltApp extends App {
 
   /** Resolves when the payloads that have arrived so far are handled. */
   async handled(): Promise<void> {
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
   }
 
   /** Never rejects. */
   override processEvent(event: ReceiverEvent): Promise<void> {
     const task: Promise<void> = this.#process(event)
       .catch((error: unknown) => this.#logFault(error))
-      .finally(() => this.#underWay.delete(task));
-    this.#underWay.add(task);
+      .finally(() => this.#inFlight.delete(task));
+    this.#inFlight.add(task);
     return task;
   }
 
   async #process(event: ReceiverEvent): Promise<void> {
-    const ack = this.#once(event.ack);
+    const ack = this.#ackOnce(event.ack);
     if (event.customProperties?.isReplay === true) {
       this.#settings.log.warn("duplicate request from Slack ignored");
       return ack();
@@ -76,14 +76,14 @@ export class BoltApp extends App {
     }
   }
 
-  #once(send: Ack): Ack {
-    const from = performance.now();
+  #ackOnce(send: Ack): Ack {
+    const startedAt = performance.now();
     let isAcknowledged = false;
     return async (response) => {
       if (isAcknowledged) return;
       isAcknowledged = true;
       await send(response);
-      this.#settings.acknowledged(performance.now() - from);
+      this.#settings.acknowledged(performance.now() - startedAt);
     };
   }
 

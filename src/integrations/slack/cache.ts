@@ -22,11 +22,11 @@ export interface CacheSettings<T> {
 
 export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   const { clock, maxAgeMs, max, ask } = settings;
-  const kept = new BoundedMap<string, { readonly value: T; readonly at: number }>(max);
+  const cached = new BoundedMap<string, { readonly value: T; readonly at: number }>(max);
   const inFlight = new Map<string, { readonly answer: Promise<T>; readonly at: number }>();
 
   function peek(key: string, youngerThanMs = maxAgeMs()): T | null {
-    const found = kept.get(key);
+    const found = cached.get(key);
     if (found === undefined) return null;
     // The age is negative after the clock was put back. The entry counts as expired then.
     const ageMs = clock.now() - found.at;
@@ -48,14 +48,14 @@ export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   }
 
   function learn(key: string, value: T, at: number): void {
-    kept.setNewest(key, { value, at });
+    cached.setNewest(key, { value, at });
   }
 
   return {
     peek,
     learn,
     forget: (key, olderThanMs) => {
-      for (const entries of [kept, inFlight]) {
+      for (const entries of [cached, inFlight]) {
         const ageMs = clock.now() - (entries.get(key)?.at ?? 0);
         if (ageMs < 0 || ageMs > olderThanMs) entries.delete(key);
       }

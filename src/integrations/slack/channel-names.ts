@@ -12,7 +12,7 @@ export type ChannelNames = (name: string) => Promise<string | null>;
 /** Slack's largest page: docs.slack.dev/reference/methods/conversations.list */
 const pageSize = 999;
 /** How long a listing is trusted. After that, a missing channel may have been created or renamed. */
-const listedForMs = 60_000;
+const listingTtlMs = 60_000;
 
 /** The bot's own channels are listed first: they are few, and include nearly every configured channel. */
 const sources = ["users.conversations", "conversations.list"] as const satisfies readonly Method[];
@@ -33,7 +33,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   /** The listing that is still trusted, or a new one. */
   function current(): Listing {
     const ageMs = clock.now() - (listing?.readAt ?? Number.NEGATIVE_INFINITY);
-    if (listing === null || ageMs < 0 || ageMs >= listedForMs)
+    if (listing === null || ageMs < 0 || ageMs >= listingTtlMs)
       listing = { ids: new Map(), readAt: clock.now(), next: { source: 0, cursor: "" } };
     return listing;
   }

@@ -10,16 +10,16 @@ const pollMs = 50;
 /** Keep-alive connections would hold the server open forever. */
 export async function closeServer(server: Server, clock: Clock): Promise<void> {
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-  const over = new AbortController();
-  const idle = async (): Promise<void> => {
-    while (!over.signal.aborted) {
+  const finished = new AbortController();
+  const closeIdleUntilFinished = async (): Promise<void> => {
+    while (!finished.signal.aborted) {
       server.closeIdleConnections();
-      await clock.wait(pollMs, over.signal);
+      await clock.wait(pollMs, finished.signal);
     }
   };
-  const closing = idle();
+  const closing = closeIdleUntilFinished();
   await withTimeout(clock, acknowledgedWithinMs, closed, () => undefined);
-  over.abort();
+  finished.abort();
   await closing;
   server.closeAllConnections();
 }

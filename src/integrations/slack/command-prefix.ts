@@ -22,41 +22,43 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
   const prefixFor = ({ threadTs }: Pick<Origin, "threadTs">) => commandPrefix(command, threadTs);
   const { forms } = surface;
   return {
-    ready: (input) => surface.ready(input)?.then((reply) => replyAs(reply, prefixFor(input.origin))) ?? null,
-    command: async (input) => replyAs(await surface.command(input), prefixFor(input.origin)),
+    ready: (input) => surface.ready(input)?.then((reply) => replyWithPrefix(reply, prefixFor(input.origin))) ?? null,
+    command: async (input) => replyWithPrefix(await surface.command(input), prefixFor(input.origin)),
     openVote: async (origin, choice, value, card) => {
       const form = await surface.openVote(origin, choice, value, card);
       const prefix = prefixFor(origin);
-      if (isRefusal(form)) return refusalAs(form, prefix);
+      if (isRefusal(form)) return refusalWithPrefix(form, prefix);
       // A diff is shown as it is, also where it holds "/ops ".
       return { ...form, body: { ...messageAs(form.body, prefix), attachments: form.body.attachments } };
     },
-    vote: async (input) => replyAs(await surface.vote(input), prefixFor(input.origin)),
+    vote: async (input) => replyWithPrefix(await surface.vote(input), prefixFor(input.origin)),
     press: async (origin, action, value, card) =>
-      replyAs(await surface.press(origin, action, value, card), prefixFor(origin)),
+      replyWithPrefix(await surface.press(origin, action, value, card), prefixFor(origin)),
     home: async (account) => {
       const shown = await surface.home(account);
       const prefix = commandPrefix(command, null);
-      return isRefusal(shown) ? refusalAs(shown, prefix) : messageAs(shown, prefix);
+      return isRefusal(shown) ? refusalWithPrefix(shown, prefix) : messageAs(shown, prefix);
     },
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     answerPosted: (...posted) => surface.answerPosted(...posted),
     ...(forms === undefined
       ? {}
-      : { forms: { ...forms, open: async (input) => replyAs(await forms.open(input), prefixFor(input.origin)) } }),
+      : {
+          forms: { ...forms, open: async (input) => replyWithPrefix(await forms.open(input), prefixFor(input.origin)) },
+        }),
     postAltered: (...altered) => surface.postAltered(...altered),
   };
 }
 
-function replyAs(reply: Reply, prefix: string): Reply {
+function replyWithPrefix(reply: Reply, prefix: string): Reply {
   if (prefix === "/ops ") return reply;
   switch (reply.kind) {
     case "message":
       return { ...reply, message: messageAs(reply.message, prefix) };
     case "refusal":
-      return { ...reply, refusal: refusalAs(reply.refusal, prefix) };
+      return { ...reply, refusal: refusalWithPrefix(reply.refusal, prefix) };
     case "form":
-      return { ...reply, form: formAs(reply.form, prefix) };
+      return { ...reply, form: formWithPrefix(reply.form, prefix) };
     case "nothing":
       return reply;
     default:
@@ -64,16 +66,16 @@ function replyAs(reply: Reply, prefix: string): Reply {
   }
 }
 
-function refusalAs(refusal: Refusal, prefix: string): Refusal {
+function refusalWithPrefix(refusal: Refusal, prefix: string): Refusal {
   const { message, hint, atFields } = refusal;
   const errors = Object.entries(atFields ?? {}).map(([field, text]) => [field, commandsAs(text, prefix)]);
   const shown = atFields === undefined ? refusal : { ...refusal, atFields: Object.fromEntries(errors) };
   return { ...shown, message: commandsAs(message, prefix), hint: commandsAs(hint, prefix) };
 }
 
-function formAs(form: Form, prefix: string): Form {
+function formWithPrefix(form: Form, prefix: string): Form {
   const { intro, body, lacks } = form;
-  const base = lacks === undefined ? form : { ...form, lacks: refusalAs(lacks, prefix) };
+  const base = lacks === undefined ? form : { ...form, lacks: refusalWithPrefix(lacks, prefix) };
   return {
     ...base,
     intro: commandsAs(intro, prefix),

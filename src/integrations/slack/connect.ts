@@ -142,13 +142,15 @@ export async function connectSlack(
   };
   let sockets: readonly number[] = [];
   let appSockets: number | null = null;
-  const onSockets = (openedAt: readonly number[], ofApp: number | null): void => {
+  const onSockets = (openedAt: readonly number[], appCount: number | null): void => {
     sockets = openedAt;
-    appSockets = ofApp;
+    appSockets = appCount;
   };
   const app = new BoltApp({
     receiver:
-      mode === "socket" ? socketFor(slackSession, { onEnd: ended.resolve, onSockets }) : httpFor(slackSession, beside),
+      mode === "socket"
+        ? createSocketReceiver(slackSession, { onEnd: ended.resolve, onSockets })
+        : createHttpReceiver(slackSession, beside),
     handle: (body, ack) => handle(receiveContext, body, ack),
     log,
     acknowledged,
@@ -185,7 +187,7 @@ const answersWithinMs = 10_000;
 /** Time to notify those whose command took longer. */
 const stopNoticeMs = 3_000;
 
-function socketFor(
+function createSocketReceiver(
   { settings, clock, log }: SlackSession,
   listeners: Pick<SocketSettings, "onEnd" | "onSockets">,
 ): Receiver {
@@ -193,7 +195,7 @@ function socketFor(
   return socketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, ...listeners });
 }
 
-function httpFor({ settings, clock, log }: SlackSession, beside: OtherPathHandler): Receiver {
+function createHttpReceiver({ settings, clock, log }: SlackSession, beside: OtherPathHandler): Receiver {
   const { signingSecret = "", port, host } = settings;
   return httpReceiver({ signingSecret, port, host, clock, log, beside });
 }

@@ -57,9 +57,9 @@ export function checkMembership(user: Json, home: SlackWorkspace): string | null
   if (at(user, "is_ultra_restricted") !== false) return "a single-channel guest's";
   if (at(user, "is_restricted") !== false) return "a guest's";
   if (at(user, "is_invited_user") === true) return "a not yet accepted";
-  const inHome =
+  const isInWorkspace =
     textAt(user, "team_id") === home.teamId || listAt(user, "enterprise_user", "teams").includes(home.teamId);
-  return inHome ? null : "another workspace's";
+  return isInWorkspace ? null : "another workspace's";
 }
 
 /** Whether other organisations can read the channel, or are invited to. */
@@ -68,11 +68,11 @@ export function isShared(channel: Json, home: SlackWorkspace): boolean {
   if (listAt(channel, "pending_shared").length > 0 || listAt(channel, "pending_connected_team_ids").length > 0)
     return true;
   if (at(channel, "is_shared") === true && at(channel, "is_org_shared") !== true) return true;
-  const strangers = (teams: readonly Json[]) =>
+  const hasForeignTeam = (teams: readonly Json[]) =>
     teams.some((team) => team !== home.teamId && team !== home.enterpriseId);
   return (
-    strangers(listAt(channel, "connected_team_ids")) ||
-    (at(channel, "is_org_shared") !== true && strangers(listAt(channel, "shared_team_ids")))
+    hasForeignTeam(listAt(channel, "connected_team_ids")) ||
+    (at(channel, "is_org_shared") !== true && hasForeignTeam(listAt(channel, "shared_team_ids")))
   );
 }
 

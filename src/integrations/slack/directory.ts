@@ -67,10 +67,10 @@ const userMaxAgeMs = 60_000;
 /** Executions within this time share one lookup: Slack allows some twenty user group calls a minute. */
 const freshMs = 5_000;
 /** A missing group is not requested again for every lookup of a person. */
-const askAgainMs = 15_000;
+const missingGroupRetryMs = 15_000;
 /** Slack asks for waits of some seconds, and users give up on an answer after a minute. */
 const retryForMs = 45_000;
-const nameMs = 1_000;
+const nameTimeoutMs = 1_000;
 
 export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
@@ -97,11 +97,11 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     maxAgeMs: () => userMaxAgeMs / 2,
     max: 1,
     async ask() {
-      const asked = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
+      const query = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
       let askedAt = 0;
       const pages = cursorPages((paging) => {
         askedAt = clock.now();
-        return api.call("users.conversations", { ...asked, ...paging });
+        return api.call("users.conversations", { ...query, ...paging });
       });
       for await (const page of pages)
         for (const channel of listAt(page, "channels")) channels.learn(textAt(channel, "id"), channel, askedAt);
@@ -110,38 +110,38 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   });
   const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs });
   const channelIds = makeChannelNames({ api, clock });
-  const lostAt = new Map<GroupName, number>();
+  const missingSince = new Map<GroupName, number>();
 
   /** Whether Slack lacked the group a moment ago. It then counts as empty. */
-  function isLost({ name }: GroupConfig): boolean {
-    const ageMs = clock.now() - (lostAt.get(name) ?? Number.POSITIVE_INFINITY);
-    return ageMs >= 0 && ageMs < askAgainMs;
+  function wasRecentlyMissing({ name }: GroupConfig): boolean {
+    const ageMs = clock.now() - (missingSince.get(name) ?? Number.POSITIVE_INFINITY);
+    return ageMs >= 0 && ageMs < missingGroupRetryMs;
   }
 
   /** Checks membership for authorization. Throws if Slack is unreachable, or if a restricting group is missing. */
-  async function isIn(userId: string, group: GroupConfig): Promise<boolean> {
-    if (isLost(group)) return false;
+  async function isMember(userId: string, group: GroupConfig): Promise<boolean> {
+    if (wasRecentlyMissing(group)) return false;
     try {
-      return (await fromSlack(group)).includes(userId) || group.members.includes(userId);
+      return (await fetchGroupMembers(group)).includes(userId) || group.members.includes(userId);
     } catch (error) {
       if (!isMissing(error) || settings.restricting().has(group.name)) throw error;
       // Several lookups may have waited for the same answer, so only the first one logs.
-      if (!isLost(group))
+      if (!wasRecentlyMissing(group))
         log.warn("user group not found in slack: the group is empty", {
           group: group.name,
           why: failureText(toFailure(error)),
         });
-      lostAt.set(group.name, clock.now());
+      missingSince.set(group.name, clock.now());
       return false;
     }
   }
 
   /** The user ids in its Slack user group. Throws when that cannot be known. */
-  async function fromSlack({ slackUserGroup }: GroupConfig): Promise<readonly string[]> {
+  async function fetchGroupMembers({ slackUserGroup }: GroupConfig): Promise<readonly string[]> {
     return slackUserGroup === null ? [] : groups.members(slackUserGroup);
   }
 
-  function withGroups(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
+  function toPerson(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
     const userId = textAt(user, "id");
     const why = checkMembership(user, home);
     if (why !== null) return notAMember(userId, why);
@@ -164,12 +164,12 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     if (user === null) return null;
     const memberOf: GroupName[] = [];
     for (const group of settings.groups()) {
-      if (isLost(group)) continue;
+      if (wasRecentlyMissing(group)) continue;
       const listed = group.slackUserGroup === null ? [] : groups.peek(group.slackUserGroup);
       if (listed === null) return null;
       if (group.members.includes(userId) || listed.includes(userId)) memberOf.push(group.name);
     }
-    return withGroups(user, memberOf);
+    return toPerson(user, memberOf);
   }
 
   async function person(userId: string): Promise<Person | Refusal> {
@@ -180,9 +180,9 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     try {
       const user = await users.get(userId, maxAgeMs);
       const found = await Promise.all(
-        settings.groups().map(async (group) => ((await isIn(userId, group)) ? [group.name] : [])),
+        settings.groups().map(async (group) => ((await isMember(userId, group)) ? [group.name] : [])),
       );
-      return withGroups(user, found.flat());
+      return toPerson(user, found.flat());
     } catch (error) {
       const failure = toFailure(error);
       log.warn("slack's directory did not answer", { user: userId, why: failureText(failure) });
@@ -210,7 +210,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
             .join(", ")}.`,
         );
       try {
-        const found = await several([...new Set([...group.members, ...(await fromSlack(group))])]);
+        const found = await several([...new Set([...group.members, ...(await fetchGroupMembers(group))])]);
         const unknown = found.find((member) => isRefusal(member) && member.code === "identity-unknown");
         if (unknown !== undefined && isRefusal(unknown)) return unknown;
         return found.flatMap((member): PersonRef[] => (isRefusal(member) ? [] : [toPersonRef(member)]));
@@ -236,9 +236,10 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     },
     nameOf: async (userId) => {
       if (!/^[UW]/.test(userId)) return userId;
-      const asked = (): Promise<Json> => users.get(userId).catch(() => null);
+      const fetchUser = (): Promise<Json> => users.get(userId).catch(() => null);
       const user =
-        users.peek(userId, Number.POSITIVE_INFINITY) ?? (await withTimeout(clock, nameMs, asked(), () => null));
+        users.peek(userId, Number.POSITIVE_INFINITY) ??
+        (await withTimeout(clock, nameTimeoutMs, fetchUser(), () => null));
       return displayName(user) || userId;
     },
     keepGroupsFresh: async (signal) => {

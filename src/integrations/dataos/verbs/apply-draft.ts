@@ -28,14 +28,14 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
   const { ref, live, resource, user } = facts;
   const fields = differences(live, resource);
   const detailsHint = `Details: \`/ops dataos details ${refFlags(ref)}\``;
-  const same =
+  const noChange =
     fields.length === 0
       ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, detailsHint)
       : null;
-  if (same !== null) return same;
-  const runs = live === null && runsAtOnce(resource);
+  if (noChange !== null) return noChange;
+  const startsRun = live === null && runsAtOnce(resource);
   const schedule = workflowSchedule(resource);
-  const wayBack = live === null ? `Delete it: \`/ops dataos delete ${refFlags(ref)}\`` : "Apply the earlier manifest.";
+  const undoHint = live === null ? `Delete it: \`/ops dataos delete ${refFlags(ref)}\`` : "Apply the earlier manifest.";
   const paths = fields.map(({ path }) => path);
   const setsSecrets = fields.some(({ is }) => is === newSecret);
   const [from, to] = [
@@ -57,20 +57,20 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
       fingerprint: fingerprintOf(live),
     },
     notes: [
-      ...(runs ? ["It has no schedule, so it runs at once. The bot follows the run to its end."] : []),
+      ...(startsRun ? ["It has no schedule, so it runs at once. The bot follows the run to its end."] : []),
       ...(schedule === undefined
         ? []
         : [`Next runs (${cronZone(schedule)}): ${nextText(schedule, commandContext.requestedAt)}.`]),
       user === null ? `${byTheBot} It runs with that key's rights unless it names a runAsUser.` : byTheBot,
     ],
     // The manifest and the values of an undo are erased when the request ends.
-    undo: { kind: "none", because: runs ? "The bot can't take back what the jobs write." : wayBack },
+    undo: { kind: "none", because: startsRun ? "The bot can't take back what the jobs write." : undoHint },
     plan: {
-      verifyWithinMs: runs ? facts.longestRunMs : activeWithinMs,
-      alsoDecidedAs: sameAs(facts, paths),
+      verifyWithinMs: startsRun ? facts.longestRunMs : activeWithinMs,
+      alsoDecidedAs: equivalentInvocations(facts, paths),
       risks: [
         ...(setsSecrets ? [risk("secret-change", "medium", "It sets secret values, which approvers can't see.")] : []),
-        ...(runsCode.includes(ref.type)
+        ...(typesThatRunCode.includes(ref.type)
           ? [risk("runs-code", "medium", `DataOS runs the code of this ${ref.type}.`)]
           : []),
         ...sizeRisks(ref.name, from, to),
@@ -79,7 +79,7 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
   };
 }
 
-const runsCode = ["workflow", "service", "worker", "operator", "stack", "bundle"];
+const typesThatRunCode = ["workflow", "service", "worker", "operator", "stack", "bundle"];
 const newSecret = "(hidden, from the manifest)";
 const scalingField = /^cluster\.maintenance\.scalingCrons/;
 
@@ -107,7 +107,7 @@ function differences(live: JsonObject | null, resource: JsonObject) {
 }
 
 /** Lists the verbs that change the same fields, so that a manifest can't bypass their rules. */
-function sameAs({ ref, live, resource }: Facts, paths: readonly string[]): readonly Invocation[] {
+function equivalentInvocations({ ref, live, resource }: Facts, paths: readonly string[]): readonly Invocation[] {
   const args = refArgs(ref);
   const isScheduled = touches(paths, /^workflow\.schedule/);
   const sizes = [

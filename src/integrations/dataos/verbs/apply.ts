@@ -30,42 +30,42 @@ const change = system.change({
   },
   observe: async ({ api, userOf, runAsUsers, longestRunMs }, args, { person }, manifests) => {
     const read = await manifests.read(args.manifest, "maps");
-    const written = isRefusal(read) ? withoutItsValues(read, args.manifest) : onlyOne(read);
+    const written = isRefusal(read) ? hideQuotedYaml(read, args.manifest) : singleResource(read);
     if (isRefusal(written)) return written;
-    const given = resourceDefinition(written);
-    const errors = [...findErrors(given), ...(args.disableInterpolation ? [] : findPlaceholders(given))];
-    const wrong = checkGrantsNoAccess(given) ?? wrongManifest(errors);
-    if (wrong !== null) return wrong;
+    const definition = resourceDefinition(written);
+    const errors = [...findErrors(definition), ...(args.disableInterpolation ? [] : findPlaceholders(definition))];
+    const invalid = checkGrantsNoAccess(definition) ?? manifestRefusal(errors);
+    if (invalid !== null) return invalid;
     const ref = parseRef(
-      { type: textAt(given, "type"), name: textAt(given, "name"), workspace: args.workspace },
+      { type: textAt(definition, "type"), name: textAt(definition, "name"), workspace: args.workspace },
       { verb: "apply" },
     );
     if (isRefusal(ref)) return ref;
-    const named = textAt(written, "workspace");
-    if (ref.workspace !== "" && named !== "" && named !== ref.workspace)
+    const manifestWorkspace = textAt(written, "workspace");
+    if (ref.workspace !== "" && manifestWorkspace !== "" && manifestWorkspace !== ref.workspace)
       return refuse(
         "bad-argument",
-        `The manifest names the workspace “${named}”, and the command ${ref.workspace}.`,
+        `The manifest names the workspace “${manifestWorkspace}”, and the command ${ref.workspace}.`,
         "Name it with -w too, or take it out of the manifest.",
       );
     const user = await userOf(person);
     if (isRefusal(user)) return user;
     const live = await findResource(api, ref);
     if (isRefusal(live)) return live;
-    const acting = { user, runAsUsers, live };
-    const refusal = (live && checkGrantsNoAccess(live)) ?? wrongManifest(foreignUsers(given, acting));
-    return refusal ?? { ref, live, user, longestRunMs, resource: asPerson(given, acting) };
+    const actor = { user, runAsUsers, live };
+    const refusal = (live && checkGrantsNoAccess(live)) ?? manifestRefusal(foreignUsers(definition, actor));
+    return refusal ?? { ref, live, user, longestRunMs, resource: asPerson(definition, actor) };
   },
   decide: (facts, _args, commandContext) => applyDraft(facts, commandContext),
 });
 
 export const apply: AnyAction = {
   ...change,
-  settle: (typed) => ({ ...typed, workspace: typed.workspace || "public" }),
+  settle: (args) => ({ ...args, workspace: args.workspace || "public" }),
 };
 
 /** The YAML reader quotes what it can't parse, and recognizes only Kubernetes secrets. */
-function withoutItsValues(refusal: Refusal, manifest: string): Refusal {
+function hideQuotedYaml(refusal: Refusal, manifest: string): Refusal {
   if (refusal.code !== "bad-yaml" || !looksSecret(manifest)) return refusal;
   const line = /\bline (\d+)/i.exec(refusal.message)?.[1];
   const message = `The manifest is not valid YAML${line === undefined ? "" : ` in line ${line}`}. It may hold a secret, so it is not quoted.`;
@@ -76,7 +76,7 @@ function withoutItsValues(refusal: Refusal, manifest: string): Refusal {
   );
 }
 
-function onlyOne([first, ...others]: readonly ManifestDocument[]): JsonObject | Refusal {
+function singleResource([first, ...others]: readonly ManifestDocument[]): JsonObject | Refusal {
   if (first === undefined || others.length > 0)
     return refuse(
       "bad-argument",
@@ -89,12 +89,12 @@ function onlyOne([first, ...others]: readonly ManifestDocument[]): JsonObject | 
   const doubtful = (first.readAs ?? []).map(
     ({ field }) => `${field}: YAML would change this value; quote it, or write it plainly`,
   );
-  return wrongManifest(doubtful) ?? first.content;
+  return manifestRefusal(doubtful) ?? first.content;
 }
 
 const maxErrors = 12;
 
-function wrongManifest(errors: readonly string[]): Refusal | null {
+function manifestRefusal(errors: readonly string[]): Refusal | null {
   if (errors.length === 0) return null;
   const more = errors.length > maxErrors ? [`and ${errors.length - maxErrors} more`] : [];
   const lines = [

@@ -7,7 +7,7 @@ import { system } from "../system.ts";
 import { byTheBot, loadResource, risk, withCanonicalRef } from "./parts.ts";
 
 const refSpec = { verb: "delete" };
-const withData = ["database", "volume", "lakehouse", "bundle", "secret", "instance-secret"];
+const typesWithData = ["database", "volume", "lakehouse", "bundle", "secret", "instance-secret"];
 
 export const remove = withCanonicalRef(
   refSpec,
@@ -27,7 +27,9 @@ export const remove = withCanonicalRef(
     decide: ({ ref, live }) => {
       const risks = [
         risk("deletion", "high", `The ${formatRefPhrase(ref)} is deleted.`),
-        ...(withData.includes(ref.type) ? [risk("data-loss", "high", `What the ${ref.type} holds may be lost.`)] : []),
+        ...(typesWithData.includes(ref.type)
+          ? [risk("data-loss", "high", `What the ${ref.type} holds may be lost.`)]
+          : []),
       ];
       return {
         title: `Delete the DataOS ${formatRefPhrase(ref)}`,

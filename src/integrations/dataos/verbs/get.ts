@@ -54,9 +54,9 @@ export const get = withCanonicalRef(
       if (isRefusal(read)) return read;
       return { ref, all: [read].flat(), owner: args.owner ?? (args.all || ref.name !== "" ? null : user) };
     },
-    answer: ({ ref, all, owner }, { tags }, on): Message => {
+    answer: ({ ref, all, owner }, { tags }, server): Message => {
       const shown = all.filter((resource) => owner === null || resource.owner === owner);
-      const tagsOf = (object: JsonObject) =>
+      const tagCells = (object: JsonObject) =>
         tags
           ? [
               listAt(object, "tags")
@@ -65,10 +65,10 @@ export const get = withCanonicalRef(
             ]
           : [];
       const rows = shown
-        .map((resource) => [...renderRow(resource, ref), ...tagsOf(resource)])
+        .map((resource) => [...renderRow(resource, ref), ...tagCells(resource)])
         .sort(([a = ""], [b = ""]) => a.localeCompare(b));
       const count = `${rows.length || "No"} ${ref.type} ${plural(rows.length, "resource")}`;
-      const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${on.title}`;
+      const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${server.title}`;
       const others = all.length - shown.length;
       const parts: Part[] = [{ kind: "heading", text: summary }];
       if (rows.length > 0)
@@ -93,8 +93,8 @@ export const details = withCanonicalRef(
     examples: ["dataos details -t cluster -n minerva", 'dataos details -i "orders-nightly | v1 | workflow | public"'],
     params: refParams,
     observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, { verb: "details" }),
-    answer: ({ ref, live }, _args, on) => {
-      const summary = `The ${formatRefPhrase(ref)} on ${on.title}`;
+    answer: ({ ref, live }, _args, server) => {
+      const summary = `The ${formatRefPhrase(ref)} on ${server.title}`;
       return message(summary, [
         { kind: "heading", text: summary },
         phoneTable({ columns, rows: [renderRow(live, ref)] }, layout),

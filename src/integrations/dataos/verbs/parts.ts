@@ -26,11 +26,11 @@ export interface LoadedResource {
 
 export async function loadResource(
   { api, userOf }: Dataos,
-  named: DataosRefInput,
+  input: DataosRefInput,
   { person }: CommandContext,
   refSpec: DataosRefSpec,
 ): Promise<LoadedResource | Refusal> {
-  const ref = parseRef(named, refSpec);
+  const ref = parseRef(input, refSpec);
   if (isRefusal(ref)) return ref;
   const user = await userOf(person);
   const live = isRefusal(user) ? user : await readResource(api, ref);
@@ -58,12 +58,14 @@ export const risk = (kind: RiskFact["kind"], level: RiskFact["level"], message: 
 
 export function sizeRisks(name: string, from: number, to: number): readonly RiskFact[] {
   if (to >= from) return [];
-  const fewer = risk(
+  const scaleDown = risk(
     "scale-down",
     "medium",
     `${name} goes from ${from} to ${to} replicas. Queries that run there may fail.`,
   );
-  return to === 0 ? [risk("scale-to-zero", "high", `${name} answers no queries with 0 replicas.`), fewer] : [fewer];
+  return to === 0
+    ? [risk("scale-to-zero", "high", `${name} answers no queries with 0 replicas.`), scaleDown]
+    : [scaleDown];
 }
 
 export const byTheBot = "DataOS sees the bot's API key, not the requester.";

@@ -75,6 +75,6 @@ function checkRunState(verb: RunAction, { ref, live }: LoadedResource, now: Runt
 function buildUndo(verb: RunAction, ref: Ref): Undo {
   if (verb === "run") return { kind: "none", because: "The bot can't take back what the jobs write." };
   if (verb === "stop") return { kind: "none", because: "A stopped run can't go on. Only a new run can start." };
-  const [back, message] = verb === "pause" ? ["resume", "Resume it"] : ["pause", "Pause it again"];
-  return { kind: "command", invocation: { verb: `dataos ${back}`, args: refArgs(ref) }, says: message };
+  const [undoVerb, message] = verb === "pause" ? ["resume", "Resume it"] : ["pause", "Pause it again"];
+  return { kind: "command", invocation: { verb: `dataos ${undoVerb}`, args: refArgs(ref) }, says: message };
 }

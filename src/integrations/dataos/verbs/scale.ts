@@ -45,36 +45,37 @@ export const scale = withCanonicalRef(
       const [subject, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
       const detailsHint = `Details: \`/ops dataos details ${flags}\``;
       if (path === null) return refuse("bad-argument", `${subject} has no replicas to set.`, detailsHint);
-      const now = numberAt(live, 0, ...path);
-      const has = `${subject} has ${replicasText(now)}`;
+      const current = numberAt(live, 0, ...path);
+      const sizeText = `${subject} has ${replicasText(current)}`;
       if (to === undefined)
         return refuse(
           "bad-argument",
-          `${has}. The new number is missing.`,
+          `${sizeText}. The new number is missing.`,
           `Type \`/ops dataos scale ${flags} --replicas N\``,
         );
-      const same = now === to ? alreadySo(commandContext, `${has} already.`, detailsHint) : null;
-      if (same !== null) return same;
+      const noChange = current === to ? alreadySo(commandContext, `${sizeText} already.`, detailsHint) : null;
+      if (noChange !== null) return noChange;
       // The dry run of an undo step happens before the step that it undoes.
-      const from = commandContext.isAhead ? (expected ?? now) : now;
+      const from = commandContext.isAhead ? (expected ?? current) : current;
       if (from !== (expected ?? from))
         return refuse(
           "stale-object",
-          `${has}, not ${expected}: somebody has changed it.`,
+          `${sizeText}, not ${expected}: somebody has changed it.`,
           `To scale it anyway: \`/ops dataos scale ${flags} --replicas ${to}\``,
         );
       const edit = draftFieldEdit(loaded, { path, value: to, shown: ["replicas", from, to] });
       if (isRefusal(edit)) return edit;
-      const back = { ...refArgs(ref), replicas: String(from), currentReplicas: String(to) };
-      const crons = scalingCrons(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
+      const undoArgs = { ...refArgs(ref), replicas: String(from), currentReplicas: String(to) };
+      const cronNotes =
+        scalingCrons(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
       const cost = costOfPods(replicaRequests(mapAt(live, ...path.slice(0, -1), "resources")), [from, to], prices);
       return {
         ...edit,
         effect: "scale",
-        notes: [...crons, byTheBot],
+        notes: [...cronNotes, byTheBot],
         counts: { operation: "update", replicas: { before: from, after: to } },
         title: `Scale the DataOS ${formatRefPhrase(ref)} from ${from} to ${replicasText(to)}`,
-        undo: { kind: "command", invocation: { verb: "dataos scale", args: back }, says: `Scale back to ${from}` },
+        undo: { kind: "command", invocation: { verb: "dataos scale", args: undoArgs }, says: `Scale back to ${from}` },
         plan: { risks: sizeRisks(ref.name, from, to), verifyWithinMs, highlights: costLines(cost, commandContext) },
       };
     },

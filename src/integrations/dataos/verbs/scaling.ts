@@ -43,37 +43,37 @@ export const scaling = withCanonicalRef(
           `Example: \`/ops dataos scaling ${refFlags(ref)} --cron "0 7 * * 1-5" --replicas 3\``,
         );
       const all = scalingCrons(live);
-      const isMeant = (entry: Json) =>
+      const isSameCron = (entry: Json) =>
         textAt(entry, "cron").trim().replaceAll(/\s+/g, " ") === cron && cronZone(entry) === (zone ?? cronZone(entry));
-      const [old, second] = all.filter(isMeant);
-      const list = `Its crons: \`/ops dataos schedules -w ${ref.workspace}\``;
+      const [old, second] = all.filter(isSameCron);
+      const listHint = `Its crons: \`/ops dataos schedules -w ${ref.workspace}\``;
       if (second !== undefined)
-        return refuse("ambiguous-target", `${ref.name} has “${cron}” twice.`, `Add --timezone ZONE. ${list}`);
+        return refuse("ambiguous-target", `${ref.name} has “${cron}” twice.`, `Add --timezone ZONE. ${listHint}`);
       if (old === undefined && remove)
-        return refuse("no-such-target", `${ref.name} has no scaling cron “${cron}”.`, list);
+        return refuse("no-such-target", `${ref.name} has no scaling cron “${cron}”.`, listHint);
       const timezone = zone ?? cronZone(old ?? all[0]);
       const updated = replicas === undefined ? undefined : { ...mapAt(old), cron, timezone, replicas };
       const others = old === undefined ? [...all, updated] : all.map((entry) => (entry === old ? updated : entry));
       const crons = others.filter((entry) => entry !== undefined);
-      const same =
+      const noChange =
         sizeText(old) === sizeText(updated)
-          ? alreadySo(commandContext, `${ref.name} has this scaling cron already.`, list)
+          ? alreadySo(commandContext, `${ref.name} has this scaling cron already.`, listHint)
           : null;
       const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(updated)] as const;
       const edit =
-        same ?? draftFieldEdit(loaded, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
+        noChange ?? draftFieldEdit(loaded, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
       if (isRefusal(edit)) return edit;
-      const next = `Next times (${timezone}): ${nextText(updated, commandContext.requestedAt)}. The size stays until another cron fires.`;
-      const usual = numberAt(live, 0, ...(replicasPath(live) ?? []));
-      const asScale = { verb: "dataos scale", args: { ...refArgs(ref), replicas: String(replicas ?? usual) } };
+      const nextTimesNote = `Next times (${timezone}): ${nextText(updated, commandContext.requestedAt)}. The size stays until another cron fires.`;
+      const baseReplicas = numberAt(live, 0, ...(replicasPath(live) ?? []));
+      const asScale = { verb: "dataos scale", args: { ...refArgs(ref), replicas: String(replicas ?? baseReplicas) } };
       return {
         ...edit,
         effect: "scaling",
-        notes: [...(remove ? [] : [next]), byTheBot],
-        counts: { operation: "update", replicas: { before: usual, after: replicas ?? usual } },
+        notes: [...(remove ? [] : [nextTimesNote]), byTheBot],
+        counts: { operation: "update", replicas: { before: baseReplicas, after: replicas ?? baseReplicas } },
         title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${formatRefPhrase(ref)}`,
         undo: buildUndo(ref, { cron, timezone }, old),
-        plan: { risks: sizeRisks(ref.name, usual, replicas ?? usual), alsoDecidedAs: asScale },
+        plan: { risks: sizeRisks(ref.name, baseReplicas, replicas ?? baseReplicas), alsoDecidedAs: asScale },
       };
     },
   }),
@@ -90,11 +90,11 @@ function buildUndo(ref: Ref, when: Readonly<Record<"cron" | "timezone", string>>
   const replicas = at(old, "replicas");
   if (old !== undefined && (replicas === undefined || at(old, "resources") !== undefined))
     return { kind: "none", because: "The cron set CPU and memory, which only a manifest can put back." };
-  const [back, message] =
+  const [undoArgs, message] =
     old === undefined ? [{ remove: "" }, "Remove the cron"] : [{ replicas: String(replicas) }, "Put the cron back"];
   return {
     kind: "command",
-    invocation: { verb: "dataos scaling", args: { ...refArgs(ref), ...when, ...back } },
+    invocation: { verb: "dataos scaling", args: { ...refArgs(ref), ...when, ...undoArgs } },
     says: message,
   };
 }

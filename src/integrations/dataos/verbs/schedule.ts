@@ -27,7 +27,7 @@ export const schedule = withCanonicalRef(
     decide: (loaded, args, commandContext) => {
       const { ref, live } = loaded;
       const old = workflowSchedule(live);
-      const was = { cron: displayValueAt(old ?? null, "cron"), timezone: displayValueAt(cronZone(old)) };
+      const previous = { cron: displayValueAt(old ?? null, "cron"), timezone: displayValueAt(cronZone(old)) };
       const { cron = textAt(old, "cron"), timezone = cronZone(old) } = args;
       if (cron === "" || (args.cron ?? args.timezone) === undefined)
         return refuse(
@@ -35,14 +35,16 @@ export const schedule = withCanonicalRef(
           "The cron is missing.",
           `Example: \`/ops dataos schedule ${refFlags(ref)} --cron "30 3 * * *"\``,
         );
-      const [from, to] = [old === undefined ? "none" : `${was.cron} ${was.timezone}`, `${cron} ${timezone}`];
-      const list = `All schedules: \`/ops dataos schedules -w ${ref.workspace}\``;
-      const same =
-        from === to ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, list) : null;
+      const [from, to] = [old === undefined ? "none" : `${previous.cron} ${previous.timezone}`, `${cron} ${timezone}`];
+      const listHint = `All schedules: \`/ops dataos schedules -w ${ref.workspace}\``;
+      const noChange =
+        from === to
+          ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, listHint)
+          : null;
       const value = { ...mapAt(old), cron, timezone };
-      const edit = same ?? draftFieldEdit(loaded, { path: schedulePath, value, shown: ["schedule", from, to] });
+      const edit = noChange ?? draftFieldEdit(loaded, { path: schedulePath, value, shown: ["schedule", from, to] });
       if (isRefusal(edit)) return edit;
-      const invocation = { verb: "dataos schedule", args: { ...refArgs(ref), ...was } };
+      const invocation = { verb: "dataos schedule", args: { ...refArgs(ref), ...previous } };
       return {
         ...edit,
         effect: "schedule",

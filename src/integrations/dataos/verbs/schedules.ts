@@ -28,17 +28,17 @@ export const schedules = {
       const clusters = await listResources(api, { ...ref, type: "cluster" });
       return isRefusal(clusters) ? clusters : { all: [...workflows, ...clusters], in: ref.workspace, requestedAt };
     },
-    answer: ({ all, in: workspace, requestedAt }, _args, on) => {
+    answer: ({ all, in: workspace, requestedAt }, _args, server) => {
       const rows = all.flatMap((resource) =>
-        listCrons(resource).map(([does, entry]) => [
+        listCrons(resource).map(([action, entry]) => [
           displayValueAt(resource, "name"),
-          does,
+          action,
           displayValueAt(entry, "cron"),
           displayValueAt(cronZone(entry)),
           /^(paused|suspended)$/.test(runtimeStatus(resource)) ? "it is paused" : nextText(entry, requestedAt, 2),
         ]),
       );
-      const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${on.title}`;
+      const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${server.title}`;
       const columns = ["NAME", "DOES", "CRON", "TIMEZONE", "NEXT"];
       const table: Part = phoneTable({ caption: summary, columns, rows }, { verdict: ["NEXT"] });
       return message(summary, [
@@ -60,12 +60,12 @@ function listCrons(resource: JsonObject): readonly (readonly [does: string, entr
   const restart = { cron: textAt(maintenance, "restartCron"), timezone: cronZone(maintenance) };
   return [
     ...(schedule === undefined ? [] : [["run", schedule] as const]),
-    ...scalingCrons(resource).map((cron) => [scalesTo(cron), cron] as const),
+    ...scalingCrons(resource).map((cron) => [formatScaling(cron), cron] as const),
     ...(restart.cron === "" ? [] : [["restart", restart] as const]),
   ];
 }
 
-function scalesTo(entry: Json): string {
+function formatScaling(entry: Json): string {
   const replicas = at(entry, "replicas");
   const resources = at(entry, "resources") === undefined ? [] : ["set CPU and memory"];
   return [...(typeof replicas === "number" ? [`scale to ${replicas}`] : []), ...resources].join(", ");

@@ -70,18 +70,22 @@ function isSameProgram({ name, command }: NamedPlugin, approved: string): boolea
 }
 
 /** The variables that any program needs to find its files and trust its servers. */
-const inherited =
+const inheritedNames =
   /^(PATH|HOME|USER|LOGNAME|TMPDIR|TZ|LANG|LC_ALL|XDG_(CONFIG|CACHE|DATA)_HOME|SSL_CERT_(FILE|DIR)|NO_PROXY|no_proxy)$/;
 const proxy = /^(HTTPS?_PROXY|https?_proxy)$/;
 
 /** Whether the bot's plugins get this variable without `passEnv`. A proxy's password is one of the bot's secrets. */
 export const isInherited = (name: string, value: string): boolean =>
-  inherited.test(name) || (proxy.test(name) && !value.includes("@"));
+  inheritedNames.test(name) || (proxy.test(name) && !value.includes("@"));
 
 /** Throws `OwnSecretError`. */
-export function mustPassNoOwnSecret({ passEnv }: ExecConfig, own: OwnSecrets): void {
+export function mustPassNoOwnSecret({ passEnv }: ExecConfig, ownSecrets: OwnSecrets): void {
   for (const variable of passEnv)
-    unlessOwn(own, { variable, value: process.env[variable] ?? "", to: "cluster" }, `${variable}, of exec.passEnv,`);
+    unlessOwn(
+      ownSecrets,
+      { variable, value: process.env[variable] ?? "", to: "cluster" },
+      `${variable}, of exec.passEnv,`,
+    );
 }
 
 /** Throws if the program or a variable is missing. */
@@ -92,6 +96,6 @@ export function buildProgram(plugin: NamedPlugin, { command, args, env, passEnv 
     if (value === undefined) throw new Error(`${name} of exec.passEnv is set neither there nor in the environment`);
     return [name, value];
   });
-  const own = Object.entries(process.env).filter(([name, value = ""]) => isInherited(name, value));
-  return { command, args, env: { ...Object.fromEntries([...own, ...passed]), ...env } };
+  const inheritedEnv = Object.entries(process.env).filter(([name, value = ""]) => isInherited(name, value));
+  return { command, args, env: { ...Object.fromEntries([...inheritedEnv, ...passed]), ...env } };
 }

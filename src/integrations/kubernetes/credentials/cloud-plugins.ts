@@ -100,7 +100,7 @@ const aksServerId = "6dae42f8-4368-4678-94ff-3960e28e3630";
 const withoutSlash = (url: string): string => url.replace(/\/$/, "");
 
 function aksSignIn(plugin: NamedPlugin): BuiltIn {
-  const given = readOptions(plugin, {
+  const flags = readOptions(plugin, {
     words: ["get-token"],
     options: {
       login: ["--login", "-l"],
@@ -117,35 +117,35 @@ function aksSignIn(plugin: NamedPlugin): BuiltIn {
       ...["AZURE_AUTHORITY_HOST", "AAD_SERVICE_PRINCIPAL_CLIENT_ID", "AAD_SERVICE_PRINCIPAL_CLIENT_SECRET"],
     ],
   });
-  const { login: method = "devicecode", environment = "AzurePublicCloud" } = given;
-  const [named, authority] = [azureLogins.get(method), authorities.get(environment.toLowerCase())];
-  if (named === undefined) throw new NotBuiltIn(`--login ${method}`);
+  const { login: method = "devicecode", environment = "AzurePublicCloud" } = flags;
+  const [requestedLogin, authority] = [azureLogins.get(method), authorities.get(environment.toLowerCase())];
+  if (requestedLogin === undefined) throw new NotBuiltIn(`--login ${method}`);
   if (authority === undefined) throw new NotBuiltIn(`--environment ${environment}`);
   // Nobody approves a kubeconfig, so it must not choose who gets the bot's secret, or what the token is good for.
-  if (given.server !== aksServerId) throw new NotBuiltIn("a --server-id other than that of AKS");
+  if (flags.server !== aksServerId) throw new NotBuiltIn("a --server-id other than that of AKS");
   const knownHosts = [...authorities.values(), process.env.AZURE_AUTHORITY_HOST ?? authority].map(withoutSlash);
   if (
-    [given.authority, plugin.env.AZURE_AUTHORITY_HOST].some((host) => host && !knownHosts.includes(withoutSlash(host)))
+    [flags.authority, plugin.env.AZURE_AUTHORITY_HOST].some((host) => host && !knownHosts.includes(withoutSlash(host)))
   )
     throw new NotBuiltIn("an authority host that is neither Azure's nor the bot's own AZURE_AUTHORITY_HOST");
   const open = (clock: Pick<Clock, "now">): TokenSource => {
     // As in kubelogin, variables win over options.
     const variables = { ...process.env, ...plugin.env };
     const env = {
-      AZURE_TENANT_ID: variables.AZURE_TENANT_ID || given.tenant,
+      AZURE_TENANT_ID: variables.AZURE_TENANT_ID || flags.tenant,
       // In a person's login, --client-id is kubelogin's own application.
       AZURE_CLIENT_ID:
-        variables.AZURE_CLIENT_ID || variables.AAD_SERVICE_PRINCIPAL_CLIENT_ID || (named ? given.client : ""),
+        variables.AZURE_CLIENT_ID || variables.AAD_SERVICE_PRINCIPAL_CLIENT_ID || (requestedLogin ? flags.client : ""),
       AZURE_CLIENT_SECRET:
-        variables.AZURE_CLIENT_SECRET || variables.AAD_SERVICE_PRINCIPAL_CLIENT_SECRET || given.secret,
+        variables.AZURE_CLIENT_SECRET || variables.AAD_SERVICE_PRINCIPAL_CLIENT_SECRET || flags.secret,
       AZURE_CLIENT_CERTIFICATE_PATH: variables.AZURE_CLIENT_CERTIFICATE_PATH,
-      AZURE_FEDERATED_TOKEN_FILE: variables.AZURE_FEDERATED_TOKEN_FILE || given.tokenFile,
-      AZURE_AUTHORITY_HOST: variables.AZURE_AUTHORITY_HOST || given.authority || authority,
+      AZURE_FEDERATED_TOKEN_FILE: variables.AZURE_FEDERATED_TOKEN_FILE || flags.tokenFile,
+      AZURE_AUTHORITY_HOST: variables.AZURE_AUTHORITY_HOST || flags.authority || authority,
     };
-    const login = named ?? detectAzureLogin(env);
+    const login = requestedLogin ?? detectAzureLogin(env);
     if (login === null)
       throw new NotBuiltIn(`--login ${method} without a workload identity or AZURE_CLIENT_SECRET of the bot's own`);
-    return azureTokens({ scope: `${given.server}/.default`, login, env }, clock);
+    return azureTokens({ scope: `${flags.server}/.default`, login, env }, clock);
   };
   return { cloud: "aks", open };
 }

@@ -38,13 +38,13 @@ export function signInFor(
     if (plugin === null && approved === undefined) return null;
     if (plugin === null)
       throw new Error("it uses no exec plugin, but one is configured. Remove the cluster's exec key");
-    if (approved === undefined) return byCloud(plugin, where, options.clock);
+    if (approved === undefined) return cloudSignIn(plugin, where, options.clock);
     const difference = describeDifference(plugin, approved);
     if (difference !== null)
       throw new PluginNotApproved(`the exec plugin of ${where} is not the approved one: ${difference}`, plugin);
     const why = checkRunnable(plugin);
     if (why !== null) throw new Error(why);
-    return byPlugin(plugin, config, { ...options, program: buildProgram(plugin, approved) });
+    return pluginSignIn(plugin, config, { ...options, program: buildProgram(plugin, approved) });
   } catch (error) {
     throw error instanceof PluginNotApproved ? error : new Error(`${where} can't be used: ${errorMessage(error)}`);
   }
@@ -62,10 +62,10 @@ export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: 
   if (needsTerminal && !login.hasTerminal)
     throw new Error("its exec plugin has interactiveMode: Always, so it needs a terminal");
   const program = { command, args, env: { ...login.env, ...env }, hasTerminal: login.hasTerminal };
-  return byPlugin(plugin, config, { ...options, program });
+  return pluginSignIn(plugin, config, { ...options, program });
 }
 
-function byCloud(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
+function cloudSignIn(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
   const needs = `${where} needs the exec plugin ${plugin.name}`;
   try {
     const builtIn = builtInFor(plugin);
@@ -84,15 +84,15 @@ function byCloud(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
   }
 }
 
-function byPlugin(
+function pluginSignIn(
   plugin: NamedPlugin,
   config: Kubeconfig,
-  { program: given, authority, clock, closed }: SignInOptions & { readonly program: Program },
+  { program: baseProgram, authority, clock, closed }: SignInOptions & { readonly program: Program },
 ): SignIn {
-  const { command, env, hasTerminal = false } = given;
+  const { command, env, hasTerminal = false } = baseProgram;
   const cluster = config.entry("cluster", config.getCurrentCluster()?.name ?? "")?.written ?? {};
   const info = execInfo(plugin, cluster, { authority, interactive: hasTerminal && plugin.mayAsk });
-  const program = { ...given, env: { ...env, KUBERNETES_EXEC_INFO: info } };
+  const program = { ...baseProgram, env: { ...env, KUBERNETES_EXEC_INFO: info } };
   const credentials = createRenewingCache(async () => {
     const read = readCredential(await runPlugin(program, clock, closed), plugin.apiVersion);
     if (typeof read === "string") throw pluginError(command, read);

@@ -12,23 +12,22 @@ export interface ArchivedFile {
 export const maxUnpackedBytes = 50_000_000;
 const maxFiles = 10_000;
 const maxDepth = 10;
-const block = 512;
+const blockSize = 512;
 
 /** Returns null if the archive is damaged, unusual or over the limits, which apply to all nested archives together. */
 export async function listFiles(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
   const all: ArchivedFile[] = [];
-  const waiting = [{ name: "", data: archive, depth: 0 }];
+  const queue = [{ name: "", data: archive, depth: 0 }];
   let remainingBytes = maxUnpackedBytes;
-  for (const { name, data, depth } of waiting) {
+  for (const { name, data, depth } of queue) {
     const tar = await promisify(gunzip)(data, { maxOutputLength: remainingBytes }).catch(() => null);
     const files = tar === null || depth > maxDepth ? null : filesInTar(tar);
     if (tar === null || files === null || all.length + files.length > maxFiles) return null;
     remainingBytes -= tar.length;
     for (const file of files) {
-      const inside = { name: `${name}${file.name}`, data: file.data };
-      all.push(inside);
-      if (/\/charts\/[^/]+\.tgz$/.test(file.name))
-        waiting.push({ ...inside, name: `${inside.name}/`, depth: depth + 1 });
+      const nested = { name: `${name}${file.name}`, data: file.data };
+      all.push(nested);
+      if (/\/charts\/[^/]+\.tgz$/.test(file.name)) queue.push({ ...nested, name: `${nested.name}/`, depth: depth + 1 });
     }
   }
   return all;
@@ -37,25 +36,25 @@ export async function listFiles(archive: Uint8Array): Promise<readonly ArchivedF
 function filesInTar(tar: Buffer): readonly ArchivedFile[] | null {
   const files: ArchivedFile[] = [];
   let longName: string | null = null;
-  for (let offset = 0; offset + block <= tar.length && files.length <= maxFiles; ) {
-    const header = tar.subarray(offset, offset + block);
+  for (let offset = 0; offset + blockSize <= tar.length && files.length <= maxFiles; ) {
+    const header = tar.subarray(offset, offset + blockSize);
     if (header.every((byte) => byte === 0)) break;
     const digits = fieldText(header.subarray(124, 136)).trim();
     const size = Number.parseInt(digits, 8);
-    const data = tar.subarray(offset + block, offset + block + size);
+    const data = tar.subarray(offset + blockSize, offset + blockSize + size);
     if (!/^[0-7]+$/.test(digits) || data.length < size) return null;
-    offset += block + Math.ceil(size / block) * block;
+    offset += blockSize + Math.ceil(size / blockSize) * blockSize;
     const type = fieldText(header.subarray(156, 157));
     if (type === "x" || type === "L") {
-      const given = type === "L" ? fieldText(data) : paxPath(data);
-      if (given === null || longName !== null) return null;
-      longName = given;
+      const extendedName = type === "L" ? fieldText(data) : paxPath(data);
+      if (extendedName === null || longName !== null) return null;
+      longName = extendedName;
       continue;
     }
     const name = longName || entryName(header);
     longName = null;
     if (type === "g" || (size === 0 && (type === "5" || name.endsWith("/")))) continue;
-    if (!["", "0"].includes(type) || !isPlain(name)) return null;
+    if (!["", "0"].includes(type) || !isSafePath(name)) return null;
     files.push({ name, data });
   }
   return files;
@@ -82,7 +81,7 @@ function paxPath(data: Buffer): string | null {
 }
 
 /** Helm drops the first folder, whatever its name, and simplifies the rest. */
-function isPlain(name: string): boolean {
+function isSafePath(name: string): boolean {
   const [, ...parts] = name.split("/");
   return !name.includes("\\") && parts.length > 0 && parts.every((part) => !["", ".", ".."].includes(part));
 }

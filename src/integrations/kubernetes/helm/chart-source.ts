@@ -60,7 +60,7 @@ export async function chartsFor(
   if (replaced !== null) return replaced;
   if (running !== null) return next === null ? noSuchVersion(target, origin?.name) : { running, next };
   const hasSubchartsText = `The chart of Helm release ${textAt(release, "name")} has subcharts`;
-  const needsRepository = (need: string): Refusal => noRepository(stored, candidates, need);
+  const needsRepository = (need: string): Refusal => noRepositoryRefusal(stored, candidates, need);
   if (!isSame) return needsRepository("A new version must come from the repository that has the running one.");
   if (hasSubcharts(release)) return needsRepository(`${hasSubchartsText}, which Helm does not store.`);
   if (maySwitchOnSubchart(release, assignments))
@@ -155,7 +155,11 @@ const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusa
     "Type the chart's version exactly as the repository has it. It is not the app's version.",
   );
 
-function noRepository({ name, version }: ChartVersion, candidates: readonly ChartRepository[], need: string): Refusal {
+function noRepositoryRefusal(
+  { name, version }: ChartVersion,
+  candidates: readonly ChartRepository[],
+  need: string,
+): Refusal {
   const where =
     candidates.length === 0 ? "" : ` The bot asked ${candidates.map((repository) => repository.name).join(", ")}.`;
   return refuse(

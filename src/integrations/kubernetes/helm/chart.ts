@@ -23,7 +23,7 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   const files = new Map<string, string | Buffer>(
     stored.map((file) => [textAt(file, "name"), Buffer.from(textAt(file, "data"), "base64")]),
   );
-  if (files.size > maxFiles || ![...files.keys()].every(isInside))
+  if (files.size > maxFiles || ![...files.keys()].every(isInsideChart))
     return refuse(
       "unsupported-strategy",
       `${subject} has more than ${maxFiles} files, or one outside its directory.`,
@@ -42,7 +42,7 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   return files;
 }
 
-function isInside(name: string): boolean {
+function isInsideChart(name: string): boolean {
   const parts = name.split("/");
   return parts[0] !== "charts" && !/[\\\0]/.test(name) && parts.every((part) => !["", ".", ".."].includes(part));
 }

@@ -35,8 +35,8 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
   const hooks = listAt(release, "hooks").map((hook) =>
     canonicalJson([textAt(hook, "manifest"), listAt(hook, "events")]),
   );
-  const meaning = [textAt(release, "manifest"), hooks.sort(), mapAt(release, "config")];
-  return createHmac("sha256", key).update(canonicalJson(meaning)).digest("hex");
+  const content = [textAt(release, "manifest"), hooks.sort(), mapAt(release, "config")];
+  return createHmac("sha256", key).update(canonicalJson(content)).digest("hex");
 }
 
 export const upgradeFingerprint = (release: JsonObject, key: Uint8Array): string =>

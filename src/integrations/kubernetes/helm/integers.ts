@@ -35,10 +35,11 @@ function pathAfter(start: ValuePath, later: readonly Assignment[]): ValuePath | 
   return later.reduce<ValuePath | null>((path, assignment) => {
     if (path === null || isReplacedBy(path, assignment.path)) return null;
     const depth = assignment.path.length - 1;
-    const [own, removed] = [path[depth], assignment.path[depth]];
-    const isMoved = assignment.isRemoval && typeof own === "number" && typeof removed === "number" && own > removed;
+    const [position, removed] = [path[depth], assignment.path[depth]];
+    const isMoved =
+      assignment.isRemoval && typeof position === "number" && typeof removed === "number" && position > removed;
     return isMoved && assignment.path.slice(0, -1).every((step, index) => step === path[index])
-      ? path.with(depth, own - 1)
+      ? path.with(depth, position - 1)
       : path;
   }, start);
 }

@@ -63,13 +63,13 @@ export function openHelm(parts: HelmParts): Helm {
       await yieldToEventLoop();
       return known.hide(tagged);
     },
-    checkProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
+    checkProgram: () => (findHelm(parts.searchPath) === null ? noHelmRefusal() : null),
     render: (head, request) => render({ ...parts, dryRuns }, head, request),
     run: (change, options, repositories) => run(parts, change, options, repositories),
   };
 }
 
-function noProgram(): Refusal {
+function noHelmRefusal(): Refusal {
   return refuse(
     "no-such-system",
     "The bot can't change Helm releases: the helm program is not on its PATH.",
@@ -110,7 +110,7 @@ async function render(
 
 async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade): Promise<JsonObject | Refusal> {
   const program = findHelm(parts.searchPath);
-  if (program === null) return noProgram();
+  if (program === null) return noHelmRefusal();
   const call = upgradeCall(place, upgrade);
   const args = [...call.args, "--dry-run=server", "--output=json"];
   const readOnly = { api: parts.reader, write: async () => errorReply("a dry run writes nothing") };
@@ -121,7 +121,7 @@ async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade
   if (rendered !== null) return rendered;
   return refuse(
     "bad-argument",
-    `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
+    `Helm can't render ${place.name} with these values: ${await redactError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
     `Its values: \`/ops helm values ${formatReleaseArgs(place)} --all\``,
   );
 }
@@ -140,24 +140,24 @@ async function run(
 ): Promise<string | null> {
   const { reader, writer: api, key } = parts;
   const program = findHelm(parts.searchPath);
-  if (program === null) return noProgram().message;
+  if (program === null) return noHelmRefusal().message;
   const base = await storedRelease(reader, { ...change, revision: change.base });
   if (isRefusal(base)) return base.message;
   const call = await buildHelmCall(change, base, { repositories, manifests: parts.manifests });
   if (isRefusal(call)) return call.message;
-  const proxying = { api, requestId: options.requestId, write: approvedWrites({ ...options, api, change, key }) };
-  const { error } = await withProxy(proxying, (server) => runProgram(program, server, call));
+  const proxyOptions = { api, requestId: options.requestId, write: approvedWrites({ ...options, api, change, key }) };
+  const { error } = await withProxy(proxyOptions, (server) => runProgram(program, server, call));
   if (error === null) return null;
   const revisions = [change.from.revision, revisionAfter(change)];
   const others = await Promise.all(revisions.map((revision) => storedRelease(reader, { ...change, revision })));
-  return safeError(parts, error, [base, ...others.filter((other): other is JsonObject => !isRefusal(other))]);
+  return redactError(parts, error, [base, ...others.filter((other): other is JsonObject => !isRefusal(other))]);
 }
 
 async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
   const { action, name, namespace } = change;
   if (action !== "upgrade") {
-    const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
-    return { args: [action, name, ...more, `--namespace=${namespace}`], withinMs: runWithinMs };
+    const extraArgs = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
+    return { args: [action, name, ...extraArgs, `--namespace=${namespace}`], withinMs: runWithinMs };
   }
   const chart = change.chart === undefined ? storedChart(base) : await pinnedChart(change.chart, sources);
   if (isRefusal(chart)) return chart;
@@ -174,10 +174,10 @@ async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: S
 function toAssignments(
   set: JsonObject,
   integers: readonly string[],
-  above: readonly string[] = [],
+  parentPath: readonly string[] = [],
 ): readonly Assignment[] {
   return Object.entries(set).flatMap(([key, value]) => {
-    const path = [...above, key];
+    const path = [...parentPath, key];
     return isJsonObject(value)
       ? toAssignments(value, integers, path)
       : [{ path, value, isInteger: integers.includes(path.join(".")) }];
@@ -205,7 +205,7 @@ function applyFlags(base: JsonObject): readonly string[] {
 }
 
 /** Hides secrets in an error, because templates, webhooks and validation quote what they refuse. */
-async function safeError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
+async function redactError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
   for (const release of releases)
     if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";
   return redact(parts.known.hide(error)).slice(0, 600);

@@ -32,7 +32,7 @@ export interface ProxyOptions {
 }
 
 /** The bot reads these itself: they hold no objects, and constrained impersonation does not cover them. */
-const discovery = /^\/(version|api(\/v1)?|apis(\/[\w.-]+){0,2}|openapi(\/[\w.-]+)+)$/;
+const discoveryPaths = /^\/(version|api(\/v1)?|apis(\/[\w.-]+){0,2}|openapi(\/[\w.-]+)+)$/;
 
 export function errorReply(message: string, code = 403): HelmReply {
   return { status: code, text: JSON.stringify({ apiVersion: "v1", kind: "Status", status: "Failure", code, message }) };
@@ -43,8 +43,8 @@ export async function withProxy<T>(options: ProxyOptions, work: (server: string)
   const prefix = Buffer.from(`/${randomBytes(24).toString("hex")}`);
   const server = createServer((request, response) => {
     const { url = "" } = request;
-    const given = Buffer.from(url.slice(0, prefix.length));
-    if (given.length !== prefix.length || !timingSafeEqual(given, prefix))
+    const urlPrefix = Buffer.from(url.slice(0, prefix.length));
+    if (urlPrefix.length !== prefix.length || !timingSafeEqual(urlPrefix, prefix))
       return reply(response, errorReply("unknown caller"));
     serve(options, url.slice(prefix.length), { request, response }).catch(() => response.destroy());
   });
@@ -83,7 +83,7 @@ async function serve(
     deadlineMs: 30_000,
     signal: disconnected.signal,
   };
-  const answer = await (discovery.test(path) ? api.as(null) : api).open(
+  const answer = await (discoveryPaths.test(path) ? api.as(null) : api).open(
     requestId === undefined ? apiRequest : { ...apiRequest, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));

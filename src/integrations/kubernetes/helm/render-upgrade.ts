@@ -49,9 +49,9 @@ export async function renderUpgrade(
   const mismatches: Refusal[] = [];
   for (const stored of typingsToTry(base)) {
     const unchanged = await cachedDryRun({ base, chart: charts.running, assignments: [], stored });
-    const same = isRefusal(unchanged) ? unchanged : (checkUnchanged(renderer, unchanged) ?? unchanged);
-    if (isRefusal(same)) {
-      mismatches.push(same);
+    const baseline = isRefusal(unchanged) ? unchanged : (checkUnchanged(renderer, unchanged) ?? unchanged);
+    if (isRefusal(baseline)) {
+      mismatches.push(baseline);
       continue;
     }
     const upgrade = { base, chart: charts.next, assignments, stored };
@@ -61,17 +61,17 @@ export async function renderUpgrade(
       failures.push(release);
       continue;
     }
-    const second = checkLabel(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
+    const second = checkChartVersion(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
     if (isRefusal(second)) return second;
     return upgradeFingerprint(second, key) === upgradeFingerprint(release, key)
-      ? { release, stored, renewsChecksums: hasOtherChecksums(base, same) }
+      ? { release, stored, renewsChecksums: hasOtherChecksums(base, baseline) }
       : refuseUnstable(place, unstableTemplates(release, second));
   }
   return failures[0] ?? mismatches[0] ?? refuseUnstable(place, []);
 }
 
 /** Checks the chart's name and version, because rules and approvers rely on them. */
-function checkLabel({ pin }: Chart, rendered: JsonObject): Refusal | null {
+function checkChartVersion({ pin }: Chart, rendered: JsonObject): Refusal | null {
   const { name, version } = releaseChartVersion(rendered);
   if (pin === undefined || (pin.name === name && pin.version === version)) return null;
   return refuse(

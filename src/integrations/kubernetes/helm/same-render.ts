@@ -12,17 +12,21 @@ export function withoutIdleHooks(release: JsonObject): JsonObject {
 /** The templates that render differently. Their contents may hold secrets, so only names are given. */
 export function changedTemplates(stored: JsonObject, rendered: JsonObject): readonly string[] {
   const revision = numberAt(stored, 0, "version");
-  return differing(stored, rendered, (old, next) => isSameLine(old, next, revision) || areChecksums(old, next));
+  return differingTemplates(
+    stored,
+    rendered,
+    (old, next) => isSameLine(old, next, revision) || areChecksums(old, next),
+  );
 }
 
 export function hasOtherChecksums(stored: JsonObject, rendered: JsonObject): boolean {
-  return differing(stored, rendered, (old, next) => old === next || !areChecksums(old, next)).length > 0;
+  return differingTemplates(stored, rendered, (old, next) => old === next || !areChecksums(old, next)).length > 0;
 }
 
 export const unstableTemplates = (first: JsonObject, second: JsonObject): readonly string[] =>
-  differing(first, second, (a, b) => a === b);
+  differingTemplates(first, second, (a, b) => a === b);
 
-function differing(
+function differingTemplates(
   first: JsonObject,
   second: JsonObject,
   isSame: (a: string, b: string) => boolean,

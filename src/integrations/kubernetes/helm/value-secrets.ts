@@ -6,18 +6,18 @@ import { isPlainName, isSecretName } from "../../../core/secrets/secret-names.ts
 import { namesSecret } from "../../../kubernetes/helm-values.ts";
 
 /** Everything below such a name may be a secret. Most values below `auth` or `tlsSecretPerHost` are not. */
-const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|data|vars)?$/i;
+const secretParentName = /(?:secret|password|credential|cred|token|key)s?_?(?:env|data|vars)?$/i;
 
 /**
  * A default such as `tlsSecretPerHost.prefix: gateway` is a word that the manifests use all over. Hiding each copy would
  * make them unreadable, so a plain default counts only under a name that promises a secret.
  */
 export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly string[] {
-  const [own, chartDefaults] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
+  const [releaseValues, chartDefaults] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
   const plain = new Set(
-    [...chartDefaults, ...own.filter(({ under }) => under === "reference")].map(({ text }) => text),
+    [...chartDefaults, ...releaseValues.filter(({ under }) => under === "reference")].map(({ text }) => text),
   );
-  for (const { text, under } of [...own, ...chartDefaults]) if (under === "secret") plain.delete(text);
+  for (const { text, under } of [...releaseValues, ...chartDefaults]) if (under === "secret") plain.delete(text);
   const found: string[] = [];
   maskFields({ values, defaults }, (value) => {
     if (!plain.has(value) || !isPlainName(value)) found.push(value);
@@ -39,7 +39,7 @@ function listLeaves(value: Json, under: Leaf["under"]): readonly Leaf[] {
     return listAt(value).flatMap((item) => listLeaves(item, typeof item === "string" ? "secret" : under));
   return Object.entries(value).flatMap(([key, item]) => {
     if (namesSecret(key, item)) return listLeaves(item, "reference");
-    const isNamed = typeof item === "string" ? key === "value" || isSecretName(key) : holdsSecrets.test(key);
-    return listLeaves(item, isNamed ? "secret" : under);
+    const hasSecretName = typeof item === "string" ? key === "value" || isSecretName(key) : secretParentName.test(key);
+    return listLeaves(item, hasSecretName ? "secret" : under);
   });
 }

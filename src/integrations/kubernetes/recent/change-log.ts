@@ -14,7 +14,7 @@ const dropBatchSize = 500;
 
 /** The same action on the same object within this time of the last counts as one change, with a count. */
 const mergeWithinMs = 10 * minuteMs;
-const briefMs = 60_000;
+const shortMergeWithinMs = 60_000;
 const routineKinds: ReadonlySet<RecentChangeKind> = new Set(["changed", "scaled", "ready", "not-ready"]);
 
 type SingleChange = Omit<RecentChange, "firstAt" | "times">;
@@ -23,7 +23,7 @@ export class ChangeLog {
   readonly #now: () => number;
   #changes: RecentChange[] = [];
   /** The index of the last change for each object, action and writer. */
-  readonly #places = new Map<string, number>();
+  readonly #lastIndexes = new Map<string, number>();
   #droppedUntil: number | null = null;
 
   constructor(now: () => number) {
@@ -39,15 +39,15 @@ export class ChangeLog {
   add(change: SingleChange): void {
     if (change.at <= this.#now() - recentChangesRetentionMs) return;
     const key = changeKey(change);
-    const place = this.#places.get(key);
-    const last = place === undefined ? undefined : this.#changes[place];
-    if (place !== undefined && last !== undefined && shouldMerge(last, change)) {
-      this.#changes[place] = mergeChanges(last, change);
+    const lastIndex = this.#lastIndexes.get(key);
+    const last = lastIndex === undefined ? undefined : this.#changes[lastIndex];
+    if (lastIndex !== undefined && last !== undefined && shouldMerge(last, change)) {
+      this.#changes[lastIndex] = mergeChanges(last, change);
       return;
     }
-    this.#places.set(key, this.#changes.length);
+    this.#lastIndexes.set(key, this.#changes.length);
     this.#changes.push({ ...change, firstAt: change.at, times: 1 });
-    if (this.#changes.length > maxChanges + dropBatchSize) this.#keep(this.#sorted());
+    if (this.#changes.length > maxChanges + dropBatchSize) this.#trimTo(this.#sorted());
   }
 
   /** The newest first. */
@@ -71,7 +71,7 @@ export class ChangeLog {
   /** Restores the changes that an earlier run of the bot saw. */
   restore(changes: readonly RecentChange[], droppedUntil: number | null): void {
     this.#droppedUntil = droppedUntil;
-    this.#keep([...changes, ...this.#changes].sort(newestFirst));
+    this.#trimTo([...changes, ...this.#changes].sort(newestFirst));
   }
 
   #sorted(): RecentChange[] {
@@ -79,12 +79,12 @@ export class ChangeLog {
     return this.#changes.filter(({ at }) => at > from).sort(newestFirst);
   }
 
-  #keep(sorted: readonly RecentChange[]): void {
+  #trimTo(sorted: readonly RecentChange[]): void {
     const cut = sorted[maxChanges];
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
     this.#changes = sorted.slice(0, maxChanges).reverse();
-    this.#places.clear();
-    for (const [index, change] of this.#changes.entries()) this.#places.set(changeKey(change), index);
+    this.#lastIndexes.clear();
+    for (const [index, change] of this.#changes.entries()) this.#lastIndexes.set(changeKey(change), index);
   }
 }
 
@@ -98,7 +98,7 @@ const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
 function shouldMerge(last: RecentChange, next: SingleChange): boolean {
   if (last.request !== next.request) return false;
   const apartMs = next.at - last.at;
-  return apartMs >= 0 && apartMs < (routineKinds.has(next.what) ? mergeWithinMs : briefMs);
+  return apartMs >= 0 && apartMs < (routineKinds.has(next.what) ? mergeWithinMs : shortMergeWithinMs);
 }
 
 /** Merges them into one change from the first state to the last. */

@@ -4,15 +4,18 @@ import { isNodeReady } from "../../../kubernetes/nodes.ts";
 import { createdAt, formatWriters, lastWritten } from "../../../kubernetes/revisions/last-write.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
-interface Node extends ObjectSnapshot {
+interface NodeSnapshot extends ObjectSnapshot {
   readonly isReady: boolean;
   readonly isCordoned: boolean;
 }
 
-const cordon = (is: boolean): DetectedChange => ({ what: is ? "cordoned" : "uncordoned", field: "unschedulable" });
-const readiness = (is: boolean): DetectedChange => ({ what: is ? "ready" : "not-ready", isByItself: true });
+const cordon = (value: boolean): DetectedChange => ({
+  what: value ? "cordoned" : "uncordoned",
+  field: "unschedulable",
+});
+const readiness = (value: boolean): DetectedChange => ({ what: value ? "ready" : "not-ready", isByItself: true });
 
-export const nodes: ChangeDetector<Node> = {
+export const nodes: ChangeDetector<NodeSnapshot> = {
   kind: "Node",
   keep: (node) => ({
     written: lastWritten(node),

@@ -67,7 +67,7 @@ export async function persistChanges(
 }
 
 /** A permission that is granted later is noticed within this time. */
-const askAgainMs = 10 * minuteMs;
+const recheckMs = 10 * minuteMs;
 
 interface WatchContext {
   readonly backOff: BackOff;
@@ -92,7 +92,7 @@ export async function watchRollouts(parts: Parts, discovery: Discovery, context:
       const source = { path: collectionPath(kind, null), sink: parts.recent.workloadSink(kind), mayBeGone: true };
       return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), source, context);
     }
-    await parts.clock.wait(askAgainMs, context.signal);
+    await parts.clock.wait(recheckMs, context.signal);
   }
 }
 
@@ -112,7 +112,7 @@ async function watchWhereAllowed(
       await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...source, sink }, signal);
     else {
       sink.forbidden?.();
-      await clock.wait(askAgainMs, signal);
+      await clock.wait(recheckMs, signal);
     }
   }
 }

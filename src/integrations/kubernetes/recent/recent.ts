@@ -14,15 +14,15 @@ import { workloadDetector } from "./workloads.ts";
 import { WriteLog } from "./write-log.ts";
 
 /** Server times are whole seconds, so an earlier run may have missed part of its last second. */
-const roundedMs = 1_000;
+const roundingMs = 1_000;
 
 export class RecentChanges {
   readonly #now: () => number;
   readonly #log: ChangeLog;
   readonly #writes: WriteLog;
-  readonly #sources = new Map<string, ChangeTracker>();
+  readonly #trackers = new Map<string, ChangeTracker>();
   /** The time up to which an earlier run knew every object's last change, in ms. */
-  #known = 0;
+  #restoredUntil = 0;
 
   constructor(now: () => number) {
     this.#now = now;
@@ -31,19 +31,19 @@ export class RecentChanges {
   }
 
   workloadSink(kind: { readonly kind: string; readonly resource: string }): ChangeTracker {
-    return this.#source(kind.resource, workloadDetector(kind.kind));
+    return this.#addTracker(kind.resource, workloadDetector(kind.kind));
   }
 
   get watchesRollouts(): boolean {
-    return this.#sources.has("rollouts");
+    return this.#trackers.has("rollouts");
   }
 
   nodeSink(): ChangeTracker {
-    return this.#source("nodes", nodes);
+    return this.#addTracker("nodes", nodes);
   }
 
   settingSink(kind: "ConfigMap" | "Secret"): ChangeTracker {
-    return this.#source(`${kind.toLowerCase()}s`, settingsDetector(kind));
+    return this.#addTracker(`${kind.toLowerCase()}s`, settingsDetector(kind));
   }
 
   seen(query: ChangesQuery): Omit<SeenChanges, "asOf"> {
@@ -51,7 +51,7 @@ export class RecentChanges {
       changes: (query.writes ? this.#writes : this.#log).list(query),
       gaplessSince: this.#gaplessSince(),
       droppedUntil: this.#log.droppedUntil,
-      unwatched: [...this.#sources].filter(([, { isForbidden }]) => isForbidden).map(([resource]) => resource),
+      unwatched: [...this.#trackers].filter(([, { isForbidden }]) => isForbidden).map(([resource]) => resource),
       hidden: [],
     };
   }
@@ -61,32 +61,33 @@ export class RecentChanges {
    * ms, or null.
    */
   toText(asOf: number | null): string {
-    const until = this.#gaplessSince() === null ? this.#known : Math.max(this.#known, asOf ?? 0);
+    const until = this.#gaplessSince() === null ? this.#restoredUntil : Math.max(this.#restoredUntil, asOf ?? 0);
     return JSON.stringify({ until, droppedUntil: this.#log.droppedUntil, changes: this.#log.all() });
   }
 
   /** Call before the first list. An unreadable text counts as empty. */
   restore(text: string): void {
     const saved = parseSaved(text);
-    this.#known = numberAt(saved, 0, "until");
+    this.#restoredUntil = numberAt(saved, 0, "until");
     this.#log.restore(listAt(saved, "changes").flatMap(parseChange), numberAt(saved, 0, "droppedUntil") || null);
   }
 
   #gaplessSince(): number | null {
-    const watched = [...this.#sources.values()].filter(({ isForbidden }) => !isForbidden);
+    const watched = [...this.#trackers.values()].filter(({ isForbidden }) => !isForbidden);
     const since = watched.map(({ gaplessSince }) => gaplessSince).filter((time) => time !== null);
     return watched.length === 0 || since.length < watched.length ? null : Math.max(...since);
   }
 
-  #source<K extends ObjectSnapshot>(resource: string, detector: ChangeDetector<K>): ChangeTracker {
+  #addTracker<K extends ObjectSnapshot>(resource: string, detector: ChangeDetector<K>): ChangeTracker {
     const add = (change: Parameters<ChangeLog["add"]>[0]): void => {
-      if (change.at + roundedMs <= this.#known) return;
+      if (change.at + roundingMs <= this.#restoredUntil) return;
       const isLogged =
-        change.at < this.#known && this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
+        change.at < this.#restoredUntil &&
+        this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
       if (!isLogged) this.#log.add(change);
     };
     const tracker = trackChanges(detector, add, this.#now, this.#writes);
-    this.#sources.set(resource, tracker);
+    this.#trackers.set(resource, tracker);
     return tracker;
   }
 }

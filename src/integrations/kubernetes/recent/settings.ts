@@ -5,7 +5,7 @@ import { countOwned } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, writeBy } from "./write-log.ts";
 
-interface Setting extends ObjectSnapshot {
+interface ConfigSnapshot extends ObjectSnapshot {
   /** Differs after every write. */
   readonly version: number;
   readonly release: Release | null;
@@ -24,7 +24,7 @@ const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 /** Certificates that Kubernetes and OpenShift put into every namespace. */
 const ignoredNames = new Set(["kube-root-ca.crt", "openshift-service-ca.crt"]);
 
-function keep(object: JsonObject): Setting | null {
+function keep(object: JsonObject): ConfigSnapshot | null {
   const metadata = mapAt(object, "metadata");
   if (ignoredNames.has(textAt(metadata, "name")) || Object.hasOwn(mapAt(metadata, "annotations"), leaderAnnotation))
     return null;
@@ -57,8 +57,13 @@ function releaseChanges({ name, revision, status }: Release): readonly DetectedC
   return what === undefined ? [] : [{ kind: "HelmRelease", name, what, to: revision }];
 }
 
-/** A new version without a new time or fewer fields is not a write. Storage migrations and new encryption keys cause those. */
-function writesBetween(before: Setting, now: Setting, object: JsonObject, isFresh: boolean): readonly DetectedWrite[] {
+/** A new version is a write only if it has a new time or fewer fields. Storage migrations and new encryption keys give neither. */
+function writesBetween(
+  before: ConfigSnapshot,
+  now: ConfigSnapshot,
+  object: JsonObject,
+  isFresh: boolean,
+): readonly DetectedWrite[] {
   if (before.version === now.version) return [];
   const { by } = writerSince(object, before);
   if (by !== null) return [writeBy(object, by)];
@@ -69,7 +74,7 @@ function writesBetween(before: Setting, now: Setting, object: JsonObject, isFres
   return isKnown && now.writers !== "" ? now.writers.split("\n").map((manager) => writeBy(object, manager)) : [];
 }
 
-export const settingsDetector = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({
+export const settingsDetector = (kind: "ConfigMap" | "Secret"): ChangeDetector<ConfigSnapshot> => ({
   kind,
   keep,
   created: ({ release }) => (release === null ? [{ what: "created" }] : releaseChanges(release)),

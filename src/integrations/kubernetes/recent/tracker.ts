@@ -51,11 +51,11 @@ export interface ChangeTracker extends Sink {
   readonly isForbidden: boolean;
 }
 
-type Add = (change: Omit<RecentChange, "firstAt" | "times">) => void;
+type AddChange = (change: Omit<RecentChange, "firstAt" | "times">) => void;
 
 export function trackChanges<K extends ObjectSnapshot>(
   detector: ChangeDetector<K>,
-  add: Add,
+  add: AddChange,
   now: () => number,
   writeLog: WriteLog,
 ): ChangeTracker {
@@ -72,7 +72,7 @@ export function trackChanges<K extends ObjectSnapshot>(
     const at = listedKeys !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
     for (const { isByItself, field, ...change } of detected) {
       const by = writer.by ?? (field === undefined ? null : findManager(object, field));
-      add({ ...placeIn(objectKey(object)), at, ...(isByItself ? noWriter : { ...writer, by }), ...change });
+      add({ ...parseKey(objectKey(object)), at, ...(isByItself ? noWriter : { ...writer, by }), ...change });
     }
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
@@ -94,12 +94,12 @@ export function trackChanges<K extends ObjectSnapshot>(
     snapshots.delete(key);
     const { kind, writes } = detector;
     if (writes?.isLogged(before) === true && (last !== null || writes.isUnowned(before))) {
-      const object = last ?? { metadata: placeIn(key) };
+      const object = last ?? { metadata: parseKey(key) };
       writeLog.add({ kind, object, at: now(), writtenAt: before.written * 1_000, isFound: false }, deletion);
     }
-    for (const change of detector.deleted(before)) add({ ...placeIn(key), at: now(), ...noWriter, ...change });
+    for (const change of detector.deleted(before)) add({ ...parseKey(key), at: now(), ...noWriter, ...change });
   };
-  const placeIn = (key: string) => {
+  const parseKey = (key: string) => {
     const [namespace = "", name = ""] = key.split("/");
     return { kind: detector.kind, namespace, name };
   };

@@ -27,12 +27,12 @@ const rollouts: WatchedResource = { resource: "rollouts", group: "argoproj.io", 
 /** Removes what the person may not list. Refuses if the access review fails. */
 export async function visibleChanges(
   reviews: SubjectReviews,
-  seen: SeenChanges,
+  recent: SeenChanges,
   { namespace, about, writes }: ChangesQuery,
   withRollouts = false,
 ): Promise<SeenChanges | Refusal> {
   // Watches call this at every status change, and mostly there are no changes.
-  if (writes && seen.changes.length === 0) return seen;
+  if (writes && recent.changes.length === 0) return recent;
   const sources = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
     ({ resource, kinds }) =>
       (about === undefined || about.some((object) => kinds.includes(object.kind))) &&
@@ -40,8 +40,8 @@ export async function visibleChanges(
   );
   const results = await Promise.all(
     sources.map(async (source) => {
-      const own = seen.changes.filter(({ kind }) => source.kinds.includes(kind));
-      const changes = await reviewVisibility(reviews, source, { namespace, changes: own });
+      const resourceChanges = recent.changes.filter(({ kind }) => source.kinds.includes(kind));
+      const changes = await reviewVisibility(reviews, source, { namespace, changes: resourceChanges });
       return { resource: source.resource, changes };
     }),
   );
@@ -52,7 +52,7 @@ export async function visibleChanges(
     changes.push(...result.changes.some);
     if (!result.changes.isAll) hidden.push(result.resource);
   }
-  return { ...seen, changes: changes.sort((a, b) => b.at - a.at), hidden };
+  return { ...recent, changes: changes.sort((a, b) => b.at - a.at), hidden };
 }
 
 interface Visible {

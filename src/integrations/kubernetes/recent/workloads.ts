@@ -11,7 +11,7 @@ import { changedFields, type FieldHashes, hashFields } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, isBookkeeping } from "./write-log.ts";
 
-interface Workload extends ObjectSnapshot {
+interface WorkloadSnapshot extends ObjectSnapshot {
   /** Increases with changes of the spec, not of the status. */
   readonly generation: number;
   /** -1 for kinds that have none. */
@@ -31,7 +31,7 @@ interface Workload extends ObjectSnapshot {
 }
 
 /** Most events are about the status, and leave the spec's hashes as they are. */
-function keep(object: JsonObject, before: Workload | undefined): Workload {
+function keep(object: JsonObject, before: WorkloadSnapshot | undefined): WorkloadSnapshot {
   const written = lastWritten(object);
   const created = createdAt(object);
   const generation = numberAt(object, 0, "metadata", "generation");
@@ -72,8 +72,8 @@ const hasOwner = (object: JsonObject): boolean =>
 
 /** Attributes each changed field to its owner. That identifies even writers that leave no time, such as through `scale`. */
 function writesBetween(
-  before: Workload,
-  now: Workload,
+  before: WorkloadSnapshot,
+  now: WorkloadSnapshot,
   object: JsonObject,
   isFresh: boolean,
 ): readonly DetectedWrite[] {
@@ -90,15 +90,15 @@ function writesBetween(
     fields,
     ({ how }, index) => owners[index] ?? writer ?? (how === "list" ? sameWriter : null),
   );
-  return [...byWriter].map(([by, own]) => {
-    const paths = own.map(({ path }) => path);
+  return [...byWriter].map(([by, writerFields]) => {
+    const paths = writerFields.map(({ path }) => path);
     const isScaled = paths.some((path) => path.join() === "f:spec,f:replicas");
     const replicas = isScaled ? { from: String(before.replicas), to: String(now.replicas) } : {};
     return { what: "changed", by, paths, isExact: true, ...replicas };
   });
 }
 
-function detectChanges(before: Workload, now: Workload): readonly DetectedChange[] {
+function detectChanges(before: WorkloadSnapshot, now: WorkloadSnapshot): readonly DetectedChange[] {
   if (before.generation === now.generation) return [];
   const changes: DetectedChange[] = [...templateChanges(before, now)];
   if (now.restartAt !== undefined && before.restartAt !== now.restartAt) changes.push({ what: "restarted" });
@@ -108,14 +108,17 @@ function detectChanges(before: Workload, now: Workload): readonly DetectedChange
   return changes.length === 0 ? [{ what: "changed" }] : changes;
 }
 
-function templateChanges(before: Workload, now: Workload): readonly DetectedChange[] {
+function templateChanges(before: WorkloadSnapshot, now: WorkloadSnapshot): readonly DetectedChange[] {
   if (before.template === now.template) return [];
   if (before.images.join() !== now.images.join()) return [{ what: "image", ...changedImages(before, now) }];
   return [{ what: before.restartedAt === now.restartedAt ? "template" : "restarted" }];
 }
 
 /** Returns only the images that differ, with their registries if the rest is the same. */
-function changedImages({ images: before }: Workload, { images: now }: Workload): { readonly from: string; to: string } {
+function changedImages(
+  { images: before }: WorkloadSnapshot,
+  { images: now }: WorkloadSnapshot,
+): { readonly from: string; to: string } {
   const removed = before.filter((image, index) => image !== now[index]);
   const added = now.filter((image, index) => image !== before[index]);
   const [from, to] = [removed, added].map((images) => images.map(shortenImage).join(", "));
@@ -126,7 +129,7 @@ function changedImages({ images: before }: Workload, { images: now }: Workload):
 
 const shortenImage = (image: string): string => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1");
 
-export const workloadDetector = (kind: string): ChangeDetector<Workload> => ({
+export const workloadDetector = (kind: string): ChangeDetector<WorkloadSnapshot> => ({
   kind,
   keep,
   changed: detectChanges,

@@ -23,11 +23,11 @@ export async function readFingerprint({ api, flowSchema, list }: Reader): Promis
   ]);
   const all = listed?.map((schema) => textAt(schema, "metadata", "uid")) ?? null;
   // A header that the cluster's own list lacks came from a gateway.
-  const isOwn = flowSchema !== "" && all?.includes(flowSchema) !== false;
+  const isFromCluster = flowSchema !== "" && all?.includes(flowSchema) !== false;
   return {
     uid: isRefusal(uid) ? null : uid,
-    flowSchema: isOwn ? flowSchema : null,
-    allFlowSchemas: isOwn ? all : null,
+    flowSchema: isFromCluster ? flowSchema : null,
+    allFlowSchemas: isFromCluster ? all : null,
   };
 }
 

@@ -30,18 +30,18 @@ export interface ExpectedClaims extends Pick<AgentOAuth, "scopes" | "subjectClai
 }
 
 /** A token may come from a clock that is ahead. An expired token gets no grace period, because clients refresh. */
-const aheadMs = 30_000;
+const clockSkewMs = 30_000;
 
 export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {
   const { iss, aud, exp, nbf } = claims;
   if (iss !== expected.issuer) return otherIssuer(expected.issuer);
   const granted = extractScopes(claims);
-  if (granted === null || isOtherKind(claims))
+  if (granted === null || isIdOrRefreshToken(claims))
     return invalid("has no scopes, or is an ID token or a refresh token. Send an access token");
   if (![aud].flat().includes(expected.audience)) return invalid(`is for another audience than ${expected.audience}`);
   if (typeof exp !== "number") return invalid("does not say when it expires");
   if (exp * 1000 <= now) return invalid("has expired");
-  if (nbf !== undefined && !(typeof nbf === "number" && nbf * 1000 <= now + aheadMs))
+  if (nbf !== undefined && !(typeof nbf === "number" && nbf * 1000 <= now + clockSkewMs))
     return invalid("is not valid yet");
   // RFC 9449, section 7.2: whoever stole such a token must not get in by leaving out the proof.
   if (claims.cnf !== undefined) return invalid("is bound to a key (DPoP or mTLS). Send a plain bearer token");
@@ -69,7 +69,7 @@ function extractScopes(claims: JsonObject): readonly unknown[] | null {
 }
 
 /** At Entra ID an ID token has the audience of the access tokens, so the audience alone does not tell them apart. */
-function isOtherKind(claims: JsonObject): boolean {
+function isIdOrRefreshToken(claims: JsonObject): boolean {
   if (claims.at_hash !== undefined || claims.c_hash !== undefined) return true;
   const kinds = ["typ", "token_use", "token_type"].map((name) => textAt(claims, name).toLowerCase());
   return kinds.some((kind) => /^(id|refresh|offline)(_token)?$/.test(kind));

@@ -10,11 +10,11 @@ import { invalid, otherIssuer, type TokenNotAccepted, type VerifiedClaims } from
 import { type ProviderClient, unanswered } from "./provider-client.ts";
 
 /** Anybody can send a token with a new key id, so keys are fetched at most once in this time, even after a failure. */
-const askAgainMs = 10_000;
+const minRefetchMs = 10_000;
 
 type KeySet = ReturnType<typeof createLocalJWKSet>;
 
-/** Rejects with an error that `unanswered` can explain. */
+/** Rejects with an error that `discoveryRefusal` can explain. */
 export async function publishedKeys({ discover, fetch }: ProviderClient): Promise<KeySet> {
   const headers = { accept: "application/json" };
   const answer = await fetch((await discover()).keys, { method: "GET", headers, body: undefined, redirect: "manual" });
@@ -41,7 +41,7 @@ export function openSigned(idp: ProviderClient): (token: string) => Promise<Veri
     }
   };
   const newestKeys = (): Promise<KeySet | TokenNotAccepted> => {
-    if (lastFetch === null || !isWithin(lastFetch.at, askAgainMs)) lastFetch = { keys: fetchKeys(), at: clock.now() };
+    if (lastFetch === null || !isWithin(lastFetch.at, minRefetchMs)) lastFetch = { keys: fetchKeys(), at: clock.now() };
     return lastFetch.keys;
   };
   return async (token) => {

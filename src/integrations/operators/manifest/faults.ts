@@ -11,8 +11,8 @@ const maxShownFaults = 10;
 
 export const loadValidation = () => import("../schema/validate.ts");
 
-export const nestFaults = (above: Path, faults: readonly Fault[]): readonly Fault[] =>
-  faults.map(({ path, message }) => ({ path: [...above, ...path], message }));
+export const nestFaults = (parentPath: Path, faults: readonly Fault[]): readonly Fault[] =>
+  faults.map(({ path, message }) => ({ path: [...parentPath, ...path], message }));
 
 function pathText(path: Path): string {
   const text = path.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`)).join("");
@@ -34,21 +34,21 @@ const secretName =
 const namesSecret = (key: string): boolean => secretName.test(key.toLowerCase().replaceAll(/[^a-z]/g, ""));
 
 /** The refusal names the paths, never the values. */
-export function checkForCredential(value: Json, above: Path = []): Refusal | null {
-  const refusal = credentialRefusal("manifest", [...secretPlaces(value, above)].map(pathText));
+export function checkForCredential(value: Json, parentPath: Path = []): Refusal | null {
+  const refusal = credentialRefusal("manifest", [...findSecretPaths(value, parentPath)].map(pathText));
   const hint =
     "Nothing was sent. Replace the credential: it has been in Slack. Keep the new one in the operator's environment. A field that names a credential must end in Ref, Name or Env.";
   return refusal === null ? null : { ...refusal, hint };
 }
 
-function* secretPlaces(value: Json, path: Path): Iterable<Path> {
+function* findSecretPaths(value: Json, path: Path): Iterable<Path> {
   if (typeof value === "string" && redact(value) !== value) yield path;
-  if (Array.isArray(value)) for (const [index, item] of value.entries()) yield* secretPlaces(item, [...path, index]);
+  if (Array.isArray(value)) for (const [index, item] of value.entries()) yield* findSecretPaths(item, [...path, index]);
   if (!isJsonObject(value)) return;
   for (const [key, item] of Object.entries(value)) {
     const isWritten = typeof item === "number" || (typeof item === "string" && item !== "");
     const name = key === "value" ? textAt(value, "name") || textAt(value, "key") : key;
     if ((isWritten && namesSecret(name)) || redact(key) !== key) yield [...path, key];
-    else yield* secretPlaces(item, [...path, key]);
+    else yield* findSecretPaths(item, [...path, key]);
   }
 }

@@ -68,11 +68,12 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   const found = operator.resources.map((type) => ({ ...type, schema: parseSchema(type) }));
   const faults: Fault[] = [];
   for (const [index, { schema }] of found.entries()) {
-    const own: readonly Fault[] = typeof schema === "string" ? [{ path: [], message: schema }] : await check(schema);
-    faults.push(...nestFaults(["operator", "resources", index, "specSchema", "jsonSchema"], own));
+    const schemaFaults: readonly Fault[] =
+      typeof schema === "string" ? [{ path: [], message: schema }] : await check(schema);
+    faults.push(...nestFaults(["operator", "resources", index, "specSchema", "jsonSchema"], schemaFaults));
   }
-  const wrong = refusalFor([...duplicateFaults(found), ...faults], notValid("operator"), fixHint("operator"));
-  if (wrong !== null) return wrong;
+  const refusal = refusalFor([...duplicateFaults(found), ...faults], notValid("operator"), fixHint("operator"));
+  if (refusal !== null) return refusal;
   const schemas = Object.fromEntries(found.map((type) => [type.name, type.schema as JsonObject]));
   const types = found.map(({ name: type, isRunnable = true, natsApi: { command, query }, schema }) => ({
     name: type,
@@ -83,7 +84,7 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
     schema: digestOf(schema),
   }));
   const workspaces = operator.enabledWorkspaces ?? [];
-  const notes = [...read.notes, ...unused(operator)];
+  const notes = [...read.notes, ...unusedKeyNotes(operator)];
   return { operator: { name, version, owner, description, tags, workspaces, types }, schemas, notes };
 }
 
@@ -106,9 +107,9 @@ function parseSchema({ specSchema: { jsonSchema } }: WrittenType): JsonObject | 
 function duplicateFaults(types: readonly WrittenType[]): readonly Fault[] {
   const all = types.flatMap(({ name, natsApi }, index) => [
     { path: [index, "name"], value: `type ${name}` },
-    ...(["command", "query"] as const).map((way) => ({
-      path: [index, "natsApi", way, "subject"],
-      value: natsApi[way].subject,
+    ...(["command", "query"] as const).map((channel) => ({
+      path: [index, "natsApi", channel, "subject"],
+      value: natsApi[channel].subject,
     })),
   ]);
   const duplicates = all.filter(({ value }, index) => all.findIndex((other) => other.value === value) < index);
@@ -118,7 +119,7 @@ function duplicateFaults(types: readonly WrittenType[]): readonly Fault[] {
   );
 }
 
-function unused(operator: Written["operator"]): readonly string[] {
+function unusedKeyNotes(operator: Written["operator"]): readonly string[] {
   const keys = [
     ...["components", "natsClusterConfig"].filter((key) => key in operator),
     ...(operator.resources.some((resource) => resource.nameJqFilter !== undefined) ? ["nameJqFilter"] : []),

@@ -43,7 +43,8 @@ export async function readManifest<Content>(
 ): Promise<{ readonly content: Meta & Content; readonly notes: readonly string[] } | Refusal> {
   const documents = await manifests.read(text, "maps");
   // A parser's message may quote the line that it stopped at.
-  if (isRefusal(documents)) return /password|secret|token|key["']?\s*:/i.test(text) ? unquoted(documents) : documents;
+  if (isRefusal(documents))
+    return /password|secret|token|key["']?\s*:/i.test(text) ? withoutQuotedLine(documents) : documents;
   const [first] = documents;
   const leak = documents.map(({ content }) => checkForCredential(content)).find((refusal) => refusal !== null);
   if (leak !== undefined) return leak;
@@ -61,14 +62,18 @@ export async function readManifest<Content>(
     tags: { type: "array", maxItems: 20, items: { type: "string", maxLength: 100 } },
     ...own,
   });
-  const wrong = refusalFor((await loadValidation()).valueFaults(schema, first.content), notValid(type), fixHint(type));
+  const refusal = refusalFor(
+    (await loadValidation()).valueFaults(schema, first.content),
+    notValid(type),
+    fixHint(type),
+  );
   const notes = (first.readAs ?? []).map(({ field, typed, value }) =>
     oneLine(`${field}: ${typed} is read as ${value}.`, 300),
   );
-  return wrong ?? { content: first.content as unknown as Meta & Content, notes };
+  return refusal ?? { content: first.content as unknown as Meta & Content, notes };
 }
 
-function unquoted(refusal: Refusal): Refusal {
+function withoutQuotedLine(refusal: Refusal): Refusal {
   const [line] = /\bline \d+/i.exec(refusal.message) ?? [];
   if (line === undefined) return refusal;
   const message = `The manifest can't be read as YAML at ${line.toLowerCase()}. The line is not shown: it may hold a credential.`;

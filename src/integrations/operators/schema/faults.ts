@@ -21,17 +21,17 @@ export function toFaults(errors: readonly ErrorObject[], value: Json): readonly 
   const relevant = errors.slice(0, maxErrors).filter(({ keyword }) => keyword !== "if");
   const choices = relevant.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
   // Listing each alternative's requirements would read as if all were needed.
-  const within = (choice: ErrorObject) =>
+  const nestedErrors = (choice: ErrorObject) =>
     relevant.filter(({ schemaPath }) => schemaPath.startsWith(`${choice.schemaPath}/`));
-  const inner = new Set(choices.flatMap(within));
+  const inner = new Set(choices.flatMap(nestedErrors));
   return relevant
     .filter((error) => !inner.has(error))
     .map((error) => {
       const fault = toFault(error, value);
-      const ways = within(error)
+      const branchFaults = nestedErrors(error)
         .filter(({ instancePath }) => instancePath.startsWith(error.instancePath))
         .map((cause) => toFault(cause, value));
-      const alternatives = ways
+      const alternatives = branchFaults
         .slice(0, 4)
         .map(({ path, message }) => [...path.slice(fault.path.length), message].join(" "));
       return alternatives.length === 0

@@ -20,13 +20,13 @@ const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,63}$/.test(key);
 
 /** Lists two levels of fields. Deeper values are written as JSON. */
 export function listFields(root: JsonObject): readonly Field[] {
-  const whole = (part: Json | undefined) => ({ ...mapAt(referredTo(root, at(part, "$ref"))), ...mapAt(part) });
-  const inside = (part: JsonObject): readonly Field[] =>
+  const resolveRef = (part: Json | undefined) => ({ ...mapAt(referredTo(root, at(part, "$ref"))), ...mapAt(part) });
+  const childFields = (part: JsonObject): readonly Field[] =>
     Object.entries(mapAt(part, "properties"))
       .filter(([key]) => isPlainKey(key))
-      .map(([key, child]) => ({ key, isRequired: listAt(part, "required").includes(key), schema: whole(child) }));
-  return inside(whole(root)).flatMap((field) => {
-    const inner = inside(field.schema);
+      .map(([key, child]) => ({ key, isRequired: listAt(part, "required").includes(key), schema: resolveRef(child) }));
+  return childFields(resolveRef(root)).flatMap((field) => {
+    const inner = childFields(field.schema);
     if (inner.length === 0) return [field];
     return inner.map((child) => ({
       ...child,
@@ -88,9 +88,10 @@ export function buildSpec(
   let spec = base;
   for (const [key, text] of pairs) {
     const path = key.split(".");
-    const above = fields.find((field) => field.key === path[0] && schemaTypes(field.schema).includes("object"));
+    const parentField = fields.find((field) => field.key === path[0] && schemaTypes(field.schema).includes("object"));
     const schema =
-      fields.find((field) => field.key === key)?.schema ?? (above && mapAt(above.schema, "additionalProperties"));
+      fields.find((field) => field.key === key)?.schema ??
+      (parentField && mapAt(parentField.schema, "additionalProperties"));
     if (schema === undefined || path.length > 2 || !path.every(isPlainKey)) {
       const keys = fields.map((field) => field.key);
       const [near] = nearest(key, keys);
@@ -120,9 +121,9 @@ function parseValue(text: string, schema: JsonObject): Json {
   return value === undefined ? text : value;
 }
 
-function withValue(map: JsonObject, [key = "", ...below]: readonly string[], value: Json | undefined): JsonObject {
+function withValue(map: JsonObject, [key = "", ...rest]: readonly string[], value: Json | undefined): JsonObject {
   const inner = at(map, key);
-  if (below.length > 0) return { ...map, [key]: withValue(isJsonObject(inner) ? inner : {}, below, value) };
+  if (rest.length > 0) return { ...map, [key]: withValue(isJsonObject(inner) ? inner : {}, rest, value) };
   const { [key]: _old, ...others } = map;
   return value === undefined ? others : { ...map, [key]: value };
 }

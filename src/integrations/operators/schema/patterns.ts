@@ -15,7 +15,7 @@ export const compilePattern = (pattern: string): RE2JS => RE2JS.compile(RE2JS.tr
 /** Compiles each pattern once, keeps only the verdict, and compiles nothing once the budget is spent. */
 export class PatternBudget {
   readonly #problems = new Map<string, string | null>();
-  #left = maxTotalSize;
+  #remaining = maxTotalSize;
 
   /** What is wrong with the first pattern that has a problem, or null. */
   check(patterns: readonly string[]): string | null {
@@ -24,13 +24,13 @@ export class PatternBudget {
   }
 
   #spend(pattern: string): string | null {
-    if (pattern.length > maxLength || writtenOutLength(pattern) > 3 * maxSize) return notSimple;
-    if (this.#left < 0) return overBudget;
+    if (pattern.length > maxLength || expandedLength(pattern) > 3 * maxSize) return notSimple;
+    if (this.#remaining < 0) return overBudget;
     try {
       const size = compilePattern(pattern).programSize();
-      this.#left -= size;
+      this.#remaining -= size;
       if (size > maxSize) return notSimple;
-      return this.#left < 0 ? overBudget : null;
+      return this.#remaining < 0 ? overBudget : null;
     } catch {
       return notSimple;
     }
@@ -40,7 +40,7 @@ export class PatternBudget {
 const tokens = /\\Q.*?(?:\\E|$)|\\[pPxu]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|\{(\d+)(?:,(\d*))?\}|./gs;
 
 /** Estimates the size without compiling, because a group of 290 characters with {999} would take 300 MB to compile. */
-function writtenOutLength(pattern: string): number {
+function expandedLength(pattern: string): number {
   const outer: number[] = [];
   let [length, last] = [0, 0];
   for (const [token, min, max] of pattern.matchAll(tokens)) {

@@ -11,7 +11,7 @@ import { compilePattern, PatternBudget } from "./patterns.ts";
 import { collectPatterns, type Fault, vet } from "./vet.ts";
 
 /** References can make a small schema run for years, or in a circle. */
-const withinMs = 2_000;
+const timeoutMs = 2_000;
 
 const regExp = Object.assign(
   (pattern: string) => {
@@ -55,8 +55,8 @@ export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[
 }
 
 export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): readonly Fault[] {
-  const vetted = vet(schema, budget);
-  if (vetted.length > 0) return vetted;
+  const vetFaults = vet(schema, budget);
+  if (vetFaults.length > 0) return vetFaults;
   metaValidator ??= new Ajv2020(options);
   if (metaValidator.validateSchema(schema) !== true) return toFaults(metaValidator.errors ?? [], schema);
   try {
@@ -72,7 +72,7 @@ export function valueFaults(schema: JsonObject, value: Json): readonly Fault[] {
   const validate = createValidator(schema);
   try {
     // This is not a sandbox. It only ends synchronous work at a deadline.
-    runInNewContext("check()", { check: () => validate(value) }, { timeout: withinMs });
+    runInNewContext("check()", { check: () => validate(value) }, { timeout: timeoutMs });
   } catch {
     return [{ path: [], message: "can't be checked: its schema takes too long, or refers to itself without end" }];
   }

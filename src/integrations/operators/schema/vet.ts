@@ -13,19 +13,19 @@ export interface Fault {
 const dialect = "https://json-schema.org/draft/2020-12/schema";
 const limits = { bytes: 65_536, parts: 1_000, depth: 20 };
 
-const holdsOne =
+const singleSchemaKeywords =
   "additionalProperties unevaluatedProperties propertyNames items unevaluatedItems contains not if then else contentSchema".split(
     " ",
   );
-const holdsSeveral =
+const multiSchemaKeywords =
   "properties patternProperties dependentSchemas $defs definitions allOf anyOf oneOf prefixItems".split(" ");
-const holdsNone = [
+const plainKeywords = [
   "$schema $id $ref $comment type nullable enum const required dependentRequired pattern format",
   "multipleOf maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength maxItems minItems uniqueItems",
   "maxContains minContains maxProperties minProperties contentEncoding contentMediaType",
   "title description default deprecated readOnly writeOnly examples example",
 ].flatMap((line) => line.split(" "));
-const known = new Set([...holdsOne, ...holdsSeveral, ...holdsNone]);
+const knownKeywords = new Set([...singleSchemaKeywords, ...multiSchemaKeywords, ...plainKeywords]);
 
 export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[] {
   if (isTooLarge(schema)) return [{ path: [], message: "is larger than 64 kB" }];
@@ -48,22 +48,23 @@ function* subschemas(part: Json, path: Path): Iterable<{ readonly part: JsonObje
   yield { part, path };
   if (path.length > limits.depth) return;
   for (const [key, value] of Object.entries(part)) {
-    if (holdsOne.includes(key)) yield* subschemas(value, [...path, key]);
-    if (!holdsSeveral.includes(key) || typeof value !== "object" || value === null) continue;
+    if (singleSchemaKeywords.includes(key)) yield* subschemas(value, [...path, key]);
+    if (!multiSchemaKeywords.includes(key) || typeof value !== "object" || value === null) continue;
     for (const [name, child] of Object.entries(value))
       yield* subschemas(child, [...path, key, Array.isArray(value) ? Number(name) : name]);
   }
 }
 
-interface Where {
+interface KeywordContext {
   readonly schema: JsonObject;
   readonly part: JsonObject;
   readonly isRoot: boolean;
 }
 
-function checkKeyword({ schema, part, isRoot }: Where, key: string, value: Json): string | null {
+function checkKeyword({ schema, part, isRoot }: KeywordContext, key: string, value: Json): string | null {
   // A mistyped keyword would check nothing, in silence.
-  if (!known.has(key)) return key.startsWith("x-") ? null : "is not a supported keyword; begin your own with x-";
+  if (!knownKeywords.has(key))
+    return key.startsWith("x-") ? null : "is not a supported keyword; begin your own with x-";
   if (key === "$schema" && value !== dialect && value !== `${dialect}#`) return `must be ${dialect}`;
   if (key === "$id" && !isRoot) return "is only supported at the top of the schema";
   if (key === "$ref" && referredTo(schema, value) === undefined)
@@ -93,5 +94,5 @@ export function referredTo(schema: JsonObject, ref: Json | undefined): Json | un
     .split("/")
     .slice(1)
     .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"))
-    .reduce<Json | undefined>((here, step) => at(here, Array.isArray(here) ? Number(step) : step), schema);
+    .reduce<Json | undefined>((node, step) => at(node, Array.isArray(node) ? Number(step) : step), schema);
 }

@@ -40,15 +40,15 @@ export async function renderApplication(work: Work): Promise<readonly KubeObject
   return keepLastDuplicate(inNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
 }
 
-async function openSource(work: Work, given: JsonObject, index: number): Promise<Source> {
-  const isChart = textAt(given, "chart") !== "";
-  const folder = isChart ? "." : joinInside(".", textAt(given, "path"));
-  const tree = isChart ? await loadChart(work, given, index) : findTree(work, ...sourceTree(given));
+async function openSource(work: Work, originalSpec: JsonObject, index: number): Promise<Source> {
+  const isChart = textAt(originalSpec, "chart") !== "";
+  const folder = isChart ? "." : joinInside(".", textAt(originalSpec, "path"));
+  const tree = isChart ? await loadChart(work, originalSpec, index) : findTree(work, ...sourceTree(originalSpec));
   const files = work.isRendering || (await tree?.find(folder))?.kind === "folder" ? tree : null;
   const names = [".argocd-source.yaml", `.argocd-source-${instanceName(work.job.app.object)}.yaml`];
   const paths = names.map((name) => posix.join(folder, name));
   for (const path of paths.toReversed()) await files?.use(path, "other");
-  let spec = given;
+  let spec = originalSpec;
   for (const path of paths) {
     if (files === null || (await files.find(path))?.kind !== "file") continue;
     const {
@@ -88,9 +88,9 @@ function mergePatch(target: Json | undefined, patch: Json): Json {
 
 /** A kustomization beside a Chart.yaml wins: util/app/discovery. */
 async function detectTool({ spec, files, folder }: Source): Promise<Tool> {
-  const [named, second] = (["helm", "kustomize", "directory"] as const).filter((tool) => !isEmpty(spec[tool]));
-  if (second !== undefined) throw cannotRender(`its source has settings for both ${named} and ${second}`);
-  if (named !== undefined || files === null) return named ?? "helm";
+  const [configuredTool, second] = (["helm", "kustomize", "directory"] as const).filter((tool) => !isEmpty(spec[tool]));
+  if (second !== undefined) throw cannotRender(`its source has settings for both ${configuredTool} and ${second}`);
+  if (configuredTool !== undefined || files === null) return configuredTool ?? "helm";
   if ((await kustomizationFile(files, folder)) !== null) return "kustomize";
   return (await files.list(folder)).has("Chart.yaml") ? "helm" : "directory";
 }

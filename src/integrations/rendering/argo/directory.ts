@@ -51,10 +51,10 @@ async function listManifests(
     expandBraces(textAt(settings, "exclude")),
   ];
   const found: string[] = [];
-  const scan = async (below: string): Promise<void> => {
-    for (const [name, kind] of await root.files.list(posix.join(root.folder, below))) {
+  const scan = async (subfolder: string): Promise<void> => {
+    for (const [name, kind] of await root.files.list(posix.join(root.folder, subfolder))) {
       await work.step();
-      const [relative, path] = [posix.join(below, name), posix.join(root.folder, below, name)];
+      const [relative, path] = [posix.join(subfolder, name), posix.join(root.folder, subfolder, name)];
       if (kind === "folder" && settings.recurse === true) await scan(relative);
       const isWanted = matchesAnyWildcard(include, relative) && !matchesAnyWildcard(exclude, relative);
       if (isWanted && /\.(?:ya?ml|json|jsonnet)$/.test(name) && (await root.files.find(path))?.kind === "file")

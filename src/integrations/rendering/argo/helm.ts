@@ -14,7 +14,7 @@ import { expand, type Source, sourceTree } from "./source.ts";
 const fields = `valueFiles ignoreMissingValueFiles values valuesObject parameters fileParameters releaseName namespace
   version passCredentials kubeVersion apiVersions skipCrds skipTests skipSchemaValidation`;
 
-interface FileAt {
+interface FileLocation {
   readonly files: Files;
   readonly path: string;
 }
@@ -26,7 +26,7 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
   blockRender(work, checkKeys(settings, fields, "the Application's helm"));
   const setFiles = listAt(settings, "fileParameters").map((parameter) => ({
     name: textAt(parameter, "name"),
-    file: fileAt(work, source, textAt(parameter, "path")),
+    file: locateFile(work, source, textAt(parameter, "path")),
   }));
   for (const { file } of setFiles) await file?.files.use(file.path, "other");
   const valueFiles = await resolveValueFiles(work, source);
@@ -71,12 +71,12 @@ function parameterArgs(work: Work, source: Source): readonly string[] {
 }
 
 /** A file that is listed twice keeps its first position. */
-async function resolveValueFiles(work: Work, source: Source): Promise<readonly FileAt[]> {
+async function resolveValueFiles(work: Work, source: Source): Promise<readonly FileLocation[]> {
   const settings = mapAt(source.spec, "helm");
-  const found: FileAt[] = [];
+  const found: FileLocation[] = [];
   for (const text of textsAt(settings, "valueFiles")) {
     await work.step();
-    const file = fileAt(work, source, text);
+    const file = locateFile(work, source, text);
     if (file === null || found.some(({ files, path }) => files === file.files && path === file.path)) continue;
     if (/[*?[]/.test(file.path)) throw unsupported(`the pattern “${text}” in valueFiles`);
     if (settings.ignoreMissingValueFiles !== true || (await file.files.find(file.path)) !== null) found.push(file);
@@ -85,15 +85,15 @@ async function resolveValueFiles(work: Work, source: Source): Promise<readonly F
 }
 
 /** `$NAME/` means the root of the source with that `ref`, and `/` the root of this source. */
-function fileAt(work: Work, source: Source, text: string): FileAt | null {
+function locateFile(work: Work, source: Source, text: string): FileLocation | null {
   // This also covers helm-secrets, which marks the files that it decrypts with a URL scheme.
   if (/^[a-z][a-z\d+.-]*:/i.test(text)) throw unsupported(`the address ${text} as a values file`);
   const [first = "", ...rest] = text.split("/");
-  const named = argoSources(work.job.app.object.spec).find(
+  const refSource = argoSources(work.job.app.object.spec).find(
     (spec) => textAt(spec, "ref") !== "" && `$${spec.ref}` === first,
   );
-  const files = named === undefined ? source.files : findTree(work, ...sourceTree(named));
+  const files = refSource === undefined ? source.files : findTree(work, ...sourceTree(refSource));
   if (files === null) return null;
-  const path = expand(work, source, named === undefined ? text : `/${rest.join("/")}`);
+  const path = expand(work, source, refSource === undefined ? text : `/${rest.join("/")}`);
   return { files, path: path.startsWith("/") ? joinInside(".", `.${path}`) : joinInside(source.folder, path) };
 }

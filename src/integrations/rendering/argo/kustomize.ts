@@ -17,9 +17,9 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   if (files === null) return [];
   const settings = mapAt(source.spec, "kustomize");
   blockRender(work, checkKeys(settings, fields, "the Application's kustomize"));
-  const own = await readKustomization(work, files, folder);
-  if (own === null) throw cannotRender(`${folder} has no kustomization.yaml`);
-  const components = new Set(textsAt(own, "components"));
+  const base = await readKustomization(work, files, folder);
+  if (base === null) throw cannotRender(`${folder} has no kustomization.yaml`);
+  const components = new Set(textsAt(base, "components"));
   for (const component of textsAt(settings, "components"))
     if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, component))) !== null)
       components.add(component);
@@ -29,28 +29,28 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
     nameSuffix: settings.nameSuffix,
     namespace: settings.namespace,
     components: [...components],
-    patches: [...listAt(own, "patches"), ...listAt(settings, "patches")],
+    patches: [...listAt(base, "patches"), ...listAt(settings, "patches")],
   }).filter(([, value]) => !isEmpty(value));
   const kustomization = {
-    ...own,
+    ...base,
     ...(Object.fromEntries(added) as JsonObject),
-    ...overrideImages(own, listAt(settings, "images").map(fill)),
-    ...overrideReplicas(own, listAt(settings, "replicas")),
-    ...overrideMetadata(own, settings, fill),
+    ...overrideImages(base, listAt(settings, "images").map(fill)),
+    ...overrideReplicas(base, listAt(settings, "replicas")),
+    ...overrideMetadata(base, settings, fill),
   };
   return parseObjects(work, await kustomize(work, { files, folder, kustomization }));
 }
 
 /** A later entry replaces an earlier one of the same name. The result is sorted, as by `kustomize edit`. */
-function byName(entries: readonly Json[]): readonly Json[] {
+function uniqueByName(entries: readonly Json[]): readonly Json[] {
   const last = new Map(entries.map((entry) => [textAt(entry, "name"), entry]));
   return [...last].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
 /** An override has the form `NAME=NEW_NAME:TAG@DIGEST`. A `*` keeps the kustomization's value. */
-function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObject {
+function overrideImages(base: JsonObject, overrides: readonly string[]): JsonObject {
   if (overrides.length === 0) return {};
-  const before = [...listAt(own, "images"), ...listAt(own, "imageTags")];
+  const before = [...listAt(base, "images"), ...listAt(base, "imageTags")];
   const added = overrides.map((text) => {
     const [, key, image = "", newTag = "", digest = ""] =
       /^(?:([^=]+)=)?((?:[^/=]+\/)?[^:@=]*)(?::([^@=]*))?(?:@([^=]*))?$/.exec(text) ?? [];
@@ -60,27 +60,27 @@ function overrideImages(own: JsonObject, overrides: readonly string[]): JsonObje
     const entry = { name, newName: key === undefined ? "" : image, newTag, digest };
     return mapValues(entry, (value, field) => (value === "*" ? textAt(old, field) : value));
   });
-  return { images: byName([...before.toReversed(), ...added]), imageTags: [] };
+  return { images: uniqueByName([...before.toReversed(), ...added]), imageTags: [] };
 }
 
-function overrideReplicas(own: JsonObject, overrides: readonly Json[]): JsonObject {
+function overrideReplicas(base: JsonObject, overrides: readonly Json[]): JsonObject {
   if (overrides.length === 0) return {};
   const added = overrides.map((override) => ({ name: textAt(override, "name"), count: Number(mapAt(override).count) }));
   if (!added.every(({ count }) => Number.isInteger(count)))
     throw cannotRender("a count of replicas in the Application is no number");
-  return { replicas: byName([...listAt(own, "replicas").toReversed(), ...added]) };
+  return { replicas: uniqueByName([...listAt(base, "replicas").toReversed(), ...added]) };
 }
 
-function overrideMetadata(own: JsonObject, settings: JsonObject, fill: (text: Json) => string): JsonObject {
+function overrideMetadata(base: JsonObject, settings: JsonObject, fill: (text: Json) => string): JsonObject {
   const pairs = mapValues(mapAt(settings, "commonLabels"), fill);
-  const given = mapAt(settings, "commonAnnotations");
-  const annotations = settings.commonAnnotationsEnvsubst === true ? mapValues(given, fill) : given;
-  const common = (key: string, added: JsonObject): JsonObject =>
-    Object.keys(added).length === 0 ? {} : { [key]: { ...mapAt(own, key), ...added } };
+  const rawAnnotations = mapAt(settings, "commonAnnotations");
+  const annotations = settings.commonAnnotationsEnvsubst === true ? mapValues(rawAnnotations, fill) : rawAnnotations;
+  const mergeCommon = (key: string, added: JsonObject): JsonObject =>
+    Object.keys(added).length === 0 ? {} : { [key]: { ...mapAt(base, key), ...added } };
   const entry = { pairs, includeTemplates: settings.labelIncludeTemplates === true };
   const labels =
     settings.labelWithoutSelector === true
-      ? { labels: [...listAt(own, "labels"), entry] }
-      : common("commonLabels", pairs);
-  return { ...labels, ...common("commonAnnotations", annotations) };
+      ? { labels: [...listAt(base, "labels"), entry] }
+      : mergeCommon("commonLabels", pairs);
+  return { ...labels, ...mergeCommon("commonAnnotations", annotations) };
 }

@@ -34,7 +34,7 @@ function merge(earlier: JsonObject, later: JsonObject): JsonObject {
 }
 
 export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags"> {
-  const own = mapAt(app.object, "spec", "values");
+  const inlineValues = mapAt(app.object, "spec", "values");
   const [values, flags]: [string[], string[]] = [[], []];
   for (const reference of listAt(app.object, "spec", "valuesFrom").map((item) => mapAt(item))) {
     const title = referenceTitle(reference);
@@ -49,11 +49,11 @@ export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags
     const path = textAt(reference, "targetPath");
     // On Helm's command line a single value always wins. In Flux, that depends on the order.
     const isOverridden =
-      path === "" ? flags.length > 0 : !/^[\w.-]+$/.test(path) || at(own, ...path.split(".")) !== undefined;
+      path === "" ? flags.length > 0 : !/^[\w.-]+$/.test(path) || at(inlineValues, ...path.split(".")) !== undefined;
     if (isOverridden) throw unsupported("a targetPath that other values may override");
     const [, , quoted] = /^(["'])(.*)\1$/s.exec(text) ?? [];
     if (path === "") values.push(text);
     else flags.push(quoted === undefined ? `--set=${path}=${text}` : `--set-string=${path}=${quoted}`);
   }
-  return { values: [...values, JSON.stringify(own)], flags };
+  return { values: [...values, JSON.stringify(inlineValues)], flags };
 }

@@ -21,10 +21,10 @@ interface Pattern {
 export function ignoredBy(files: Files, source: JsonObject): (path: string) => Promise<boolean> {
   const cache = new Map<string, Promise<readonly Pattern[]>>();
   const read = async (folder: string): Promise<readonly Pattern[]> => {
-    const above = folder === "." ? [] : await patternsFor(posix.dirname(folder));
+    const inherited = folder === "." ? [] : await patternsFor(posix.dirname(folder));
     const file = posix.join(folder, ".sourceignore");
     await files.use(file, "other");
-    return (await files.find(file)) === null ? above : [...above, ...parse(await files.text(file), folder)];
+    return (await files.find(file)) === null ? inherited : [...inherited, ...parse(await files.text(file), folder)];
   };
   const patternsFor = (folder: string): Promise<readonly Pattern[]> => {
     const patterns = cache.get(folder) ?? read(folder);
@@ -35,8 +35,8 @@ export function ignoredBy(files: Files, source: JsonObject): (path: string) => P
   const sparse = textsAt(source, "spec", "sparseCheckout").map((folder) => posix.join(".", folder).replace(/\/$/, ""));
   return async (path) => {
     if (sparse.length > 0 && !sparse.some((folder) => folder === "." || path.startsWith(folder))) return true;
-    const own = [...(await patternsFor(posix.dirname(path))), ...inSpec];
-    const patterns = own.length > 0 ? own : parse(defaults.replaceAll(/\s+/g, "\n"), ".");
+    const custom = [...(await patternsFor(posix.dirname(path))), ...inSpec];
+    const patterns = custom.length > 0 ? custom : parse(defaults.replaceAll(/\s+/g, "\n"), ".");
     return patterns.findLast((pattern) => matches(pattern, path.split("/")))?.isNegated === false;
   };
 }

@@ -24,8 +24,8 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   const folder = joinInside(".", `./${textAt(spec, "path")}`);
   if (artifact === null || (!work.isRendering && (await artifact.files.find(folder)) === null)) return [];
   const { files } = artifact;
-  const own = await readKustomization(work, files, folder);
-  const base = own ?? { resources: await scan(work, artifact, folder) };
+  const existing = await readKustomization(work, files, folder);
+  const base = existing ?? { resources: await scan(work, artifact, folder) };
   const components = [...textsAt(base, "components")];
   for (const component of textsAt(spec, "components"))
     if (spec.ignoreMissingComponents !== true || (await files.find(joinInside(folder, component))) !== null)
@@ -42,28 +42,28 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   }).filter(([, value]) => !isEmpty(value));
   const kustomization = { ...base, ...(Object.fromEntries(added) as JsonObject) };
   const documents = await kustomize(work, { files, folder, kustomization, decrypts: !isEmpty(spec.decryption) });
-  if (own === null) await files.use(folder, "folder");
+  if (existing === null) await files.use(folder, "folder");
   if (!work.isRendering) return [];
   const objects = await parseObjects(work, await substituteAll(work, documents));
   return withMetadata(inNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
 }
 
 /** Merges an entry into the kustomization's entry for the same image. Tag and digest are replaced together. */
-function withImage(images: readonly Json[], given: Json): readonly Json[] {
-  const { name, newName = "", newTag = "", digest = "" } = mapAt(given);
+function withImage(images: readonly Json[], override: Json): readonly Json[] {
+  const { name, newName = "", newTag = "", digest = "" } = mapAt(override);
   const index = images.findIndex((image) => textAt(image, "name") === name);
-  if (index === -1) return [...images, given];
+  if (index === -1) return [...images, override];
   const version = newTag === "" && digest === "" ? {} : { newTag, digest };
   return images.with(index, { ...mapAt(images[index]), ...(newName === "" ? {} : { newName }), ...version });
 }
 
 /** Without a kustomization, Flux takes every YAML file below the folder, and each folder that has one as a whole. */
-async function scan(work: Work, artifact: Artifact, root: string, below = "."): Promise<readonly string[]> {
+async function scan(work: Work, artifact: Artifact, root: string, subfolder = "."): Promise<readonly string[]> {
   const { files, isIgnored } = artifact;
   const found: string[] = [];
-  for (const [name, kind] of await files.list(posix.join(root, below))) {
+  for (const [name, kind] of await files.list(posix.join(root, subfolder))) {
     await work.step();
-    const [relative, path] = [posix.join(below, name), posix.join(root, below, name)];
+    const [relative, path] = [posix.join(subfolder, name), posix.join(root, subfolder, name)];
     // The artifact has no links.
     const file =
       kind === "folder" ? await kustomizationFile(files, path) : kind === "file" && /\.ya?ml$/.test(name) ? path : null;

@@ -35,7 +35,7 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
     if (leftMs > 0) throw new TryLater(`Slack rate-limits ${method}`, leftMs);
   }
 
-  function explain(method: Method, error: unknown): TryLater | Rejected {
+  function classifyError(method: Method, error: unknown): TryLater | Rejected {
     const failure = toFailure(error);
     if (failure.kind === "unknown")
       return new TryLater(`Slack did not answer ${method} (${failure.message})`, noAnswerMs);
@@ -57,7 +57,7 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
     try {
       return await api.call(method, args);
     } catch (error) {
-      throw explain(method, error);
+      throw classifyError(method, error);
     }
   }
 

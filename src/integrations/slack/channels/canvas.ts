@@ -21,8 +21,8 @@ export async function readCanvas(calls: Calls, channelId: string): Promise<strin
 /** Newer channels list their canvas among the tabs. People add any canvas there, so only the bot's own counts. */
 async function findCanvasId(calls: Calls, channel: string): Promise<string | null> {
   const properties = at(await calls.call("conversations.info", { channel }), "channel", "properties");
-  const own = textAt(properties, "canvas", "file_id");
-  if (own !== "") return own;
+  const canvasId = textAt(properties, "canvas", "file_id");
+  if (canvasId !== "") return canvasId;
   for (const tab of listAt(properties, "tabs")) {
     const file = textAt(tab, "data", "file_id");
     if (textAt(tab, "type") !== "canvas" || file === "") continue;
@@ -30,8 +30,8 @@ async function findCanvasId(calls: Calls, channel: string): Promise<string | nul
       file,
     });
     // The bot's canvas of another incident may be a tab here too.
-    const home = textAt(info, "file", "linked_channel_id") || channel;
-    if (textAt(info, "file", "user") === calls.botUserId && home === channel) return file;
+    const linkedChannel = textAt(info, "file", "linked_channel_id") || channel;
+    if (textAt(info, "file", "user") === calls.botUserId && linkedChannel === channel) return file;
   }
   return null;
 }

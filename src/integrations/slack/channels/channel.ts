@@ -35,15 +35,15 @@ export async function create(
   const types = isPrivate ? "private_channel" : "public_channel";
   const joined = await calls.all("channels", "users.conversations", { types, exclude_archived: true });
   const found = joined.find((channel) => textAt(channel, "name") === name);
-  const isWanted =
+  const isOurChannel =
     textAt(found, "creator") === calls.botUserId && numberAt(found, 0, "created") * 1_000 >= since - skewMs;
-  return isWanted ? { channelId: textAt(found, "id") } : "taken";
+  return isOurChannel ? { channelId: textAt(found, "id") } : "taken";
 }
 
 /** Returns the users who are still not members afterwards. */
 export async function invite(calls: Calls, channel: string, userIds: readonly string[]): Promise<readonly string[]> {
   const invitees = [...new Set(userIds)].filter((id) => id !== calls.botUserId);
-  const unsure: string[] = [];
+  const unconfirmed: string[] = [];
   for (let from = 0; from < invitees.length; from += invitesPerCall) {
     const users = invitees.slice(from, from + invitesPerCall);
     const answer = await calls.unless(inviteeErrors, "conversations.invite", {
@@ -51,12 +51,12 @@ export async function invite(calls: Calls, channel: string, userIds: readonly st
       users: users.join(","),
       force: true,
     });
-    if (answer === null || listAt(answer, "errors").length > 0) unsure.push(...users);
+    if (answer === null || listAt(answer, "errors").length > 0) unconfirmed.push(...users);
   }
-  if (unsure.length === 0) return [];
+  if (unconfirmed.length === 0) return [];
   // Slack does not always say whom an error is about.
   const present = new Set(await members(calls, channel));
-  return unsure.filter((id) => !present.has(id));
+  return unconfirmed.filter((id) => !present.has(id));
 }
 
 export async function members(calls: Calls, channel: string): Promise<readonly string[]> {

@@ -31,10 +31,10 @@ export function slackIncidentChannels({ clients, clock, home }: SlackSession): I
 /** The history has no replies, and a thread's answer may start with its parent. */
 async function readMessage(calls: Calls, channel: string, ts: string): Promise<ChatMessage | null> {
   if (!/^\d+\.\d+$/.test(ts)) return null;
-  const only = { channel, oldest: ts, latest: ts, inclusive: true, limit: 2 };
+  const query = { channel, oldest: ts, latest: ts, inclusive: true, limit: 2 };
   for (const [method, args] of [
-    ["conversations.history", only],
-    ["conversations.replies", { ...only, ts }],
+    ["conversations.history", query],
+    ["conversations.replies", { ...query, ts }],
   ] as const) {
     const answer = await calls.unless(["thread_not_found"], method, args);
     const found = listAt(answer, "messages").find((entry) => textAt(entry, "ts") === ts);

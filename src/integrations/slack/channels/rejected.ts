@@ -32,10 +32,10 @@ export async function orRefusal<T>(action: string, work: Promise<T>): Promise<T 
 
 function missingScope(action: string, { method, needed }: Rejected): Refusal {
   const inManifest: readonly string[] = methods[method];
-  const named = inManifest.filter((scope) => needed.includes(scope));
-  const scopes = named.length > 0 ? named : inManifest;
-  const lacks = `${plural(scopes.length, "scope")} ${scopes.join(" and ")}`;
-  const message = `The bot can't ${action}: its Slack app lacks the ${lacks}.`;
+  const missing = inManifest.filter((scope) => needed.includes(scope));
+  const scopes = missing.length > 0 ? missing : inManifest;
+  const scopesText = `${plural(scopes.length, "scope")} ${scopes.join(" and ")}`;
+  const message = `The bot can't ${action}: its Slack app lacks the ${scopesText}.`;
   return { ...refuse("missing-scope", message, `Ask the bot's admin. ${reinstallSteps}`), byOthers: true };
 }
 

@@ -30,9 +30,9 @@ export function isLaterRelease(
 
 /** Whether another template has been rolled out completely. A Rollout may not have its template, so it never counts. */
 export async function isReplaced(cluster: Cluster, { workload, template }: BlamedRelease): Promise<boolean> {
-  const named = parseWorkloadKey(workload);
-  const place = named.kind === "Deployment" ? await locate({ cluster }, named) : null;
-  const object = place === null ? null : await cluster.read(place);
+  const workloadName = parseWorkloadKey(workload);
+  const locator = workloadName.kind === "Deployment" ? await locate({ cluster }, workloadName) : null;
+  const object = locator === null ? null : await cluster.read(locator);
   if (object === null || isRefusal(object)) return false;
   return templateDigest(object) !== template && rolloutStatus(object).kind === "done";
 }

@@ -17,7 +17,7 @@ export function causeImpact(
   const all = problems.flatMap(({ harms }) => harms).filter((harm) => failing.includes(workloadKey(harm.workload)));
   const harms = [...Map.groupBy(all, ({ workload }) => workloadKey(workload)).values()];
   const pods = harms.map((group) => new Set(group.flatMap((harm) => harm.pods)).size);
-  // The symptoms behind a node or a Secret change as the cluster reacts to it.
+  // For a root such as a node or a Secret, symptoms change as the cluster reacts, so the slug is used instead.
   const causes = problems.flatMap(({ slug, symptoms, workloads, waitMs }) => {
     if (waitMs > 0) return [[]];
     if (!workloads.some((workload) => workloadKey(workload) === root)) return [[slug]];

@@ -50,9 +50,11 @@ export const problems: OpenTopic = ({ handling: { deps } }) => {
       states.set(id, state);
       places.prune(context.now);
       const open = notices.filter(({ state }) => state === "open").map(readStored);
-      const inNotices = open.flatMap(({ workloads }) => workloads);
+      const noticeWorkloads = open.flatMap(({ workloads }) => workloads);
       const releases = open.flatMap(({ release }) => release ?? []);
-      const awaited = new Set(inNotices.filter((key) => namespaces?.includes(parseWorkloadKey(key).namespace) ?? true));
+      const awaited = new Set(
+        noticeWorkloads.filter((key) => namespaces?.includes(parseWorkloadKey(key).namespace) ?? true),
+      );
       const rights = JSON.stringify([deps.policy().digest, account.runsAs]);
       const covers = cachedCovers(context, state);
       await mapConcurrently(await namespacesToCheck(context, state, awaited), 4, async (namespace) => {
@@ -67,7 +69,7 @@ export const problems: OpenTopic = ({ handling: { deps } }) => {
       });
       const views = [...state.views].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, view]) => view);
       const watched = new Map(views.flatMap(({ workloads }) => [...workloads]));
-      for (const key of inNotices) if (!awaited.has(key)) watched.set(key, unwatched);
+      for (const key of noticeWorkloads) if (!awaited.has(key)) watched.set(key, unwatched);
       if (views.length === 0) states.delete(id);
       const isOneOfSeveral = deps.clusters.all().length > 1;
       const { observations, againAt } = observe({ cluster, isOneOfSeveral, watched, notices, now: clock.now() });

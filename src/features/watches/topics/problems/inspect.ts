@@ -68,10 +68,10 @@ export async function inspectNamespace(inspectContext: InspectContext): Promise<
   const changesAt = health.update(overview, clock.now());
   const found = await findWatched(inspectContext, overview);
   const byTarget = [...Map.groupBy(found, ({ target }) => target)];
-  const dueAts = await mapConcurrently(byTarget, 2, async ([target, own]) => {
+  const dueAts = await mapConcurrently(byTarget, 2, async ([target, workloads]) => {
     const diagnosis = place.diagnosisOf(target);
     const dueAt = (): number =>
-      diagnosis.dueAt(own.flatMap((workload) => needsFor(inspectContext, workload, diagnosis)));
+      diagnosis.dueAt(workloads.flatMap((workload) => workloadDiagnosisNeeds(inspectContext, workload, diagnosis)));
     if (dueAt() <= clock.now()) await diagnosis.refresh(context, clock);
     return dueAt();
   });
@@ -100,21 +100,23 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
   const failed = [...health.troubles].filter(([, { changedAt }]) => changedAt !== null).map(([key]) => prefix + key);
   const keys = [...new Set([...failed, ...[...awaited].filter((key) => key.startsWith(prefix))])].sort();
   const cluster = context.cluster.info.name;
-  const isWhole = context.watches.some(
+  const watchesWholeNamespace = context.watches.some(
     ({ scope }) => scope.workload === undefined && (scope.namespace ?? namespace) === namespace,
   );
   // Copy it now, because another channel's check may change the health while this one waits.
   const all = keys.map((key) => {
-    const own = key.slice(prefix.length);
-    const deployment = health.rollouts?.find(({ workload }) => workload === own)?.deployment ?? null;
-    return { key, trouble: health.troubles.get(own) ?? null, wellSince: health.wellSince(own), deployment };
+    const localKey = key.slice(prefix.length);
+    const deployment = health.rollouts?.find(({ workload }) => workload === localKey)?.deployment ?? null;
+    return { key, trouble: health.troubles.get(localKey) ?? null, wellSince: health.wellSince(localKey), deployment };
   });
   const found = await mapConcurrently(all, 4, async ({ deployment, ...entry }): Promise<readonly FoundWorkload[]> => {
     const isCovered = await covers(entry.key);
     const alias = !isCovered && deployment !== null && (await covers(prefix + deployment)) ? prefix + deployment : null;
     if (!isCovered && alias === null && !awaited.has(entry.key)) return [];
     // A watch by name may have no right to the rest of the namespace.
-    const target = isWhole ? `${cluster}:${namespace}/` : formatTarget(cluster, parseWorkloadKey(alias ?? entry.key));
+    const target = watchesWholeNamespace
+      ? `${cluster}:${namespace}/`
+      : formatTarget(cluster, parseWorkloadKey(alias ?? entry.key));
     const release = entry.wellSince === null ? undefined : releases.find(({ workload }) => workload === entry.key);
     const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
     const off =
@@ -127,7 +129,7 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
   return found.flat();
 }
 
-function needsFor(
+function workloadDiagnosisNeeds(
   { awaited, startedAt }: InspectContext,
   found: FoundWorkload,
   { last }: SharedDiagnosis,
@@ -138,7 +140,9 @@ function needsFor(
     return awaited.has(key) ? moments.map((at) => ({ at, isUrgent: true })) : [];
   }
   if (trouble === null || trouble.failingSince === null) return [];
-  const isExplained = last?.problems?.some((problem) => problem.workloads.some((named) => workloadKey(named) === key));
+  const isExplained = last?.problems?.some((problem) =>
+    problem.workloads.some((workload) => workloadKey(workload) === key),
+  );
   return [
     { at: startedAt - maxInheritedMs, isUrgent: true },
     ...diagnosisNeeds(trouble, isExplained === true, last?.at ?? Number.NEGATIVE_INFINITY),

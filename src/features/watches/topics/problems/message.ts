@@ -70,8 +70,8 @@ function fixButtons(problems: readonly DiagnosedProblem[], areSeveral: boolean):
     steps
       .flatMap((part) => (part.kind === "buttons" ? part.buttons : []))
       .map((fix) => {
-        const own = areSeveral ? workloads.find(({ name }) => fix.value.includes(`/${name}`)) : undefined;
-        return own === undefined ? fix : { ...fix, label: oneLine(`${fix.label}: ${own.name}`, 60) };
+        const workload = areSeveral ? workloads.find(({ name }) => fix.value.includes(`/${name}`)) : undefined;
+        return workload === undefined ? fix : { ...fix, label: oneLine(`${fix.label}: ${workload.name}`, 60) };
       }),
   );
   return all.filter((fix, index) => all.findIndex(({ label }) => label === fix.label) === index).slice(0, maxFixes);

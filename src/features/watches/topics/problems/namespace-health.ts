@@ -45,7 +45,7 @@ export class NamespaceHealth {
   /** null until the Rollouts have been listed. */
   rollouts: readonly RolloutRow[] | null = null;
   #troubles = new Map<string, SignHistory>();
-  #seen: Overview | null = null;
+  #lastOverview: Overview | null = null;
   /** Since when the caches have been current. */
   #liveSince: number | null = null;
 
@@ -73,7 +73,7 @@ export class NamespaceHealth {
 
   /** Returns the next time at which a sign becomes worth a diagnosis or expires. */
   update(overview: Overview, now: number): number {
-    this.#seen = overview;
+    this.#lastOverview = overview;
     this.#liveSince ??= now;
     const signs = [
       ...overview.troubled.flatMap(podSigns),
@@ -103,8 +103,8 @@ export class NamespaceHealth {
 
   /** An account that may list only some kinds learns nothing from the absence of others. */
   #isVisible(workload: string): boolean {
-    if (this.#seen?.isPartial !== true) return true;
-    const { pods, workloads } = this.#seen;
+    if (this.#lastOverview?.isPartial !== true) return true;
+    const { pods, workloads } = this.#lastOverview;
     const hasRow = workloads.some(({ object }) => `${object.kind.kind}/${object.name}` === workload);
     return hasRow || pods.total > 0;
   }

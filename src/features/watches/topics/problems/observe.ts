@@ -28,57 +28,57 @@ export interface ObserveContext extends Where {
 export function observe(context: ObserveContext): { readonly observations: Observation[]; readonly againAt: number } {
   const { watched, notices, now } = context;
   const causes = mergeCauses(watched);
-  const named = new Set(causes.map(({ root }) => root));
+  const currentRoots = new Set(causes.map(({ root }) => root));
   const open = notices.filter(({ state }) => state === "open").map((notice) => ({ ...readStored(notice), notice }));
   const observed = new Map<string, Observation>();
   /** The workloads whose failure is explained by a cause that has a notice. */
   const explained = new Set<string>();
-  const waits: number[] = [];
+  const recheckTimes: number[] = [];
   const post = (cause: Cause, problem: KnownProblem | undefined): void => {
     const observation = openObservation(context, cause, problem);
     observed.set(observation.key, observation);
     for (const key of cause.failing) explained.add(key);
   };
-  const isFree = ({ root, notice }: KnownProblem): boolean => !named.has(root) && !observed.has(notice.key);
+  const isUnmatched = ({ root, notice }: KnownProblem): boolean => !currentRoots.has(root) && !observed.has(notice.key);
   const outlived = new Set<KnownProblem>();
   for (const cause of causes.filter(({ failing }) => failing.length > 0)) {
     const superseded = open.filter(
-      (problem) => (problem.root === cause.root || isFree(problem)) && isLaterRelease(cause.release, problem),
+      (problem) => (problem.root === cause.root || isUnmatched(problem)) && isLaterRelease(cause.release, problem),
     );
     if (superseded.length > 0 && !cause.isConfirmed) continue;
     for (const { notice } of superseded) observed.set(notice.key, supersededObservation(notice));
-    const own = open.find((problem) => problem.root === cause.root && !superseded.includes(problem));
-    if (own !== undefined) post(cause, own);
-    if (own !== undefined || !cause.isConfirmed) continue;
+    const sameRoot = open.find((problem) => problem.root === cause.root && !superseded.includes(problem));
+    if (sameRoot !== undefined) post(cause, sameRoot);
+    if (sameRoot !== undefined || !cause.isConfirmed) continue;
     const earlier = open.filter(
-      (problem) => isFree(problem) && problem.workloads.some((key) => cause.failing.includes(key)),
+      (problem) => isUnmatched(problem) && problem.workloads.some((key) => cause.failing.includes(key)),
     );
-    const behind = earlier.find(({ workloads }) => workloads.includes(cause.root));
-    if (behind === undefined) {
+    const parentProblem = earlier.find(({ workloads }) => workloads.includes(cause.root));
+    if (parentProblem === undefined) {
       const refined = earlier.find(({ notice }) => (cause.since ?? 0) <= notice.since + sameOnsetMs);
       post(cause, refined);
       continue;
     }
-    const [outlivedAt, isAlone] = [behind.outlivedAt ?? now, behind.workloads.length === 1];
+    const [outlivedAt, isAlone] = [parentProblem.outlivedAt ?? now, parentProblem.workloads.length === 1];
     const recoveredAt = outlivedAt + (isAlone ? recoveryMs.one : recoveryMs.several);
     if ((cause.since ?? 0) > outlivedAt - freshMs) post(cause, undefined);
-    else if (now >= recoveredAt) post(cause, isAlone ? behind : undefined);
+    else if (now >= recoveredAt) post(cause, isAlone ? parentProblem : undefined);
     else {
-      outlived.add(behind);
-      waits.push(recoveredAt);
+      outlived.add(parentProblem);
+      recheckTimes.push(recoveredAt);
     }
   }
   for (const problem of open.filter(({ notice }) => !observed.has(notice.key))) {
     const { notice, ...stored } = problem;
     const { key, since, title, about, message } = notice;
-    const end = findEnding(context, problem, named.has(problem.root) ? null : explained);
+    const end = findEnding(context, problem, currentRoots.has(problem.root) ? null : explained);
     if (end !== null && end.overAt <= now)
       observed.set(key, endedObservation(context, problem, Math.max(since, end.endedAt)));
-    else if (end !== null) waits.push(end.overAt);
+    else if (end !== null) recheckTimes.push(end.overAt);
     else if (outlived.has(problem) && problem.outlivedAt === null && message !== null)
       observed.set(key, { key, since, title, about, message, state: "open", data: { ...stored, outlivedAt: now } });
   }
-  return { observations: [...observed.values()], againAt: Math.min(...waits) };
+  return { observations: [...observed.values()], againAt: Math.min(...recheckTimes) };
 }
 
 function supersededObservation({ key, since, title, about }: Notice): Observation {

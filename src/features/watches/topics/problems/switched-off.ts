@@ -12,13 +12,15 @@ const cachedKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"
 
 /** Returns null if the workload is meant to run, or if that is unknown. */
 export async function switchedOff(cluster: Cluster, overview: Overview, key: string): Promise<SwitchedOff | null> {
-  const named = parseWorkloadKey(key);
-  const row = overview.workloads.find(({ object }) => object.kind.kind === named.kind && object.name === named.name);
-  if (row !== undefined) return row.desired === 0 && named.kind !== "DaemonSet" ? "scaled to 0" : null;
-  if (cachedKinds.includes(named.kind) && !overview.isPartial) return "deleted";
-  const place = await locate({ cluster }, named);
-  if (place === null) return null;
-  const object = await cluster.read(place);
+  const workload = parseWorkloadKey(key);
+  const row = overview.workloads.find(
+    ({ object }) => object.kind.kind === workload.kind && object.name === workload.name,
+  );
+  if (row !== undefined) return row.desired === 0 && workload.kind !== "DaemonSet" ? "scaled to 0" : null;
+  if (cachedKinds.includes(workload.kind) && !overview.isPartial) return "deleted";
+  const locator = await locate({ cluster }, workload);
+  if (locator === null) return null;
+  const object = await cluster.read(locator);
   if (isRefusal(object) && object.code === "cluster-unreachable") throw new Error(object.message);
   if (isRefusal(object)) return null;
   if (object === null || at(object, "metadata", "deletionTimestamp") !== undefined) return "deleted";

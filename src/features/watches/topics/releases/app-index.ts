@@ -42,8 +42,8 @@ export class AppIndex {
 
   async changed({ deps, cluster, changed, now }: ChangeCheck): Promise<readonly AppHint[]> {
     for (const [key, read] of this.#reads) if (now - read.at > keptMs) this.#reads.delete(key);
-    const asBot = deps.clusters.get(cluster.info.name);
-    if (asBot === null) return [];
+    const botCluster = deps.clusters.get(cluster.info.name);
+    if (botCluster === null) return [];
     const targets =
       changed === null
         ? appResources.map((resource) => ({ resource, app: null }))
@@ -53,7 +53,7 @@ export class AppIndex {
     const hints: AppHint[] = [];
     for (const { resource, app } of targets) {
       const key = `${cluster.info.name} ${resource}${app === null ? "" : ` ${app.namespace}/${app.name}`}`;
-      const read = this.#reads.get(key) ?? { at: now, hints: readHints(asBot, resource, app) };
+      const read = this.#reads.get(key) ?? { at: now, hints: readHints(botCluster, resource, app) };
       this.#reads.set(key, read);
       hints.push(...(await read.hints));
     }

@@ -50,9 +50,9 @@ export const mayUse = ({ deps, account }: ChangeCheck, verb: string, object: Loc
 export async function readAs(
   changeCheck: ChangeCheck,
   verb: string,
-  named: ChangedObject,
+  changedObject: ChangedObject,
 ): Promise<Live | "gone" | "hidden"> {
-  const place = await locate(changeCheck, named);
+  const place = await locate(changeCheck, changedObject);
   if (place === null) return "gone";
   if (!mayUse(changeCheck, verb, place)) return "hidden";
   const answer = await changeCheck.cluster.read(place);
@@ -88,13 +88,14 @@ export async function loggedChanges(
 }
 
 /** The server's times are whole seconds, and its events take a moment. */
-const aroundMs = 2_000;
+const toleranceMs = 2_000;
 
 /** The bot's requests that change the object and were running at that time, the newest first. */
 export async function findRequests({ deps }: ChangeCheck, object: Locator, at: number): Promise<readonly Request[]> {
   const requests = await deps.store.requests.list({ object: fullName(object), limit: 20 });
   return requests.filter(
-    (request) => at > (changeStartedAt(request) ?? Infinity) - aroundMs && at < (request.endedAt ?? at) + aroundMs,
+    (request) =>
+      at > (changeStartedAt(request) ?? Infinity) - toleranceMs && at < (request.endedAt ?? at) + toleranceMs,
   );
 }
 

@@ -8,22 +8,22 @@ import { isOpen, type Part, type Release, releaseState } from "./release.ts";
 /** Anything that can't be read keeps its previous state. */
 export async function follow(changeCheck: ChangeCheck, ledger: Ledger, release: Release): Promise<Release> {
   const parts: Part[] = [];
-  for (const part of release.parts) parts.push(isOpen(part) ? await followPart(changeCheck, part) : part);
-  const read = await ledger.syncOf(release.subject);
+  for (const part of release.parts) parts.push(isOpen(part) ? await refreshPart(changeCheck, part) : part);
+  const latestSync = await ledger.syncOf(release.subject);
   const before = release.sync;
-  const isSame = typeof read !== "string" && (before === null || isSameSync(release, read));
+  const isSame = typeof latestSync !== "string" && (before === null || isSameSync(release, latestSync));
   // Flux tries a failed sync again and again.
-  const isRetry = isSame && before?.state === "failed" && read.state === "running";
-  const sync = isSame && !isRetry ? { ...read, from: before?.from || read.from } : before;
+  const isRetry = isSame && before?.state === "failed" && latestSync.state === "running";
+  const sync = isSame && !isRetry ? { ...latestSync, from: before?.from || latestSync.from } : before;
   const next = { ...release, parts, sync };
-  if (isSame || read === "hidden" || before === null || before.state === "done")
+  if (isSame || latestSync === "hidden" || before === null || before.state === "done")
     return { ...next, state: releaseState(next, changeCheck.now) };
   // The sync will never end. Its workloads may still be failing.
   const ended = releaseState({ ...next, sync: null }, Number.POSITIVE_INFINITY);
-  return { ...next, state: isOpen({ state: ended }) ? ended : read === "gone" ? "deleted" : "replaced" };
+  return { ...next, state: isOpen({ state: ended }) ? ended : latestSync === "gone" ? "deleted" : "replaced" };
 }
 
-async function followPart(changeCheck: ChangeCheck, part: Part): Promise<Part> {
+async function refreshPart(changeCheck: ChangeCheck, part: Part): Promise<Part> {
   const live = await readAs(changeCheck, "status", part);
   if (live === "hidden") return part;
   if (live === "gone" || live.ref.uid !== part.uid) return { ...part, state: "deleted" };

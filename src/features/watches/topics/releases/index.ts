@@ -30,9 +30,9 @@ export const openReleases: OpenTopic = ({ handling: { deps } }) => {
     },
     check(context) {
       const task = `${context.channelId} ${context.account.human} ${context.cluster.info.name}`;
-      const own = (context.changed === null ? undefined : settled.get(task)) ?? new WeakSet();
-      settled.set(task, own);
-      return check({ ...context, deps }, apps, own);
+      const settledChanges = (context.changed === null ? undefined : settled.get(task)) ?? new WeakSet();
+      settled.set(task, settledChanges);
+      return check({ ...context, deps }, apps, settledChanges);
     },
   };
 };
@@ -50,10 +50,10 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
   await addHelmRecords(changeCheck, ledger, changes, settled);
   for (const { subject, syncId, startedAt, namespaces } of await apps.changed(changeCheck))
     for (const namespace of namespaces) {
-      const began = namespaceWatchedSince(changeCheck, namespace);
+      const watchStart = namespaceWatchedSince(changeCheck, namespace);
       // The app's time is in whole seconds, but a change that was just observed can't predate the watch.
-      const isAfter = startedAt >= (changeCheck.changed === null ? began : began - 999);
-      if (isAfter && !ledger.hasSync(subject, syncId)) await ledger.addSync(subject, namespace, began);
+      const isAfter = startedAt >= (changeCheck.changed === null ? watchStart : watchStart - 999);
+      if (isAfter && !ledger.hasSync(subject, syncId)) await ledger.addSync(subject, namespace, watchStart);
     }
 
   const observations: Observation[] = [];
@@ -90,23 +90,28 @@ async function addHelmRecords(
   for (const [newest] of Map.groupBy(records, formatName).values()) {
     if (newest === undefined || settled.has(newest)) continue;
     const subject: Subject = { kind: "Helm", namespace: newest.namespace, name: newest.name };
-    const began = namespaceWatchedSince(changeCheck, subject.namespace);
-    const sync = newest.at < began ? "hidden" : await ledger.syncOf(subject);
+    const watchStart = namespaceWatchedSince(changeCheck, subject.namespace);
+    const sync = newest.at < watchStart ? "hidden" : await ledger.syncOf(subject);
     // `helm test` writes the record of an old revision again.
-    if (typeof sync === "string" || !sync.isNews || sync.startedAt < began - 999 || ledger.hasSync(subject, sync.id))
+    if (
+      typeof sync === "string" ||
+      !sync.isNews ||
+      sync.startedAt < watchStart - 999 ||
+      ledger.hasSync(subject, sync.id)
+    )
       settled.add(newest);
-    else await ledger.addSync(subject, subject.namespace, began);
+    else await ledger.addSync(subject, subject.namespace, watchStart);
   }
 }
 
 /** A paused or failed release with no edit due is read again only when one of its objects changes. */
 function isIdle({ changed, now }: ChangeCheck, { state, shownAt, subject, parts }: Release): boolean {
   if (changed === null || changed.length === 0 || state === "rolling" || now < shownAt + 2 * editEveryMs) return false;
-  const isOwn = ({ resource, namespace, name }: Change): boolean =>
+  const affectsRelease = ({ resource, namespace, name }: Change): boolean =>
     [subject, ...parts].some(
       (object) => object.namespace === namespace && (object.name === name || resource === "secrets"),
     );
-  return !changed.some(isOwn);
+  return !changed.some(affectsRelease);
 }
 
 /** The parts of a release whose change is shown at once. */

@@ -42,7 +42,7 @@ export class Ledger {
     const read = await this.syncOf(subject);
     const sync = typeof read === "string" ? null : read;
     const open = this.#releasesOf(subject).findLast(isOpen);
-    if (open === undefined || !joins(open, revision, sync))
+    if (open === undefined || !belongsToRelease(open, revision, sync))
       return this.#begin({ subject, sync, revision, since: part.since }, part.namespace);
     const parts = [...open.parts.filter(({ uid }) => uid !== part.uid), part];
     this.#releases.set(open.key, { ...open, parts, grewAt: this.#check.now });
@@ -65,7 +65,7 @@ export class Ledger {
     const { subject, revision, since } = origin;
     const { now } = this.#check;
     const earlier = this.#releasesOf(subject);
-    const own = revision === null ? [] : [revision.part];
+    const newParts = revision === null ? [] : [revision.part];
     // The parts that the previous release left unfinished also decide this release's outcome.
     const unfinished = earlier
       .filter(isOpen)
@@ -76,7 +76,7 @@ export class Ledger {
     // The key is equal in every channel, so that they share one message in an incident. `noticesToRemove` reads its subject.
     const key = `${formatName(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
     const author = await findAuthor(this.#check, origin);
-    const release = { key, subject, namespace, since, author, sync, parts: [...unfinished, ...own] };
+    const release = { key, subject, namespace, since, author, sync, parts: [...unfinished, ...newParts] };
     this.#releases.set(key, { ...release, grewAt: now, state: "rolling", shownAt: 0 });
   }
 }
@@ -85,11 +85,11 @@ export class Ledger {
 export const isSameSync = ({ subject, sync: before }: Release, sync: Sync): boolean =>
   before?.id === sync.id || (subject.kind === "Kustomization" && before?.state === "running");
 
-function joins(open: Release, { part }: NewRevision, sync: Sync | null): boolean {
+function belongsToRelease(open: Release, { part }: NewRevision, sync: Sync | null): boolean {
   if (releasedKinds.includes(open.subject.kind)) return false;
-  const own = open.parts.find(({ uid }) => uid === part.uid);
+  const existingPart = open.parts.find(({ uid }) => uid === part.uid);
   // A part that was taken over from the previous release is older than this release.
-  const isRepeat = own !== undefined && own.since >= open.since;
+  const isRepeat = existingPart !== undefined && existingPart.since >= open.since;
   if (sync === null || open.sync === null) return !isRepeat && Math.abs(part.since - open.since) < joinWithinMs;
   // Flux rolls back a failed upgrade as part of the same attempt.
   return isSameSync(open, sync) && (!isRepeat || open.subject.kind === "HelmRelease");

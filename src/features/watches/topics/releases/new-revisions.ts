@@ -45,10 +45,10 @@ export async function findNewRevisions(
       ),
   );
   const found = new Map<string, NewRevision>();
-  for (const own of Map.groupBy(open, formatName).values()) {
-    const revision = await findNewRevision(changeCheck, own, known);
+  for (const objectChanges of Map.groupBy(open, formatName).values()) {
+    const revision = await findNewRevision(changeCheck, objectChanges, known);
     // A new revision is settled only by a later check, which finds it in the stored notices.
-    if (revision === null) for (const change of own) known.settled.add(change);
+    if (revision === null) for (const change of objectChanges) known.settled.add(change);
     else if (revision !== "later") found.set(revision.part.uid, revision);
   }
   return [...found.values()];
@@ -63,12 +63,12 @@ async function findNewRevision(
   const [newest] = changes;
   const holder = newest === undefined ? "gone" : await readAs(changeCheck, "status", newest);
   if (newest === undefined || typeof holder === "string") return null;
-  const workload = await findRunner(changeCheck, holder);
+  const workload = await findPodOwner(changeCheck, holder);
   const { object, ref } = workload;
-  const named = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
-  const began = watchedSince(changeCheck.watches, named, mapAt(object, "metadata", "labels"));
+  const workloadName = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
+  const watchStart = watchedSince(changeCheck.watches, workloadName, mapAt(object, "metadata", "labels"));
   const isPaused = object.kind === "Deployment" && at(object, "spec", "paused") === true;
-  if (newest.at < began || isPaused || !mayUse(changeCheck, "status", ref)) return null;
+  if (newest.at < watchStart || isPaused || !mayUse(changeCheck, "status", ref)) return null;
   const revision = currentRevision(object);
   const observed = textAt(object, "status", "workloadObservedGeneration");
   const isBehind =
@@ -83,15 +83,15 @@ async function findNewRevision(
     // A Rollout restarts without a new revision.
     ({ what, at, kind }) =>
       templateChanges.includes(what) &&
-      at >= began &&
+      at >= watchStart &&
       at > (before?.since ?? 0) &&
       `${kind} ${what}` !== "Rollout restarted",
   );
-  const since = change?.at ?? rolledAt(holder.object, current, began) ?? (before === undefined ? null : newest.at);
+  const since = change?.at ?? rolledAt(holder.object, current, watchStart) ?? (before === undefined ? null : newest.at);
   if (since === null) return null;
   const images = templateImages(at(holder.object, "spec", "template"));
   const part: Part = {
-    ...named,
+    ...workloadName,
     uid: ref.uid,
     revision,
     podPrefix: current === undefined || object.kind === "StatefulSet" ? "" : `${current.name}-`,
@@ -114,7 +114,7 @@ async function findNewRevision(
 const accountCaller = ({ account }: ChangeCheck) => ({ kind: "person", person: account, role: null }) as const;
 
 /** A Rollout with a `workloadRef` runs the pods of a Deployment, and both get a new revision. */
-async function findRunner({ cluster }: ChangeCheck, live: Live): Promise<Live> {
+async function findPodOwner({ cluster }: ChangeCheck, live: Live): Promise<Live> {
   if (live.object.kind !== "Deployment" || hasOwnPods(live.object)) return live;
   const rollouts = unlessForbidden(await listReferringRollouts(cluster, live.ref.namespace));
   return rollouts?.find((rollout) => refersTo(rollout, live.ref)) ?? live;
@@ -129,7 +129,7 @@ function templateWriter(object: JsonObject): { readonly manager: string; readonl
 }
 
 /** Works out from the objects alone when the current revision began. Returns null if that was before the watch. */
-function rolledAt(workload: JsonObject, current: Revision | undefined, began: number): number | null {
+function rolledAt(workload: JsonObject, current: Revision | undefined, watchStart: number): number | null {
   const isReused = current === undefined || workload.kind === "StatefulSet" || revisionNumbers(current).length > 1;
   const written = templateWriter(workload).at;
   // A manager's time also moves when it writes other fields, but then no rollout follows.
@@ -137,8 +137,8 @@ function rolledAt(workload: JsonObject, current: Revision | undefined, began: nu
     workload.kind === "StatefulSet"
       ? textAt(workload, "status", "currentRevision") !== textAt(workload, "status", "updateRevision")
       : Date.parse(textAt(progressingCondition(workload), "lastUpdateTime")) >= written;
-  if (isReused && hasRolled && written >= began) return written;
-  return current !== undefined && current.createdAt >= began ? current.createdAt : null;
+  if (isReused && hasRolled && written >= watchStart) return written;
+  return current !== undefined && current.createdAt >= watchStart ? current.createdAt : null;
 }
 
 /** `earlier` holds the workload's releases that were posted to the channel, newest first. */

@@ -36,13 +36,13 @@ export function releaseTitle({ subject, parts, state }: Release): string {
 export function releaseMessage(release: Release, cluster: string): Message {
   const { subject, namespace, sync, parts, state, since, author } = release;
   const title = releaseTitle(release);
-  const isAlone = releasedKinds.includes(subject.kind);
+  const isSingleWorkload = releasedKinds.includes(subject.kind);
   const worstFirst = parts.toSorted((a, b) => Number(b.state === "failed") - Number(a.state === "failed"));
   const versions = worstFirst
     .slice(0, maxParts)
-    .map((part): Text => [...(isAlone ? [] : [bold(part.name), ": "]), ...imageText(part)]);
+    .map((part): Text => [...(isSingleWorkload ? [] : [bold(part.name), ": "]), ...imageText(part)]);
   const more: readonly Text[] = parts.length > maxParts ? [[`and ${parts.length - maxParts} more workloads`]] : [];
-  const synced: readonly Text[] = sync === null || sync.to === "" ? [] : [arrow(sync.from, sync.to)];
+  const synced: readonly Text[] = sync === null || sync.to === "" ? [] : [versionChangeText(sync.from, sync.to)];
   const place = `${owners[subject.kind] ?? subject.kind} in ${namespace} on ${cluster}`;
   return message(`${title} in ${namespace} on ${cluster}`, [
     { kind: "text", icon: states[state][0], text: [bold(title)] },
@@ -60,7 +60,7 @@ const lines = (all: readonly Text[]): readonly Piece[] =>
 
 const displayText = (text: string): string => visible(oneLine(text, 200));
 
-const arrow = (from: string, to: string): Text =>
+const versionChangeText = (from: string, to: string): Text =>
   from === "" || from === to ? [code(displayText(to))] : [code(displayText(from)), " → ", code(displayText(to))];
 
 const shortImages = (images: readonly string[]): string =>
@@ -72,8 +72,8 @@ function imageText({ from, to, what }: Part): Text {
     return [code(displayText(shortImages(to))), what === "restarted" ? ", restarted" : ", with other settings"];
   const isOtherRegistry = shortImages(removed) === shortImages(added);
   return isOtherRegistry
-    ? arrow(removed.join(", "), added.join(", "))
-    : arrow(shortImages(removed), shortImages(added));
+    ? versionChangeText(removed.join(", "), added.join(", "))
+    : versionChangeText(shortImages(removed), shortImages(added));
 }
 
 function renderStatus({ state, sync, parts }: Release, worstFirst: readonly Part[]): readonly Piece[] {
