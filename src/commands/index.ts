@@ -35,23 +35,23 @@ import { upgradeVerbs } from "./upgrades/index.ts";
 import { watchVerbs } from "./watches/index.ts";
 
 /** The port through which a built-in verb queries external systems. */
-const ports: Readonly<Record<string, "logs" | "traces">> = { search: "logs", traces: "traces" };
+const queryPortByVerb: Readonly<Record<string, "logs" | "traces">> = { search: "logs", traces: "traces" };
 
 function withSystems(verb: AnyAction): AnyAction {
-  const port = ports[verb.name];
+  const port = queryPortByVerb[verb.name];
   if (port === undefined) return verb;
   return { ...verb, asks: systems.filter((system) => system[port] !== undefined).map(({ name }) => name) };
 }
 
 /** The markers that each verb's plots get. A diagnosis reads the releases itself. */
-const marks: Readonly<Record<string, readonly Marks[]>> = {
+const marksByVerb: Readonly<Record<string, readonly Marks[]>> = {
   diagnose: [requestMarks],
   search: [releaseMarks, requestMarks],
   metrics: [releaseMarks, requestMarks],
 };
 
 function withPlotMarks(verb: AnyAction): AnyAction {
-  const verbMarks = marks[verb.name];
+  const verbMarks = marksByVerb[verb.name];
   return verbMarks === undefined ? verb : withMarks(verb, verbMarks);
 }
 
@@ -93,32 +93,32 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   verbs: group.verbs.map(withPlotMarks).map(withRolloutNote).map(withPhrases),
 }));
 
-const all = verbGroups.flatMap((group) => group.verbs);
+const allActions = verbGroups.flatMap((group) => group.verbs);
 
 /** Maps each verb's name, as people type it, to its action. */
-export const verbs: ReadonlyMap<string, AnyAction> = new Map(all.map((action) => [action.name, action]));
+export const verbs: ReadonlyMap<string, AnyAction> = new Map(allActions.map((action) => [action.name, action]));
 
 /** All verbs that policy rules can name: the typed ones, and the one that only callers of the approval service use. */
 export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
-const ruledActions = [...ruledVerbs.values()];
+const policyActions = [...ruledVerbs.values()];
 
 /** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(
-  ruledActions.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
+  policyActions.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
     name,
     { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds },
   ]),
 );
 
-/** The names of all verbs, and of those that ask for a change: what a policy is checked against. */
+/** What a policy is checked against: the names of all verbs, and of those that request a change. */
 export const verbNames = {
-  verbs: ruledActions.map(({ name }) => name),
+  verbs: policyActions.map(({ name }) => name),
   systems: [...new Set(systems.map(({ name }) => name)), approvalService],
   sections,
   traits: verbTraits,
-  changing: ruledActions.filter(({ kind }) => kind === "change").map(({ name }) => name),
+  changing: policyActions.filter(({ kind }) => kind === "change").map(({ name }) => name),
   params: Object.fromEntries(
-    ruledActions.map(({ name, params }) => [
+    policyActions.map(({ name, params }) => [
       name,
       Object.entries(params).flatMap(([key, { place }]) => (place === "document" || place === "field" ? [] : [key])),
     ]),

@@ -64,7 +64,7 @@ const commonResources = [
 ];
 
 /** Secrets are left out: `diagnose` and `checks` then say what they could not read, and continue. */
-const diagnosed = [
+const diagnosisResources = [
   ...commonResources,
   ...rollouts,
   ...spark,
@@ -85,12 +85,12 @@ const diagnosed = [
   "leases.coordination.k8s.io",
 ];
 
-export const readByWatches: readonly Resource[] = [...diagnosed, ...backups];
+export const readByWatches: readonly Resource[] = [...diagnosisResources, ...backups];
 
 /** The resources that a verb reads in addition to its targets, the kinds that it shows and those that it writes. */
 const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
-  diagnose: diagnosed,
+  diagnose: diagnosisResources,
   get: commonResources,
   describe: commonResources,
   diff: commonResources,
@@ -117,7 +117,7 @@ const extraReads: Readonly<Record<string, readonly Resource[]>> = {
   canary: mesh,
   backups,
   backup: backups,
-  checks: [...diagnosed, ...backups, ...roles],
+  checks: [...diagnosisResources, ...backups, ...roles],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,
   "access review start": roles,

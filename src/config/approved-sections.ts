@@ -35,16 +35,16 @@ export function pickParts(file: JsonObject, isWanted: (key: string) => boolean):
   return Object.fromEntries(picked);
 }
 
-/** Where both have the same part, the one of `winning` is used. */
-export function mergeParts(others: JsonObject, winning: JsonObject): JsonObject {
-  const shared = [...mixedSections].filter((name) => isJsonObject(others[name]) && isJsonObject(winning[name]));
-  const merged = shared.map((name) => [name, { ...mapAt(others, name), ...mapAt(winning, name) }]);
-  return { ...others, ...winning, ...Object.fromEntries(merged) };
+/** Merges two sets of parts. Where both have the same part, the one in `overrides` is used. */
+export function mergeParts(others: JsonObject, overrides: JsonObject): JsonObject {
+  const shared = [...mixedSections].filter((name) => isJsonObject(others[name]) && isJsonObject(overrides[name]));
+  const merged = shared.map((name) => [name, { ...mapAt(others, name), ...mapAt(overrides, name) }]);
+  return { ...others, ...overrides, ...Object.fromEntries(merged) };
 }
 
 /** Normalizes the parts to the current keys and drops explicit defaults, so that equivalent policies compare equal. */
-export function normalizeApprovedParts(parts: JsonObject, more: readonly Section[] = []): JsonObject {
-  const schema = configSchemaWith(more);
+export function normalizeApprovedParts(parts: JsonObject, extraSections: readonly Section[] = []): JsonObject {
+  const schema = configSchemaWith(extraSections);
   return mapAt(normalizeSettings(schema, withNewNames(schema, parts)));
 }
 

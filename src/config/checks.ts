@@ -15,7 +15,7 @@ export function unless(holds: (written: Json) => boolean, message: string): Chec
   return (written) => (holds(written) ? [] : [{ path: [], message }]);
 }
 
-/** Like `unless`, for a string. The message begins with the string. */
+/** Like `checkThat`, for a string. The message begins with the string. */
 export function unlessText(holds: (written: string) => boolean, message: string): Check {
   return (written) => {
     const actual = String(written);

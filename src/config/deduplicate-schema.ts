@@ -7,26 +7,26 @@ const minSharedLength = 60;
 /** Drops descriptions, which makes many parts identical. Anything that errors show, such as examples, stays. */
 export function deduplicateSchema(schema: Schema): Schema {
   const counts = new Map<string, number>();
-  const count = (part: Schema): Schema => {
-    const bare = mapSubschemas(part, count);
+  const countParts = (part: Schema): Schema => {
+    const bare = mapSubschemas(part, countParts);
     const text = JSON.stringify(bare);
     counts.set(text, (counts.get(text) ?? 0) + 1);
     return bare;
   };
-  const whole = count(schema);
+  const strippedSchema = countParts(schema);
   const names = new Map<string, string>();
   const shared: Record<string, Schema> = {};
-  const share = (part: Schema): Schema => {
+  const shareRepeats = (part: Schema): Schema => {
     const text = JSON.stringify(part);
-    if (text.length < minSharedLength || (counts.get(text) ?? 0) < 2) return mapSubschemas(part, share);
+    if (text.length < minSharedLength || (counts.get(text) ?? 0) < 2) return mapSubschemas(part, shareRepeats);
     const name = names.get(text) ?? `shared-${names.size}`;
     if (!names.has(text)) {
       names.set(text, name);
-      shared[name] = mapSubschemas(part, share);
+      shared[name] = mapSubschemas(part, shareRepeats);
     }
     return { $ref: `#/$defs/${name}` };
   };
-  const result = mapSubschemas(whole, share);
+  const result = mapSubschemas(strippedSchema, shareRepeats);
   return { ...result, $defs: { ...result.$defs, ...shared } };
 }
 

@@ -18,10 +18,10 @@ export interface ConfigDocument {
 /** YAML warnings count as problems, so an ambiguous file is not loaded. */
 export function parseConfigText(written: string | Uint8Array): ConfigDocument {
   const text = typeof written === "string" ? written : decodeText(written);
-  return typeof text === "string" ? parseDocumentText(text) : unreadable(text);
+  return typeof text === "string" ? parseDocumentText(text) : unreadableDocument(text);
 }
 
-function unreadable({ line, message, hint }: TextDecodeProblem): ConfigDocument {
+function unreadableDocument({ line, message, hint }: TextDecodeProblem): ConfigDocument {
   const source = { text: "", root: null, lineAt: () => line };
   return {
     value: null,
@@ -44,7 +44,7 @@ function parseDocumentText(text: string): ConfigDocument {
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1);
   const problems = [...document.errors, ...document.warnings].map((error) => {
     const line = lineAt(error.pos[0]);
-    const cause = causeNear(text.split("\n"), line - 1, [barePlaceholder, bareChannel]);
+    const cause = causeNear(text.split("\n"), line - 1, [findUnquotedPlaceholder, findUnquotedChannel]);
     const why =
       error.code === "MULTIPLE_DOCS"
         ? "a second document begins here, and a file holds one"
@@ -66,7 +66,7 @@ function parseDocumentText(text: string): ConfigDocument {
   };
 }
 
-function barePlaceholder(text: string): YamlMistake | null {
+function findUnquotedPlaceholder(text: string): YamlMistake | null {
   const [placeholder] = /\{\{ *[\w-]+ *\}\}/.exec(text.replace(/"[^"]*"|'[^']*'/g, "")) ?? [];
   if (placeholder === undefined || !/(^\s*-|:) +[[{]/.test(text)) return null;
   return {
@@ -75,7 +75,7 @@ function barePlaceholder(text: string): YamlMistake | null {
   };
 }
 
-function bareChannel(text: string): YamlMistake | null {
+function findUnquotedChannel(text: string): YamlMistake | null {
   const unquoted = text.replace(/"[^"]*"|'[^']*'/g, '""');
   const [, channel] = /^[^#]*[[{][^#]*(#[a-z0-9][\w-]*)[^#]*[\]}]/.exec(unquoted) ?? [];
   if (channel === undefined) return null;
@@ -111,8 +111,8 @@ function findOffset(root: Node | null, path: Path): number {
     else if (isMap(node))
       node = node.items.find((pair) => isScalar(pair.key) && String(pair.key.value) === String(step));
     else break;
-    const spot = isPair(node) ? node.key : node;
-    offset = (spot as Node | null | undefined)?.range?.[0] ?? offset;
+    const anchorNode = isPair(node) ? node.key : node;
+    offset = (anchorNode as Node | null | undefined)?.range?.[0] ?? offset;
     if (isPair(node)) node = node.value;
   }
   return offset;

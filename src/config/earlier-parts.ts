@@ -9,7 +9,7 @@ const readSystems = ["prometheus", "jaeger", "grafana", "victorialogs", "loki", 
  * The keys that earlier versions took from the file without approval. Add nothing here, because a new key has no value
  * to carry over.
  */
-const formerlyFree: readonly string[] = [
+const formerlyFreeKeys: readonly string[] = [
   "channels",
   "afterChange",
   "prices",
@@ -22,13 +22,13 @@ const formerlyFree: readonly string[] = [
   "operations.traces",
 ];
 
-/** Every file has `channels`, so only an earlier version's parts lack it. */
+/** Whether an earlier version accepted the parts. Every file has `channels`, so only such parts lack it. */
 export const lacksNewlyCovered = (parts: JsonObject): boolean => parts.channels === undefined;
 
 /** Returns the file's values that an earlier version used without approval. Values that already needed approval are left out. */
 export function newlyCoveredParts(file: JsonObject): JsonObject {
   const hasAuth = (name: string): boolean => listAt(file, name).some((server) => at(server, "auth") !== undefined);
-  return pickParts(file, (key) => formerlyFree.includes(key) || (readSystems.includes(key) && !hasAuth(key)));
+  return pickParts(file, (key) => formerlyFreeKeys.includes(key) || (readSystems.includes(key) && !hasAuth(key)));
 }
 
 /** Whether the parts were accepted by a version that did not even cover the clusters. */
@@ -39,9 +39,19 @@ export function isIncomplete(parts: JsonObject): boolean {
 /** Takes from the file the sections that such an early version did not cover. */
 export function completeApprovedParts(parts: JsonObject, file: JsonObject): JsonObject {
   if (!isIncomplete(parts)) return parts;
-  const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
+  const coveredSections = [
+    "groups",
+    "onCall",
+    "policy",
+    "breakglass",
+    "accounts",
+    "reports",
+    "runbooks",
+    "schedules",
+    "incidents",
+  ];
   const uncovered = Object.entries(partsNeedingApproval(file)).filter(
-    ([name]) => ![...own, "agents", "watches", "promotion", "helm"].includes(name),
+    ([name]) => ![...coveredSections, "agents", "watches", "promotion", "helm"].includes(name),
   );
   return { ...Object.fromEntries(uncovered), ...parts };
 }

@@ -51,9 +51,9 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
   if (problems.length > 0) return errorsAt(lineOf, fileName, problems);
   const schema = configSchemaWith(context.sections);
   // Problems use the current key names, but an older file may use the former ones.
-  const errors: Errors = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
-  const whole = withRunbookFiles({ value, errors, slips: findSlips(source, schema) }, context.runbookFiles);
-  return "kind" in whole ? whole : buildConfig(whole, context);
+  const errors: ErrorLocator = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
+  const merged = withRunbookFiles({ value, errors, slips: findSlips(source, schema) }, context.runbookFiles);
+  return "kind" in merged ? merged : buildConfig(merged, context);
 }
 
 /**
@@ -69,21 +69,22 @@ export function withPolicy(config: Config, source: JsonObject, context: LoadCont
   );
 }
 
-type Errors = (problems: readonly Problem[]) => ConfigErrors;
+type ErrorLocator = (problems: readonly Problem[]) => ConfigErrors;
 
-function buildConfig({ value, slips, errors: located }: RawConfig, context: LoadContext): Config | ConfigErrors {
-  const errors: Errors = (all) => located(withCauses(all, slips));
+function buildConfig({ value, slips, errors: locateErrors }: RawConfig, context: LoadContext): Config | ConfigErrors {
+  const errors: ErrorLocator = (all) => locateErrors(withCauses(all, slips));
   const pitfalls = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
   if (pitfalls.length > 0) return errors(pitfalls);
   const { file, problems: shapeProblems } = checkShape(value, context.sections);
-  if (shapeProblems.length > 0) return errors([...shapeProblems, ...furtherProblems(value, shapeProblems, context)]);
+  if (shapeProblems.length > 0)
+    return errors([...shapeProblems, ...problemsInValidRules(value, shapeProblems, context)]);
   const { config, problems, warnings } = analyzeConfig(file, context);
   if (problems.length > 0) return errors([...problems, ...warnings]);
-  const all = located([...new Set([...withCauses(warnings, slips), ...slips])]).errors;
+  const all = locateErrors([...new Set([...withCauses(warnings, slips), ...slips])]).errors;
   return all.length === 0 ? config : { ...config, warnings: all.map(errorText) };
 }
 
-function furtherProblems(value: Json, reported: readonly Problem[], context: LoadContext): readonly Problem[] {
+function problemsInValidRules(value: Json, reported: readonly Problem[], context: LoadContext): readonly Problem[] {
   const repaired = withPlaceholders(value, reported);
   if (repaired === null) return [];
   const { file, problems } = checkShape(repaired, context.sections);
@@ -110,8 +111,8 @@ function analyzeConfig(
     ...knownNames
   }: LoadContext,
 ): Analysis {
-  const read = toConfig(file, sections);
-  const config = { ...read, policy: { ...read.policy, verbs: traits } };
+  const baseConfig = toConfig(file, sections);
+  const config = { ...baseConfig, policy: { ...baseConfig.policy, verbs: traits } };
   const policyProblems = check(policyFacts(config, knownNames));
   const selectPolicyProblems = (isWarning: boolean) =>
     policyProblems
@@ -121,10 +122,10 @@ function analyzeConfig(
   const fileProblems = findProblems(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
   );
-  const ambiguous = (command: string) =>
+  const findAmbiguity = (command: string) =>
     checkUnambiguous?.(command, (system) => [at(file, system) ?? []].flat().length > 0) ?? null;
   const withAmbiguityCheck = (checkAllowed: LoadContext["checkReportCommand"]) => (command: string) => {
-    const refusal = ambiguous(command);
+    const refusal = findAmbiguity(command);
     return refusal === null ? (checkAllowed?.(command) ?? null) : `${refusal.message} ${refusal.hint}`;
   };
   return {
@@ -135,7 +136,7 @@ function analyzeConfig(
       ...reportProblems(config, withAmbiguityCheck(checkReportCommand)),
       ...watchProblems(config),
       ...incidentProblems(config, withAmbiguityCheck(checkChecklistCommand)),
-      ...runbookProblems(config, stepCommand && ((command) => ambiguous(command) ?? stepCommand(command))),
+      ...runbookProblems(config, stepCommand && ((command) => findAmbiguity(command) ?? stepCommand(command))),
       ...selectPolicyProblems(false),
     ],
     warnings: selectPolicyProblems(true),
@@ -167,15 +168,15 @@ export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts
  * possible then.
  */
 function withPlaceholders(value: Json, problems: readonly Problem[]): Json | null {
-  const faulty = new Set<number>();
+  const invalidIndexes = new Set<number>();
   for (const { path } of problems) {
     const [policy, rules, index] = path;
     if (policy !== "policy" || rules !== "rules" || typeof index !== "number") return null;
-    faulty.add(index);
+    invalidIndexes.add(index);
   }
   if (!isJsonObject(value) || !isJsonObject(value.policy) || !Array.isArray(value.policy.rules)) return null;
   const repaired = listAt(value.policy, "rules").map((rule, index) =>
-    faulty.has(index) ? placeholder(rule, index) : rule,
+    invalidIndexes.has(index) ? placeholderRule(rule, index) : rule,
   );
   return { ...value, policy: { ...value.policy, rules: repaired } };
 }
@@ -188,7 +189,7 @@ function problemsOutsidePlaceholders(problems: readonly Problem[], replaced: rea
 
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
-function placeholder(rule: Json, index: number): Json {
+function placeholderRule(rule: Json, index: number): Json {
   const given = textAt(rule, "name");
   return { name: namePattern.test(given) ? given : `unnamed-${index + 1}`, allow: true };
 }

@@ -21,11 +21,11 @@ export interface RawConfig {
   readonly errors: (problems: readonly Problem[]) => ConfigErrors;
 }
 
-export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined): RawConfig | ConfigErrors {
+export function withRunbookFiles(main: RawConfig, readFiles: RunbookFiles | undefined): RawConfig | ConfigErrors {
   const directory = textAt(main.value, "runbooksFrom");
-  const own = at(main.value, "runbooks") ?? [];
-  if (directory === "" || !Array.isArray(own)) return main;
-  const files = read?.(directory) ?? "Only a configuration that is read from a file can name a directory.";
+  const inlineRunbooks = at(main.value, "runbooks") ?? [];
+  if (directory === "" || !Array.isArray(inlineRunbooks)) return main;
+  const files = readFiles?.(directory) ?? "Only a configuration that is read from a file can name a directory.";
   if (typeof files === "string") return main.errors([{ path: ["runbooksFrom"], message: files, actual: directory }]);
   if (files.length === 0) return main;
   const documents = files.map(({ name, bytes }) => ({ name, ...parseConfigText(bytes) }));
@@ -33,19 +33,21 @@ export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined
     documents.map((document) => errorsAt(document.lineOf, document.name, documentProblems(document))),
   );
   if (unreadable.errors.length > 0) return unreadable;
-  const documentOf = ({ path: [section, index] }: Problem) =>
-    section === "runbooks" && typeof index === "number" ? documents[index - own.length] : undefined;
-  const inFile = (problem: Problem): Problem => ({ ...problem, path: problem.path.slice(2) });
+  const findDocument = ({ path: [section, index] }: Problem) =>
+    section === "runbooks" && typeof index === "number" ? documents[index - inlineRunbooks.length] : undefined;
+  const relativeToFile = (problem: Problem): Problem => ({ ...problem, path: problem.path.slice(2) });
   return {
-    value: { ...mapAt(main.value), runbooks: [...own, ...documents.map(({ value }) => value)] },
+    value: { ...mapAt(main.value), runbooks: [...inlineRunbooks, ...documents.map(({ value }) => value)] },
     slips: [
       ...main.slips,
-      ...documents.flatMap(({ source }, index) => findSlips(source, configSchema, ["runbooks", own.length + index])),
+      ...documents.flatMap(({ source }, index) =>
+        findSlips(source, configSchema, ["runbooks", inlineRunbooks.length + index]),
+      ),
     ],
     errors: (problems) => {
-      const byDocument = Map.groupBy(problems, documentOf);
+      const byDocument = Map.groupBy(problems, findDocument);
       const fileErrors = documents.map((document) =>
-        errorsAt(document.lineOf, document.name, (byDocument.get(document) ?? []).map(inFile)),
+        errorsAt(document.lineOf, document.name, (byDocument.get(document) ?? []).map(relativeToFile)),
       );
       return joinErrors([main.errors(byDocument.get(undefined) ?? []), ...fileErrors]);
     },

@@ -71,21 +71,22 @@ function checkPlain(written: WrittenScalar): string | null {
 
 function checkNumber(source: string, value: number, { expected, key }: WrittenScalar): string | null {
   const types = [expected?.type ?? []].flat();
-  const read = `${source} is read as the number ${value}.`;
+  const readAsNote = `${source} is read as the number ${value}.`;
   const isName = /version|tag|args/i.test(key) || (types.includes("string") && !/^-?\d+\.\d+$/.test(source));
-  if (isName || (/^\d+$/.test(source) && !Number.isSafeInteger(value))) return `${read} For a text, write "${source}".`;
+  if (isName || (/^\d+$/.test(source) && !Number.isSafeInteger(value)))
+    return `${readAsNote} For a text, write "${source}".`;
   if (/^[1-9]\d{0,2}\.\d{3}$/.test(source) && (types.includes("integer") || Number.isInteger(value)))
-    return `${read} Write ${source.replace(".", "")} or ${value}.`;
+    return `${readAsNote} Write ${source.replace(".", "")} or ${value}.`;
   if (/^0[0-7]+$/.test(source) && value > 7)
-    return `${read} Write ${value}, or 0o${source.slice(1)} for an octal number, or "${source}" for a text.`;
-  return expected === undefined && /^\d+e\d+$/i.test(source) ? `${read} For a text, write "${source}".` : null;
+    return `${readAsNote} Write ${value}, or 0o${source.slice(1)} for an octal number, or "${source}" for a text.`;
+  return expected === undefined && /^\d+e\d+$/i.test(source) ? `${readAsNote} For a text, write "${source}".` : null;
 }
 
 /** `types` is empty if any type is allowed. */
 function checkText(text: string, types: readonly string[]): string | null {
   if (/^(yes|no|on|off)$/i.test(text) && (types.length === 0 || types.includes("boolean"))) {
-    const forText = types.length === 0 || types.includes("string") ? `, or "${text}" for the text` : "";
-    return `${text} is a text in YAML 1.2. Write ${/^(yes|on)$/i.test(text)}${forText}.`;
+    const textHint = types.length === 0 || types.includes("string") ? `, or "${text}" for the text` : "";
+    return `${text} is a text in YAML 1.2. Write ${/^(yes|on)$/i.test(text)}${textHint}.`;
   }
   const needsNumber = !types.includes("string") && (types.includes("number") || types.includes("integer"));
   if (needsNumber && /^\d[\d.]*[,_' ][\d.,_' ]*\d$/.test(text))

@@ -21,7 +21,7 @@ export function unlessKnown(path: Path, noun: string, given: string, known: read
 }
 
 /** Turns a policy problem into a configuration problem with a suggestion. */
-export function withSuggestion({ path, message, known, actual }: PolicyProblem, within: Path = []): Problem {
+export function withSuggestion({ path, message, known, actual }: PolicyProblem, basePath: Path = []): Problem {
   const hint = known === undefined ? "" : `; ${suggestion(actual ?? "", known)}`;
-  return { path: [...within, ...path], message: `${message}${hint}`, actual: actual ?? "" };
+  return { path: [...basePath, ...path], message: `${message}${hint}`, actual: actual ?? "" };
 }

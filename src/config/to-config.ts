@@ -27,7 +27,7 @@ import { defaultWatchLimit } from "./sections/watches.ts";
 import { withOldNames } from "./walk-schema.ts";
 
 /** Expects a file that passed the schema. The other checks may still find problems in it. */
-export function toConfig(file: JsonObject, more: readonly Section[] = []): Config {
+export function toConfig(file: JsonObject, extraSections: readonly Section[] = []): Config {
   const parsed = readSetting(configuration, file);
   const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = parsed;
   const { installation } = parsed;
@@ -58,7 +58,10 @@ export function toConfig(file: JsonObject, more: readonly Section[] = []): Confi
     afterChange: parsed.afterChange,
     clusters: identity === undefined ? clusters.map(withoutSignIn) : clusters,
     access,
-    policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
+    policy: {
+      ...policy,
+      digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(extraSections), policySource)),
+    },
     agents: parsed.agents ?? null,
     onCall: onCallConfig(parsed.onCall),
     accounts: parsed.accounts,

@@ -19,9 +19,9 @@ function mapChildren(
   if (Array.isArray(written) && items !== undefined)
     return written.map((value: Json, index) => change(items, value, index));
   if (!isJsonObject(written)) return written;
-  const free = typeof additionalProperties === "object" ? additionalProperties : undefined;
+  const freeKeySchema = typeof additionalProperties === "object" ? additionalProperties : undefined;
   const entries = Object.entries(written).map(([key, part]) => {
-    const inner = Object.hasOwn(properties, key) ? properties[key] : free;
+    const inner = Object.hasOwn(properties, key) ? properties[key] : freeKeySchema;
     return [key, inner === undefined ? part : change(inner, part, key)] as const;
   });
   return Object.fromEntries(entries);
@@ -76,7 +76,7 @@ export function withOldNames(schema: Schema, written: Json): Json {
 type RenameDirection = (key: string, old: string) => readonly [from: string, to: string];
 
 function renameKeys(schema: Schema, written: Json, direction: RenameDirection): Json {
-  // Renames the children first, because their schemas are looked up by the keys as they are.
+  // The children are renamed first, because their schemas are looked up by their current keys.
   const inner = mapChildren(schema, written, (part, value) => renameKeys(part, value, direction));
   const names = new Map(
     Object.entries(schema.properties ?? {}).flatMap(([key, { [oldName]: old }]) =>

@@ -20,7 +20,7 @@ export interface YamlSource {
 /** `path` is where the document belongs in `schema`, for a runbook that has its own file. */
 export function findSlips({ text, root, lineAt }: YamlSource, schema: Schema, path: Path = []): readonly Slip[] {
   const slips: Slip[] = [];
-  const inner = (outer: Schema | undefined, step: string | number): Schema | undefined => {
+  const childSchema = (outer: Schema | undefined, step: string | number): Schema | undefined => {
     const part = typeof step === "number" ? outer?.items : schemaOfKey(outer, step);
     return part?.$ref === undefined ? part : schema.$defs?.[part.$ref.replace("#/$defs/", "")];
   };
@@ -42,18 +42,18 @@ export function findSlips({ text, root, lineAt }: YamlSource, schema: Schema, pa
       const key = currentName(expected, String(pair.key.value));
       const previous = node.items[index - 1];
       const message = node.flow === true && previous !== undefined ? checkComma(previous, pair) : null;
-      const [cut, line] = [[...at, currentName(expected, String(previous?.key))], lineAt(pair.key.range?.[0] ?? 0)];
-      if (message !== null) slips.push({ path: cut, explains: [...at, key], message, line });
-      else visit(pair.value, inner(expected, key), [...at, key]);
+      const [cutPath, line] = [[...at, currentName(expected, String(previous?.key))], lineAt(pair.key.range?.[0] ?? 0)];
+      if (message !== null) slips.push({ path: cutPath, explains: [...at, key], message, line });
+      else visit(pair.value, childSchema(expected, key), [...at, key]);
     }
   };
   const visit = (node: unknown, expected: Schema | undefined, at: Path): void => {
     if (isScalar(node)) visitScalar(node, expected, at);
     else if (isMap(node)) visitMap(node, expected, at);
     else if (isSeq(node))
-      for (const [index, item] of node.items.entries()) visit(item, inner(expected, index), [...at, index]);
+      for (const [index, item] of node.items.entries()) visit(item, childSchema(expected, index), [...at, index]);
   };
-  visit(root, path.reduce(inner, schema), path);
+  visit(root, path.reduce(childSchema, schema), path);
   return slips;
 }
 

@@ -31,11 +31,11 @@ const delegationIdPattern = /^d-[0-9abcdefghjkmnpqrstvwxyz]{7}$/;
 export type RandomBytes = (count: number) => Uint8Array;
 
 export function newRequestId(random: RandomBytes): RequestId {
-  return `r-${sevenLetters(random)}` as RequestId;
+  return `r-${randomSuffix(random)}` as RequestId;
 }
 
 export function newDelegationId(random: RandomBytes): DelegationId {
-  return `d-${sevenLetters(random)}` as DelegationId;
+  return `d-${randomSuffix(random)}` as DelegationId;
 }
 
 /** Returns a 30-bit random code that two people can compare, in Crockford's alphabet: `4K7-M2Q`. */
@@ -44,7 +44,7 @@ export function newMatchCode(random: RandomBytes): string {
   return `${text.slice(0, 3)}-${text.slice(3)}`.toUpperCase();
 }
 
-function sevenLetters(random: RandomBytes): string {
+function randomSuffix(random: RandomBytes): string {
   return [...random(7)].map((byte) => letters[byte & 31]).join("");
 }
 
@@ -54,7 +54,7 @@ export function parseRequestId(text: string): RequestId | null {
   return requestIdPattern.test(id) ? (id as RequestId) : null;
 }
 
-/** The same for a delegation. */
+/** Like `parseRequestId`, for a delegation's id. */
 export function parseDelegationId(text: string): DelegationId | null {
   const id = `d-${normalizeTypedId(text, "d")}`;
   return delegationIdPattern.test(id) ? (id as DelegationId) : null;

@@ -37,7 +37,7 @@ export interface Admission {
 
 export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Admission): Promise<boolean> {
   // Around a write, the bot may bump an object's version or change its field managers. That changes no content.
-  if (write.operation === "UPDATE" && write.subresource === "" && comparedFields(write).length === 0) return true;
+  if (write.operation === "UPDATE" && write.subresource === "" && changedFields(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
     return isUndo(await deps.store.temporaryChanges.get(write.claim.slice("undo-".length)), write);
   if (write.claim.startsWith(stopPrefix)) return isWithdrawal(deps.store, write);
@@ -47,13 +47,13 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   if (request.state === "verifying")
     return isSyncOfCommit(request, write) || isNextStep(await deps.store.temporaryChanges.get(request.id), write);
   if (request.state !== "executing") return false;
-  if (request.plan.changes.some((change) => change.kind === "release" && isOfRelease(change, write))) return true;
+  if (request.plan.changes.some((change) => change.kind === "release" && isReleaseWrite(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
   return objectChanges(request.plan.changes).some((change) => {
     if (!isForObject(change.object, write)) return false;
-    const given = [change.call.body, change.before];
-    const planned = { ...change, after: withoutAllocated(change.after, given) };
-    return isPlanned(planned, { ...write, after: withoutAllocated(write.after, given) }, unstable);
+    const sentValues = [change.call.body, change.before];
+    const planned = { ...change, after: withoutAllocated(change.after, sentValues) };
+    return isPlanned(planned, { ...write, after: withoutAllocated(write.after, sentValues) }, unstable);
   });
 }
 
@@ -63,7 +63,7 @@ async function isApprovedDigest({ audit }: Store, { id, plan }: Request): Promis
   return records.some(({ digest, outcome }) => outcome === "ok" && digest === plan.digest);
 }
 
-function comparedFields(
+function changedFields(
   { before, after }: Pick<Admission, "before" | "after">,
   change: Pick<PreviewedChange, "statusFields"> = {},
 ) {
@@ -71,10 +71,10 @@ function comparedFields(
 }
 
 function isForObject({ cluster, kind, namespace, name, uid }: ObjectRef, write: Admission): boolean {
-  const isSame = write.before === null || textAt(write.before, "metadata", "uid") === uid;
+  const isSameUid = write.before === null || textAt(write.before, "metadata", "uid") === uid;
   // For a Namespace object, the API server reports its own name as the namespace.
   return (
-    isSame &&
+    isSameUid &&
     isDeepStrictEqual(
       [cluster, kind.group, kind.resource, namespace ?? name, name],
       [write.cluster, write.group, write.resource, write.namespace, write.name],
@@ -83,7 +83,7 @@ function isForObject({ cluster, kind, namespace, name, uid }: ObjectRef, write: 
 }
 
 /** Helm writes these without a dry run, so only their names can be compared. */
-function isOfRelease(
+function isReleaseWrite(
   { cluster, namespace, name, objects, hooks, unchanged }: ReleaseChange,
   write: Admission,
 ): boolean {
@@ -94,8 +94,8 @@ function isOfRelease(
     write.name.startsWith(`sh.helm.release.v1.${name}.v`)
   )
     return true;
-  const named = [...unchanged, ...[...objects, ...hooks].map(({ object }) => object)];
-  return named.some((ref) => isForObject({ ...ref, uid: "" }, { ...write, before: null }));
+  const releaseObjects = [...unchanged, ...[...objects, ...hooks].map(({ object }) => object)];
+  return releaseObjects.some((ref) => isForObject({ ...ref, uid: "" }, { ...write, before: null }));
 }
 
 function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly string[]): boolean {
@@ -104,14 +104,14 @@ function isPlanned(change: PreviewedChange, write: Admission, unstable: readonly
   if (change.operation !== write.operation.toLowerCase()) return false;
   if (change.operation === "delete") return true;
   // A plan holds no values of a Secret.
-  const counts = ({ path }: { readonly path: string }) =>
+  const isCompared = ({ path }: { readonly path: string }) =>
     !unstable.includes(path) && !(write.resource === "secrets" && /^\.?data\b/.test(path));
   if (change.operation === "create")
-    return !comparedFields({ before: change.after, after: asStored(write) }).some(counts);
+    return !changedFields({ before: change.after, after: asStored(write) }).some(isCompared);
   // A plan names only some fields of a status, and the others must stay as they are.
   const statusFields = [write.before, write.after].flatMap((state) => Object.keys(mapAt(state, "status")));
-  const written = comparedFields(write, write.subresource === "status" ? { statusFields } : change);
-  return isDeepStrictEqual(written.filter(counts), comparedFields(change, change).filter(counts));
+  const written = changedFields(write, write.subresource === "status" ? { statusFields } : change);
+  return isDeepStrictEqual(written.filter(isCompared), changedFields(change, change).filter(isCompared));
 }
 
 /** A Job without labels gets those of its pods, but only after admission. */
@@ -130,7 +130,7 @@ function isSyncOfCommit({ execution }: Request, write: Admission): boolean {
   if (sync === undefined || before === null || write.subresource !== "" || !isForObject(sync.app, write)) return false;
   return (
     before.operation === undefined &&
-    comparedFields({ before: { ...before, operation: sync.operation }, after }).length === 0
+    changedFields({ before: { ...before, operation: sync.operation }, after }).length === 0
   );
 }
 
@@ -144,7 +144,7 @@ function setsWeights({ object, canary }: TemporaryChange, split: Json, write: Ad
   const { before, after } = write;
   if (canary === undefined || before === null || write.subresource !== "" || !isForObject(object, write)) return false;
   const spec = { ...mapAt(before, "spec"), ...mapAt(splitPatch(before, canary.to, split), "spec") };
-  return after !== null && comparedFields({ before: { ...before, spec }, after }).length === 0;
+  return after !== null && changedFields({ before: { ...before, spec }, after }).length === 0;
 }
 
 /** Only the request's own operation is removed, and only after the audit log says so. */
@@ -155,7 +155,7 @@ async function isWithdrawal({ requests, audit }: Store, write: Admission): Promi
   if (request === null || sync === null || write.operation !== "UPDATE" || !isForObject(sync.object, write))
     return false;
   const { operation, ...rest } = write.before ?? {};
-  if (!carriesToken(operation, sync.token) || comparedFields({ before: rest, after: write.after }).length > 0)
+  if (!carriesToken(operation, sync.token) || changedFields({ before: rest, after: write.after }).length > 0)
     return false;
   return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
@@ -166,9 +166,9 @@ function isUndo(temporary: TemporaryChange | null, write: Admission): boolean {
   if (temporary.canary !== undefined) return setsWeights(temporary, temporary.before, write);
   const rest = (object: Json | undefined, [key, ...deeper]: readonly string[]): Json =>
     key === undefined ? null : { ...mapAt(object), [key]: rest(at(object, key), deeper) };
-  const others = comparedFields({
+  const otherChanges = changedFields({
     before: mapAt(rest(write.before, temporary.field)),
     after: mapAt(rest(write.after, temporary.field)),
   });
-  return others.length === 0 && isDeepStrictEqual(at(write.after, ...temporary.field) ?? null, temporary.before);
+  return otherChanges.length === 0 && isDeepStrictEqual(at(write.after, ...temporary.field) ?? null, temporary.before);
 }

@@ -47,7 +47,7 @@ export const owner = defineRead({
     if (isRefusal(cluster)) return cluster;
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
-    const chain = await withControllers(cluster, live);
+    const chain = await readControllerChain(cluster, live);
     const owners = chain.flatMap(({ object, ref }) =>
       ownerClaims(object, ref).map((claim) => readOwner({ ...ports, cluster, person }, claim, ref)),
     );
@@ -64,25 +64,27 @@ export const owner = defineRead({
         .filter((entry) => textAt(entry, "subresource") !== "status")
         .map((entry) => textAt(entry, "manager")),
     );
-    const top = owners.at(-1)?.title ?? helm ?? controllers.at(-1);
-    const summary = `${fullName(live.ref)} ${top === undefined ? "names no owner" : `belongs to ${top}`}`;
+    const topOwner = owners.at(-1)?.title ?? helm ?? controllers.at(-1);
+    const summary = `${fullName(live.ref)} ${topOwner === undefined ? "names no owner" : `belongs to ${topOwner}`}`;
     return message(summary, [
       { kind: "text", text: [bold(summary)] },
       ...owners.flatMap((appOwner) =>
-        "app" in appOwner ? appParts(appOwner) : [line(`${appOwner.title}: ${appOwner.doubt}`)],
+        "app" in appOwner ? appParts(appOwner) : [textPart(`${appOwner.title}: ${appOwner.doubt}`)],
       ),
-      ...(helm === undefined ? [] : [line(`Its annotations name ${helm}. The next upgrade may undo manual changes.`)]),
-      ...(controllers.length === 0 ? [] : [line(`Controlled by ${controllers.join(" → ")}.`)]),
+      ...(helm === undefined
+        ? []
+        : [textPart(`Its annotations name ${helm}. The next upgrade may undo manual changes.`)]),
+      ...(controllers.length === 0 ? [] : [textPart(`Controlled by ${controllers.join(" → ")}.`)]),
       { kind: "small", text: [`Field managers: ${[...managers].join(", ") || "none"}`] },
     ]);
   },
 });
 
-const line = (text: string): Part => ({ kind: "text", text: [text] });
+const textPart = (text: string): Part => ({ kind: "text", text: [text] });
 
-async function withControllers(cluster: Cluster, live: Live, left = maxControllers): Promise<readonly Live[]> {
+async function readControllerChain(cluster: Cluster, live: Live, stepsLeft = maxControllers): Promise<readonly Live[]> {
   const reference = controllerReference(live.object);
-  if (reference === undefined || left === 0) return [live];
+  if (reference === undefined || stepsLeft === 0) return [live];
   const group = textAt(reference, "apiVersion").split("/").at(-2) ?? "";
   const parent = await readIfPossible(cluster, {
     group,
@@ -91,18 +93,18 @@ async function withControllers(cluster: Cluster, live: Live, left = maxControlle
     name: textAt(reference, "name"),
   });
   return parent?.ref.uid === textAt(reference, "uid")
-    ? [live, ...(await withControllers(cluster, parent, left - 1))]
+    ? [live, ...(await readControllerChain(cluster, parent, stepsLeft - 1))]
     : [live];
 }
 
 async function readOwner(
-  { checks, ...reading }: Pick<Ports, "checks"> & ReadContext,
+  { checks, ...readContext }: Pick<Ports, "checks"> & ReadContext,
   claim: Claim,
   ref: Locator,
 ): Promise<Owner> {
-  const app = await provenOwner(reading.cluster, claim, ref);
-  const claimed = claim.otherwise === undefined ? `${claimTitles[claim.kind]} ${claim.name}` : "Argo CD";
-  const title = app === null || isRefusal(app) ? claimed : appTitle(app.object);
+  const app = await provenOwner(readContext.cluster, claim, ref);
+  const claimedTitle = claim.otherwise === undefined ? `${claimTitles[claim.kind]} ${claim.name}` : "Argo CD";
+  const title = app === null || isRefusal(app) ? claimedTitle : appTitle(app.object);
   if (app === null || isRefusal(app))
     return {
       title: `${title} (not confirmed)`,
@@ -110,5 +112,5 @@ async function readOwner(
     };
   if (checks.denies("apps", [{ kind: "object", object: app.ref }]) !== null)
     return { title, doubt: "The policy does not let you see it." };
-  return { title, ...(await readDetails(reading, app)) };
+  return { title, ...(await readDetails(readContext, app)) };
 }

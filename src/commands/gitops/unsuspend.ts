@@ -40,18 +40,18 @@ export const unsuspend = defineChange({
   decide: ({ app, held }, _args, { isAhead }) => {
     const [name, isSet] = [fullName(app.ref), isApplicationSet(app.object)];
     // The earlier settings of an ApplicationSet, or a removed `automated`, exist only in the bot's record.
-    const own = held !== undefined && (isSet || removesAutomated(held)) ? held : undefined;
-    if (own === undefined && !isSuspended(app.object) && isAhead !== true) {
+    const recorded = held !== undefined && (isSet || removesAutomated(held)) ? held : undefined;
+    if (recorded === undefined && !isSuspended(app.object) && isAhead !== true) {
       const hint = isSet ? "The bot's suspensions: `/ops temp`" : `Its state: \`/ops apps ${name}\``;
       return refuse("already-so", `${appTitle(app.object)} is not suspended.`, hint);
     }
-    const { field } = own ?? (isSet ? setSuspension : suspension)(app.object);
+    const { field } = recorded ?? (isSet ? setSuspension : suspension)(app.object);
     const effect = isSet
       ? "It resets the sync policy of its apps, which ends their suspensions."
       : "It deploys what its source holds now, and may revert manual changes.";
     return draft({
       title: `End the suspension of ${formatApp(app)}`,
-      changes: [boundToSource(appPatch(app, fieldPatch(field, own?.before ?? null)), app, "automatic sync")],
+      changes: [boundToSource(appPatch(app, fieldPatch(field, recorded?.before ?? null)), app, "automatic sync")],
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
       notes: [deploysNote(app)],

@@ -36,23 +36,23 @@ export const helmDiff = defineRead({
     if (isRefusal(next)) return next;
     return {
       title: `${found.title}, from revision ${from.revision} to ${to.revision}`,
-      text: await difference(found.helm, old, next),
+      text: await formatReleaseDiff(found.helm, old, next),
     };
   },
   answer: ({ title, text }, { release }) => textMessage(title, `${release}.diff`, text || "No difference."),
 });
 
-async function difference(helm: Helm, old: ReleaseContent, next: ReleaseContent): Promise<string> {
-  const [before, after] = [byName(old), byName(next)];
-  const shown = (object: KubeObject | undefined) => (object === undefined ? null : helm.show(object));
+async function formatReleaseDiff(helm: Helm, old: ReleaseContent, next: ReleaseContent): Promise<string> {
+  const [before, after] = [objectsByName(old), objectsByName(next)];
+  const formatObject = (object: KubeObject | undefined) => (object === undefined ? null : helm.show(object));
   const objects = [...new Set([...before.keys(), ...after.keys()])]
     .filter((name) => JSON.stringify(before.get(name)) !== JSON.stringify(after.get(name)))
-    .map((name) => textDiff(name, shown(before.get(name)), shown(after.get(name))));
+    .map((name) => textDiff(name, formatObject(before.get(name)), formatObject(after.get(name))));
   const values = textDiff("values", await helm.showValues(old.values), await helm.showValues(next.values));
   return [values, ...objects].filter((text) => text !== "").join("\n");
 }
 
-function byName({ objects, hooks }: ReleaseContent): ReadonlyMap<string, KubeObject> {
+function objectsByName({ objects, hooks }: ReleaseContent): ReadonlyMap<string, KubeObject> {
   const nameOf = (object: KubeObject): string =>
     [
       textAt(object, "apiVersion"),

@@ -12,7 +12,7 @@ import { releaseParams } from "../../features/helm/model/release.ts";
 import { findProblem } from "./releases/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, readSummaries } from "./releases/reading.ts";
 
-const detailsRead = 10;
+const maxDetailedRevisions = 10;
 
 export const helmHistory = defineRead({
   name: "helm history",
@@ -26,7 +26,7 @@ export const helmHistory = defineRead({
   observe: async (ports, args) => {
     const found = await findReadable(ports, args);
     if (isRefusal(found)) return found;
-    const newest = found.history.slice(0, detailsRead);
+    const newest = found.history.slice(0, maxDetailedRevisions);
     const summaries = await readSummaries(found.helm, newest);
     const cached = {
       history: newest,
@@ -61,8 +61,8 @@ export const helmHistory = defineRead({
         history.flatMap(({ revision }, index) => badRevisionRisks(`revision ${revision}`, revision, problems[index])),
       ),
     ];
-    if (rows.length > detailsRead)
-      parts.push({ kind: "small", text: [`Details are shown for the newest ${detailsRead}.`] });
+    if (rows.length > maxDetailedRevisions)
+      parts.push({ kind: "small", text: [`Details are shown for the newest ${maxDetailedRevisions}.`] });
     return message(`History of ${title}`, parts);
   },
 });

@@ -10,8 +10,8 @@ import { placeParams } from "../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { checkSecretAccess, readNeeds, readSummaries } from "./releases/reading.ts";
 
-/** The name of a chart is only inside the packed release. */
-const chartsRead = 30;
+/** A chart's name is stored only inside the packed release, so only this many are unpacked. */
+const maxChartsRead = 30;
 
 const chooseNamespace = (args: { readonly namespace: string | undefined; readonly allNamespaces: boolean }) =>
   args.allNamespaces ? null : (args.namespace ?? null);
@@ -43,7 +43,7 @@ export const helmList = defineRead({
     if (isRefusal(all)) return all;
     const heads = all.toSorted((a, b) => Number(a.status === "deployed") - Number(b.status === "deployed"));
     const where = `${namespace === null ? "" : `in ${namespace} `}on ${cluster.info.name}`;
-    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, chartsRead)) };
+    return { where, heads, summaries: await readSummaries(helm, heads.slice(0, maxChartsRead)) };
   },
   answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;
@@ -60,8 +60,8 @@ export const helmList = defineRead({
     const isProblem = (row: readonly string[]) => row[columns.indexOf("STATUS")] !== "deployed";
     if (rows.length > 0)
       parts.push(phoneTable({ caption: title, columns, rows }, { name: "NAME", verdict: ["STATUS"], isProblem }));
-    if (rows.length > chartsRead)
-      parts.push({ kind: "small", text: [`Charts are shown for the first ${chartsRead}.`] });
+    if (rows.length > maxChartsRead)
+      parts.push({ kind: "small", text: [`Charts are shown for the first ${maxChartsRead}.`] });
     return message(title, parts);
   },
 });

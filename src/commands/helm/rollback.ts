@@ -28,9 +28,9 @@ export const helmRollback = defineChange({
   observe: async (ports, args, { approved = [] }): Promise<Draft | Refusal> => {
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
-    // A new plan keeps the revision: "the one deployed before" may be the broken one by now.
-    const earlier = releaseIn(approved);
-    const to = findRevision(found, earlier?.base ?? args.revision);
+    // Planning again keeps the approved revision, because the previous revision may be the broken one by then.
+    const approvedRelease = releaseIn(approved);
+    const to = findRevision(found, approvedRelease?.base ?? args.revision);
     if (isRefusal(to)) return to;
     if (to === found.newest)
       return refuse(
@@ -40,7 +40,7 @@ export const helmRollback = defineChange({
       );
     const next = await found.helm.content(to);
     if (isRefusal(next)) return next;
-    const hasMoved = earlier !== undefined && earlier.from.uid !== found.newest.uid;
+    const hasMoved = approvedRelease !== undefined && approvedRelease.from.uid !== found.newest.uid;
     if (hasMoved && found.newest.status === "deployed" && found.current.fingerprint === next.fingerprint)
       return refuse(
         "already-done",
@@ -57,8 +57,8 @@ export const helmRollback = defineChange({
         `Revision ${found.newest.revision} of ${found.title} is the same as revision ${to.revision}, so a rollback would change nothing.`,
         `To choose another one: \`/ops helm history ${found.words}\``,
       );
-    const bad = badRevisionRisks("", to.revision, await findProblem(found, to, ports.pastChanges));
-    return { ...planned, risks: [...bad, ...planned.risks] };
+    const revisionRisks = badRevisionRisks("", to.revision, await findProblem(found, to, ports.pastChanges));
+    return { ...planned, risks: [...revisionRisks, ...planned.risks] };
   },
   decide: (planned) => planned,
 });

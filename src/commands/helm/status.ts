@@ -17,7 +17,7 @@ import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";
 
-const workloadsRead = 20;
+const maxWorkloadsRead = 20;
 
 export const helmStatus = defineRead({
   name: "helm status",
@@ -36,7 +36,7 @@ export const helmStatus = defineRead({
     const workloads = content.objects.filter((object) =>
       /^(Deployment|StatefulSet|DaemonSet|Rollout)$/.test(textAt(object, "kind")),
     );
-    const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (obj) => [
+    const states = await mapConcurrently(workloads.slice(0, maxWorkloadsRead), 8, async (obj) => [
       formatName(obj),
       await formatState(found, obj),
     ]);

@@ -48,18 +48,18 @@ export const helmUpgrade = defineChange({
   },
   needs: ["clusters", "manifests", "systems"],
   observe: async (ports, { set = [], setString = [], ...args }, { approved = [] }): Promise<Draft | Refusal> => {
-    const all = [...set, ...setString];
-    if (all.length === 0 && args.version === undefined)
+    const settings = [...set, ...setString];
+    if (settings.length === 0 && args.version === undefined)
       return refuse("missing-argument", "--set or --version is missing.", setExample);
-    const values = mergeSettings(all);
+    const values = mergeSettings(settings);
     if (isRefusal(values)) return values;
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
-    const typed = Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
+    const givenArgs = Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
     const repositories = repositoriesFor(ports.systems, found, approved);
-    const upgrade = { ...values, settings: all, args: Object.fromEntries(typed), repositories, approved };
+    const upgrade = { ...values, settings, args: Object.fromEntries(givenArgs), repositories, approved };
     const planned = await planUpgrade(found, upgrade);
-    if (isRefusal(planned) || all.length === 0 || releaseIn(planned.changes)?.objects.length !== 0) return planned;
+    if (isRefusal(planned) || settings.length === 0 || releaseIn(planned.changes)?.objects.length !== 0) return planned;
     // Helm accepts any key, so a misspelled one silently changes nothing.
     const unused = "These values change no object of the release. Check how their keys are spelled.";
     return { ...planned, highlights: [...(planned.highlights ?? []), unused] };

@@ -26,7 +26,7 @@ export const help = defineRead({
     const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
     const page = renderPage(verbs, query);
     if (page !== null) return page;
-    if (catalogue.verbs.some((verb) => isCalled(verb, query) && !isReplaced(verb.name)))
+    if (catalogue.verbs.some((verb) => hasName(verb, query) && !isReplaced(verb.name)))
       return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, listHint);
     // The import is lazy, so that startup does not wait for the search library.
     const found = (await import("./search.ts")).searchVerbs(verbs, query);
@@ -39,19 +39,22 @@ export const help = defineRead({
 const listHint = "List of commands: `/ops help`";
 const signInVerbs: readonly string[] = ["login", "logout", "unlink"];
 
-const isCalled = ({ name, word, system, asks = [] }: VerbEntry, query: string): boolean =>
+const hasName = ({ name, word, system, asks = [] }: VerbEntry, query: string): boolean =>
   [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(query);
 
 /** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
 function renderPage(verbs: readonly VerbEntry[], query: string): Message | null {
   if (query === "all") return message("All commands", everything(verbs));
-  const command = verbs.find((verb) => isCalled(verb, query));
-  const own = command === undefined ? [] : detail(command);
+  const command = verbs.find((verb) => hasName(verb, query));
+  const commandParts = command === undefined ? [] : detail(command);
   const titles = verbs.flatMap(({ group }) => [groupTopic(group), group]);
   const title = titles.find((candidate) => candidate.toLowerCase() === query && candidate !== "Help");
   const inTopic = verbs.filter(({ group }) => group === title || groupTopic(group) === title);
-  if (title !== undefined) return message(title, [...topic(title, inTopic), ...own]);
-  const family = verbs.filter(({ word }) => word.startsWith(`${query} `));
-  const parts = [...own, ...(family.length === 0 ? [] : list(`Commands that begin with ${query}`, family))];
+  if (title !== undefined) return message(title, [...topic(title, inTopic), ...commandParts]);
+  const subcommands = verbs.filter(({ word }) => word.startsWith(`${query} `));
+  const parts = [
+    ...commandParts,
+    ...(subcommands.length === 0 ? [] : list(`Commands that begin with ${query}`, subcommands)),
+  ];
   return parts.length === 0 ? null : message(`help ${command?.word ?? query}`, parts);
 }

@@ -6,8 +6,8 @@ import { firstVerbs, groupTopic, mainGroup } from "./topics.ts";
 
 export function overview(verbs: readonly VerbEntry[]): Message {
   const parts = Object.entries(firstVerbs).flatMap(([title, names]): readonly Part[] => {
-    const named = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
-    return named.length === 0 ? [] : [{ kind: "heading", text: title }, ...named.map(example)];
+    const sectionVerbs = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
+    return sectionVerbs.length === 0 ? [] : [{ kind: "heading", text: title }, ...sectionVerbs.map(renderExample)];
   });
   const topics = new Set(verbs.flatMap(({ name, group }) => (name === "help" ? [] : [groupTopic(group)])));
   return message("What you can do here", [
@@ -34,20 +34,20 @@ export function overview(verbs: readonly VerbEntry[]): Message {
 }
 
 /** Shows a command by its first example, which needs no explanation. */
-const example = ({ examples: [first], word, summary }: VerbEntry): Piece => ({
+const renderExample = ({ examples: [first], word, summary }: VerbEntry): Piece => ({
   kind: "text",
   text: [code(`/ops ${first ?? word}`), ` ${summary}`],
 });
 
 /** Shows a command with its arguments. The flags are in `help COMMAND`. */
-const line = ({ usage, summary }: VerbEntry): Piece => ({
+const renderUsage = ({ usage, summary }: VerbEntry): Piece => ({
   kind: "text",
   text: [code(`/ops ${usage.replaceAll(/ \[--[^\]]*\]/g, "")}`), ` ${summary}`],
 });
 
 export const list = (title: string, verbs: readonly VerbEntry[]): readonly Part[] => [
   { kind: "heading", text: title },
-  ...verbs.map(line),
+  ...verbs.map(renderUsage),
 ];
 
 const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, readonly VerbEntry[]])[] => [
@@ -56,15 +56,15 @@ const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, reado
 
 /** Shows one group of the topic open and the others folded. */
 export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
-  const open =
+  const openGroup =
     verbs.find(({ group }) => group === title)?.group ??
     mainGroup(
       title,
       verbs.map(({ group }) => group),
     );
-  const isOpen = ({ group }: VerbEntry): boolean => group === open;
+  const isOpen = ({ group }: VerbEntry): boolean => group === openGroup;
   const folded = byGroup(verbs.filter((verb) => !isOpen(verb))).map(
-    ([group, groupVerbs]): Part => ({ kind: "details", title: group, parts: groupVerbs.map(line) }),
+    ([group, groupVerbs]): Part => ({ kind: "details", title: group, parts: groupVerbs.map(renderUsage) }),
   );
   return [...list(title, verbs.filter(isOpen)), ...folded];
 }

@@ -88,12 +88,12 @@ export const declare = defineOwn({
         `There is no command “incident ${title}”.`,
         `${/^list\b/i.test(title) ? "List of incidents: `/ops incidents`" : "List of commands: `/ops help`"}. If it is a title: \`/ops ${forceCommand}\``,
       );
-    const done = await incidents.declare(
+    const declaration = await incidents.declare(
       { title, on: args.on, severity: args.severity, isPrivate: args.private, isNew: args.new },
       commandContext,
     );
-    if (isRefusal(done)) return done;
-    const { incident, isNew } = done;
+    if (isRefusal(declaration)) return declaration;
+    const { incident, isNew } = declaration;
     if (isNew)
       return {
         ...notice("ok", [
@@ -128,7 +128,9 @@ function formatFlags({ on, severity, private: isPrivate, new: isNew }: ArgsOf<ty
 /** Detects guessed or mistyped commands: `incident close` and `incident resovle inc-3` must not page anybody. */
 function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
   const [first = "", ...others] = title.toLowerCase().split(" ");
-  const own = verbs.filter((name) => name.startsWith("incident ")).map((name) => name.slice("incident ".length));
+  const subcommands = verbs
+    .filter((name) => name.startsWith("incident "))
+    .map((name) => name.slice("incident ".length));
   const commonGuesses = [
     "help",
     "--help",
@@ -155,13 +157,13 @@ function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
     others.some(
       (word) =>
         incidentIdPattern.test(word) ||
-        (/^(@|p\d$)/.test(word) && nearest(first, [...own, ...commonGuesses], 1).length > 0),
+        (/^(@|p\d$)/.test(word) && nearest(first, [...subcommands, ...commonGuesses], 1).length > 0),
     )
   )
     return true;
   return (
     others.length === 0 &&
     (commonGuesses.includes(first) ||
-      own.some((word) => Math.abs(word.length - first.length) < 2 && nearest(first, [word], 1).length > 0))
+      subcommands.some((word) => Math.abs(word.length - first.length) < 2 && nearest(first, [word], 1).length > 0))
   );
 }

@@ -50,35 +50,35 @@ async function findOwner(
   return isRefusal(found) ? found : toPersonRef(found);
 }
 
-function answer(
+function renderReply(
   { incidents }: NeededPorts,
-  placed: IncidentFollowUp | Refusal,
+  entry: IncidentFollowUp | Refusal,
   commandContext: CommandContext,
 ): Message | Refusal {
-  if (isRefusal(placed)) return placed;
-  const { doneAt, ticket, filing } = placed.followUp;
-  if (placed.incident.isPrivate && commandContext.channelId !== placed.incident.room.channelId)
-    return notice("ok", [`${followUpId(placed)} is ${doneAt === null ? "saved" : "done"}.`]);
+  if (isRefusal(entry)) return entry;
+  const { doneAt, ticket, filing } = entry.followUp;
+  if (entry.incident.isPrivate && commandContext.channelId !== entry.incident.room.channelId)
+    return notice("ok", [`${followUpId(entry)} is ${doneAt === null ? "saved" : "done"}.`]);
   return notice("ok", [
-    ...followUpLine(placed, { now: commandContext.requestedAt, config: incidents.config() }),
+    ...followUpLine(entry, { now: commandContext.requestedAt, config: incidents.config() }),
     ...(doneAt !== null && ticket !== null ? [" · Please close the ticket too."] : []),
     ...(doneAt === null && ticket === null && filing?.trouble === null ? [" · Its ticket follows."] : []),
   ]);
 }
 
-async function change(
+async function changeFollowUp(
   ports: NeededPorts,
-  which: FollowUpId,
+  followUpRef: FollowUpId,
   act: FollowUpAct,
   commandContext: CommandContext,
 ): Promise<Message | Refusal> {
-  if ((which.incident ?? commandContext.incident) === undefined)
+  if ((followUpRef.incident ?? commandContext.incident) === undefined)
     return refuse(
       "no-such-incident",
       "This channel belongs to no incident.",
-      `Write the whole id, like inc-12.${which.number}. To see yours: \`/ops followups\``,
+      `Write the whole id, like inc-12.${followUpRef.number}. To see yours: \`/ops followups\``,
     );
-  return answer(ports, await ports.followUps.act(which, act, commandContext), commandContext);
+  return renderReply(ports, await ports.followUps.act(followUpRef, act, commandContext), commandContext);
 }
 
 const add = defineOwn({
@@ -132,7 +132,7 @@ const add = defineOwn({
     const owner = await findOwner(ports, args.owner, commandContext);
     return isRefusal(owner)
       ? owner
-      : answer(
+      : renderReply(
           ports,
           await ports.followUps.add(args.incident, { text, owner, due: args.due }, commandContext),
           commandContext,
@@ -148,7 +148,7 @@ const idOnlyVerb = (kind: "done" | "ticket", summary: string) =>
     examples: [`followup ${kind} inc-12.3`],
     params: { id },
     needs,
-    run: (ports, args, commandContext) => change(ports, args.id, { kind }, commandContext),
+    run: (ports, args, commandContext) => changeFollowUp(ports, args.id, { kind }, commandContext),
   });
 
 const assign = defineOwn({
@@ -160,7 +160,7 @@ const assign = defineOwn({
   needs,
   run: async (ports, args, commandContext) => {
     const owner = await findOwner(ports, args.to, commandContext);
-    return isRefusal(owner) ? owner : change(ports, args.id, { kind: "assign", owner }, commandContext);
+    return isRefusal(owner) ? owner : changeFollowUp(ports, args.id, { kind: "assign", owner }, commandContext);
   },
 });
 
@@ -175,7 +175,7 @@ const postpone = defineOwn({
   },
   needs,
   run: (ports, args, commandContext) =>
-    change(ports, args.id, { kind: "postpone", due: args.to ?? "1w" }, commandContext),
+    changeFollowUp(ports, args.id, { kind: "postpone", due: args.to ?? "1w" }, commandContext),
 });
 
 export const followUpVerbs = [

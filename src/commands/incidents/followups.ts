@@ -11,7 +11,7 @@ import { followUpId, followUpLine } from "../../features/incidents/model/follow-
 
 const maxShown = 15;
 
-function readWhich(text: string): string | Refusal {
+function readFilter(text: string): string | Refusal {
   const word = text.toLowerCase().replace(/^all$/, "open");
   const which = word === "mine" || word === "open" ? word : readIncidentId(word);
   return isRefusal(which)
@@ -28,7 +28,7 @@ export const listFollowUps = defineRead({
   params: {
     which: optionalParsedWord(
       { usage: "WHICH", summary: "mine, open or an incident; default: the channel's incident, else mine" },
-      readWhich,
+      readFilter,
     ),
   },
   needs: ["followUps", "incidents"],

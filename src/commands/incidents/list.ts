@@ -43,8 +43,8 @@ export const listIncidents = defineRead({
     ...(await incidentReports.list(requestedAt - since, maxCounted)),
     zone: incidents.config().timeZone,
   }),
-  answer: ({ ongoing, declared, kept, zone }, { service, since: typed }, { requestedAt }) => {
-    const since = typed ?? defaultSinceMs;
+  answer: ({ ongoing, declared, kept, zone }, { service, since: sinceArg }, { requestedAt }) => {
+    const since = sinceArg ?? defaultSinceMs;
     const matchesFilter = (incident: Incident) =>
       service === undefined || matchesService(incident, service.toLowerCase());
     const open = ongoing.filter(matchesFilter).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
@@ -52,8 +52,8 @@ export const listIncidents = defineRead({
       .filter((incident) => matchesFilter(incident) && !isOngoing(incident))
       .slice(0, maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
-    const span = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
-    const { parts, plots } = figureParts(declared.filter(matchesFilter).filter(isCounted), span, zone);
+    const periodLabel = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
+    const { parts, plots } = renderStatistics(declared.filter(matchesFilter).filter(isCounted), periodLabel, zone);
     const rows = open.slice(0, maxOpenShown).map((incident) => [renderRow(incident, requestedAt)]);
     const listed = message(
       title,
@@ -67,8 +67,8 @@ export const listIncidents = defineRead({
       plots,
     );
     // Without a period, the default is the time since the bot was installed.
-    const missed = typed === undefined && kept?.why === "began" ? undefined : kept;
-    return withGapsFirst(listed, coverageGaps(declared, missed, { now: requestedAt, askedMs: since }));
+    const retention = sinceArg === undefined && kept?.why === "began" ? undefined : kept;
+    return withGapsFirst(listed, coverageGaps(declared, retention, { now: requestedAt, askedMs: since }));
   },
 });
 
@@ -112,14 +112,14 @@ function renderRow(incident: Incident, now: number): Piece {
 
 const formatTime = (ms: number | null): string => (ms === null ? "–" : lengthText(ms));
 
-function figureParts(
+function renderStatistics(
   counted: readonly Incident[],
-  span: string,
+  periodLabel: string,
   zone: string,
 ): { readonly parts: readonly Part[]; readonly plots: readonly Attachment[] } {
-  const leftOut = "Drills, merged and private incidents do not count.";
+  const exclusionNote = "Drills, merged and private incidents do not count.";
   if (counted.length === 0)
-    return { parts: [{ kind: "small", text: [`${span}: no incidents. ${leftOut}`] }], plots: [] };
+    return { parts: [{ kind: "small", text: [`${periodLabel}: no incidents. ${exclusionNote}`] }], plots: [] };
   const figures = monthlyFigures(counted, zone);
   const { count, acknowledgeMs, resolveMs } = responseTimes(counted);
   // Five columns are wider than a phone, and the times would be cut off.
@@ -136,10 +136,10 @@ function figureParts(
     parts: [
       {
         kind: "text",
-        text: [bold(`${span}:`), ` ${count} declared, ${times.join(", ")}`],
+        text: [bold(`${periodLabel}:`), ` ${count} declared, ${times.join(", ")}`],
       },
       { kind: "table", columns: ["INCIDENTS", "ACK", "RESOLVE"], rows },
-      { kind: "small", text: [`Times are medians from the declaration. Months are in ${zone}. ${leftOut}`] },
+      { kind: "small", text: [`Times are medians from the declaration. Months are in ${zone}. ${exclusionNote}`] },
     ],
     plots: (["acknowledge", "resolve"] as const).flatMap((metric) => {
       const picture = figuresPicture(figures, metric, zone);

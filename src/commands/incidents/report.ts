@@ -20,7 +20,7 @@ export const showReport = defineRead({
   needs: ["incidentReports"],
   observe: ({ incidentReports }, { incident, version }, commandContext) =>
     incidentReports.get(incident, version, commandContext),
-  answer: (shown) => reportMessage(shown),
+  answer: (report) => reportMessage(report),
 });
 
 export const reportVersions = defineRead({

@@ -41,8 +41,8 @@ export const mergeIncident = defineOwn({
       ({ id }) => `Merged. Go on in ${id}.`,
     );
     // The channel of the duplicate is told too.
-    const here = commandContext.incident?.id;
-    const isInDuplicate = here !== undefined && here === (incident ?? here);
+    const channelIncidentId = commandContext.incident?.id;
+    const isInDuplicate = channelIncidentId !== undefined && channelIncidentId === (incident ?? channelIncidentId);
     return isRefusal(reply) || !isInDuplicate ? reply : { ...reply, repeats: commandContext.channelId };
   },
 });

@@ -27,7 +27,7 @@ export const showTimeline = defineRead({
   },
   answer: ({ incident, entries }, _, { person: { zone } }) => {
     const title = `Timeline of ${incident.id}: ${headline(incident)}`;
-    const textOf = (entry: TimelineEntry) =>
+    const formatEntry = (entry: TimelineEntry) =>
       `${entry.incident === incident.id ? "" : `(${entry.incident}) `}${entryText(entry)}`;
     const days = Map.groupBy(entries.slice(-maxShown), ({ at }) => momentText(at, zone).slice(0, 10));
     const parts = [...days].flatMap(([day, dayEntries]): Part[] => [
@@ -35,23 +35,23 @@ export const showTimeline = defineRead({
       ...dayEntries.map(
         (entry): Part => ({
           kind: "text",
-          text: [code(momentText(entry.at, zone).slice(11)), ` ${oneLine(textOf(entry), 300)}`],
+          text: [code(momentText(entry.at, zone).slice(11)), ` ${oneLine(formatEntry(entry), 300)}`],
         }),
       ),
     ]);
     const heading: Part = { kind: "text", text: [bold(title)] };
-    if (entries.length <= maxShown && entries.every((entry) => textOf(entry).length <= 300))
+    if (entries.length <= maxShown && entries.every((entry) => formatEntry(entry).length <= 300))
       return message(title, [heading, ...parts]);
-    const more =
+    const fileNote =
       entries.length < maxEntries
         ? `The file has all ${entries.length} entries.`
         : `The file has the newest ${maxEntries} entries. The audit log has all.`;
     const text = entries
-      .map((entry) => `${zonedText(entry.at, zone)}  ${textOf(entry)}  (record ${entry.seq})\n`)
+      .map((entry) => `${zonedText(entry.at, zone)}  ${formatEntry(entry)}  (record ${entry.seq})\n`)
       .join("");
     return message(
       title,
-      [heading, ...parts, { kind: "small", text: [more] }],
+      [heading, ...parts, { kind: "small", text: [fileNote] }],
       [{ name: `${incident.id}-timeline.txt`, title, text }],
     );
   },

@@ -27,12 +27,18 @@ export const delegate = defineOwn({
   },
   needs: ["delegations"],
   run: async ({ delegations }, { to, terms }, commandContext) => {
-    const read = readTerms(terms, to === "me" ? to : `@${to}`);
-    if (isRefusal(read)) return read;
+    const parsed = readTerms(terms, to === "me" ? to : `@${to}`);
+    if (isRefusal(parsed)) return parsed;
     const from = commandContext.person;
     const toUserId = to === "me" ? from.account.userId : to;
-    const groups = read.groups.length === 0 ? from.groups : read.groups;
-    const delegation = await delegations.delegate({ from, toUserId, groups, forMs: read.forMs, reason: read.reason });
+    const groups = parsed.groups.length === 0 ? from.groups : parsed.groups;
+    const delegation = await delegations.delegate({
+      from,
+      toUserId,
+      groups,
+      forMs: parsed.forMs,
+      reason: parsed.reason,
+    });
     if (isRefusal(delegation)) return delegation;
     return message(`${delegation.to.name} can approve for you in ${delegation.groups.join(", ")}.`, [
       {
@@ -70,12 +76,12 @@ interface Terms {
 function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
   const words = text.split(" ").filter((word) => word !== "");
   const lower = words.map((word) => word.toLowerCase());
-  const because = lower.indexOf("because");
-  const reason = because === -1 ? "" : reasonAfter(words.slice(because + 1).join(" "));
-  const before = because === -1 ? words : words.slice(0, because);
-  const at = lower.slice(0, before.length).lastIndexOf("for");
-  const duration = at === -1 ? undefined : before[at + 1];
-  if (duration === undefined || at + 2 !== before.length)
+  const becauseIndex = lower.indexOf("because");
+  const reason = becauseIndex === -1 ? "" : reasonAfter(words.slice(becauseIndex + 1).join(" "));
+  const before = becauseIndex === -1 ? words : words.slice(0, becauseIndex);
+  const forIndex = lower.slice(0, before.length).lastIndexOf("for");
+  const duration = forIndex === -1 ? undefined : before[forIndex + 1];
+  if (duration === undefined || forIndex + 2 !== before.length)
     return refuse(
       "missing-argument",
       "delegate needs to know for how long.",
@@ -89,6 +95,6 @@ function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
       "delegate needs a reason.",
       `Type \`/ops delegate ${to} ${before.join(" ")} because REASON\``,
     );
-  const groups = before.slice(0, at).flatMap((word) => word.split(",").filter((part) => part !== ""));
+  const groups = before.slice(0, forIndex).flatMap((word) => word.split(",").filter((part) => part !== ""));
   return { groups: [...new Set(groups)].map(asGroupName), forMs, reason };
 }

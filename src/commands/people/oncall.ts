@@ -46,28 +46,30 @@ export const oncall = defineRead({
 function scheduleParts({ schedule, shifts }: ScheduleShifts): readonly Part[] {
   if (isRefusal(shifts)) return [{ kind: "text", icon: "warn", text: [bold(schedule), `: ${shifts.message}`] }];
   const { now, next } = shifts;
-  const first: Text = now.length === 0 ? [": nobody is on call now"] : [": ", ...shiftList(now)];
+  const currentText: Text = now.length === 0 ? [": nobody is on call now"] : [": ", ...shiftList(now)];
   const [soonest] = next;
-  const then: Text =
+  const nextText: Text =
     soonest === undefined
       ? ["; nobody is scheduled next."]
       : [
           "; next ",
-          ...next.flatMap((shift, index) => separator(index, next.length, renderPerson(shift))),
+          ...next.flatMap((shift, index) => withSeparator(index, next.length, renderPerson(shift))),
           " from ",
           time(soonest.from),
           ".",
         ];
-  return [{ kind: "text", icon: now.length === 0 ? "warn" : "ok", text: [bold(schedule), ...first, ...then] }];
+  return [
+    { kind: "text", icon: now.length === 0 ? "warn" : "ok", text: [bold(schedule), ...currentText, ...nextText] },
+  ];
 }
 
 function shiftList(shifts: readonly Shift[]): Text {
   return shifts.flatMap((shift, index) =>
-    separator(index, shifts.length, [...renderPerson(shift), " until ", time(shift.until)]),
+    withSeparator(index, shifts.length, [...renderPerson(shift), " until ", time(shift.until)]),
   );
 }
 
-function separator(index: number, count: number, text: Text): Text {
+function withSeparator(index: number, count: number, text: Text): Text {
   if (index === 0) return text;
   return [index === count - 1 ? " and " : ", ", ...text];
 }

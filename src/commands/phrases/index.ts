@@ -12,7 +12,7 @@ import { monitoringPhrases } from "./monitoring.ts";
 import { readPhrases } from "./reads.ts";
 import { watchPhrases } from "./watches.ts";
 
-const all: PhraseTable = {
+const phrasesByVerb: PhraseTable = {
   ...readPhrases,
   ...changePhrases,
   ...monitoringPhrases,
@@ -24,6 +24,6 @@ const all: PhraseTable = {
 };
 
 export function withPhrases(verb: AnyAction): AnyAction {
-  const phrases = all[verbWord(verb.name)];
+  const phrases = phrasesByVerb[verbWord(verb.name)];
   return phrases === undefined ? verb : { ...verb, phrases: [phrases].flat() };
 }

@@ -14,17 +14,17 @@ import type { Live } from "../../kubernetes/live/live.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 
 export interface Chosen {
-  /** Container → its new image. */
+  /** Maps each container to its new image. */
   readonly images: ReadonlyMap<string, string>;
   readonly highlights: readonly string[];
-  /** The cluster has all of these images. Its owner may still lack them. */
+  /** It is set if the cluster already runs all of these images. The workload's owner may still lack them. */
   readonly alreadySo?: Refusal;
 }
 
 interface Destination {
   readonly live: WorkloadWithRollouts;
   readonly holder: Live;
-  /** The environment before it. */
+  /** The environment that the images come from. */
   readonly from: string;
 }
 
@@ -46,11 +46,13 @@ export async function chooseImages(
   ]);
   if (isRefusal(source)) return source;
   // The destination may be broken, which is a good reason to promote. Its pod template's images are used then.
-  const written = imagesOfWorkload(holder.object);
-  const current = isRefusal(running) ? written : running.images;
+  const templateImages = imagesOfWorkload(holder.object);
+  const current = isRefusal(running) ? templateImages : running.images;
   const shared = [...source.images].filter(([name]) => current.has(name));
   const images = new Map(
-    shared.filter(([name, image]) => [written, current].every((old) => !isSameImage(image, old.get(name) ?? ""))),
+    shared.filter(([name, image]) =>
+      [templateImages, current].every((old) => !isSameImage(image, old.get(name) ?? "")),
+    ),
   );
   const [name, hint] = [fullName(live.ref), `What runs where: \`/ops versions ${live.ref.name}\``];
   if (shared.length === 0)
@@ -58,16 +60,16 @@ export async function chooseImages(
   const health = formatHealth(source, { from, now: ports.clock.now() });
   if (images.size === 0)
     return {
-      images: new Map([...written].filter(([container]) => source.images.has(container))),
+      images: new Map([...templateImages].filter(([container]) => source.images.has(container))),
       highlights: [health],
       alreadySo: refuse("already-so", `${name} already runs what runs in ${from}.`, hint),
     };
   // The annotations describe the workload's own program, which is in its first container.
-  const [main] = current.keys();
+  const [mainContainer] = current.keys();
   const commits = [...images].map(([container, image]) => {
     const build = (workload: Live, ref: string): Build => ({
       image: ref,
-      annotations: container === main ? buildAnnotations(workload) : {},
+      annotations: container === mainContainer ? buildAnnotations(workload) : {},
     });
     return promotions.commitLines(live.ref, {
       from: build(holder, current.get(container) ?? ""),

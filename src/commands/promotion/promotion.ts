@@ -44,19 +44,21 @@ export const promotion = defineChange({
   observe: async (ports, args, context): Promise<Draft | Refusal> => {
     const from = sourceEnvironment(ports, args);
     if (isRefusal(from)) return from;
-    const plain = { target: args.target, undoIfWorse: false, via: undefined };
-    const live = await setImage.observe(ports, { ...plain, images: "" }, context);
+    const baseArgs = { target: args.target, undoIfWorse: false, via: undefined };
+    const live = await setImage.observe(ports, { ...baseArgs, images: "" }, context);
     if (isRefusal(live)) return live;
     const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
     const { approved } = context;
-    const chosen = approved ? asApproved(approved, holder, from) : await chooseImages(ports, { live, holder, from });
+    const chosen = approved
+      ? approvedImages(approved, holder, from)
+      : await chooseImages(ports, { live, holder, from });
     if (isRefusal(chosen)) return chosen;
-    const present = [holder.object, context.declared?.object ?? holder.object].map(imagesOfWorkload);
-    const changed = [...chosen.images].filter(([name, image]) => present.some((old) => old.get(name) !== image));
+    const currentImages = [holder.object, context.declared?.object ?? holder.object].map(imagesOfWorkload);
+    const changed = [...chosen.images].filter(([name, image]) => currentImages.some((old) => old.get(name) !== image));
     const promoted = chosen.alreadySo !== undefined && changed.length > 0 ? changed : [...chosen.images];
     const images = promoted.map(([name, image]) => `${name}=${image}`).join(" ");
-    const patch = setImage.decide(live, { ...plain, images }, context);
+    const patch = setImage.decide(live, { ...baseArgs, images }, context);
     if (isRefusal(patch)) return { ...patch, ...chosen.alreadySo };
     const versions = [...new Set(promoted.map(([, image]) => formatVersion(image)))].join(", ");
     const asSetImage = { verb: setImage.name, args: { target: exactName(live.ref), images } };
@@ -80,7 +82,7 @@ function sourceEnvironment(
   { clusters, promotions: { order } }: Pick<Ports, "clusters" | "promotions">,
   {
     target: ref,
-    from: typed,
+    from: typedFrom,
     to,
   }: { readonly target: ObjectRef; readonly from: string | undefined; readonly to: string },
 ): string | Refusal {
@@ -92,10 +94,10 @@ function sourceEnvironment(
         : `The order is ${order.environments.join(", then ")}.`;
     return refuse("not-promotable", `No environment comes before ${to}.`, hint);
   }
-  if (typed !== undefined && typed !== from)
+  if (typedFrom !== undefined && typedFrom !== from)
     return refuse(
       "not-promotable",
-      `${from} comes before ${to}, not ${typed}.`,
+      `${from} comes before ${to}, not ${typedFrom}.`,
       `Type \`/ops promote ${fullName(ref)} to ${to}\``,
     );
   if (clusters.get(ref.cluster)?.info.environment === to) return from;
@@ -104,18 +106,19 @@ function sourceEnvironment(
 }
 
 /** The approved images are the ones that run, even if the previous environment has changed since. */
-function asApproved(approved: readonly Change[], holder: Live, from: string): Chosen | Refusal {
+function approvedImages(approved: readonly Change[], holder: Live, from: string): Chosen | Refusal {
   // Approved changes have been dry-run.
   const changes = allObjectChanges(approved as readonly PlannedChange[]);
-  const own = changes.find(({ object }) => fullName(object) === fullName(holder.ref));
-  const images = own === undefined ? new Map<string, string>() : changedImages(own);
+  const holderChange = changes.find(({ object }) => fullName(object) === fullName(holder.ref));
+  const images = holderChange === undefined ? new Map<string, string>() : changedImages(holderChange);
   const highlights = [`These images ran in ${from} when this was first requested.`];
   if (images.size > 0) return { images, highlights };
   const name = fullName(holder.ref);
   // If only the Helm release lacked the images, they appear only in the plan's values.
   const running = imagesOfWorkload(holder.object);
-  const runs = ({ value }: Assignment): boolean => [...running.values()].some((image) => image.includes(String(value)));
-  if (releaseIn(approved)?.assignments?.every(runs)) {
+  const isRunning = ({ value }: Assignment): boolean =>
+    [...running.values()].some((image) => image.includes(String(value)));
+  if (releaseIn(approved)?.assignments?.every(isRunning)) {
     const alreadySo = refuse(
       "already-so",
       `${name} already runs what ran in ${from}.`,

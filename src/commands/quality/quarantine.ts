@@ -44,7 +44,7 @@ export const quarantine = defineChange({
     const dataset = await readDataset(clusters, target);
     return isRefusal(dataset) ? dataset : readConsumers(clusters, dataset);
   },
-  decide: (consumed, _args, commandContext) => decide(consumed, commandContext),
+  decide: (datasetUse, _args, commandContext) => decide(datasetUse, commandContext),
 });
 
 /** Somebody else suspended this consumer, so ending the quarantine must not resume it. */
@@ -52,23 +52,23 @@ const isSuspendedByOthers = (consumer: Live): boolean =>
   isSuspended(consumer) && holdingDatasets(consumer).length === 0;
 const formatNames = (jobs: readonly Live[]): string => jobs.map(({ ref }) => shortName(ref)).join(", ");
 
-function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
-  const { dataset, consumers } = consumed;
+function decide(datasetUse: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
+  const { dataset, consumers } = datasetUse;
   const [name, isNew] = [shortName(dataset.ref), !isQuarantined(dataset)];
   const toHold = consumers.filter(
     (consumer) =>
       !isSuspendedByOthers(consumer) && !(isSuspended(consumer) && holdingDatasets(consumer).includes(name)),
   );
-  const release = `/ops unquarantine ${typedName(dataset.ref)}`;
+  const releaseCommand = `/ops unquarantine ${typedName(dataset.ref)}`;
   if (!isNew && toHold.length === 0)
-    return refuse("already-so", `${name} is already in quarantine.`, `To release it: \`${release}\``);
-  const holds = listText([...heldNames(dataset), ...toHold.map(({ ref }) => shortName(ref))]);
+    return refuse("already-so", `${name} is already in quarantine.`, `To release it: \`${releaseCommand}\``);
+  const heldList = listText([...heldNames(dataset), ...toHold.map(({ ref }) => shortName(ref))]);
   const day = new Date(requestedAt).toISOString().slice(0, 10);
   const mark = isNew ? { [quarantinedAnnotation]: `${requestId ?? "a request"} of ${day}` } : {};
   // The dataset comes first: if the plan stops halfway, the gate is closed and `unquarantine` finds every held CronJob.
   const edits: Edit[] = [
-    ...(isNew || holds !== listText(heldNames(dataset))
-      ? [{ live: dataset, annotations: { ...mark, [holdsAnnotation]: holds } }]
+    ...(isNew || heldList !== listText(heldNames(dataset))
+      ? [{ live: dataset, annotations: { ...mark, [holdsAnnotation]: heldList } }]
       : []),
     ...toHold.map((live) => ({
       live,
@@ -83,9 +83,9 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
     ...editsDraft(edits),
     undo: isNew
       ? { kind: "command", invocation, says: `Release ${name}` }
-      : { kind: "none", because: `only with the whole quarantine: \`${release}\`` },
-    notes: quarantineNotes(consumed),
-    highlights: notHeldLines(consumed),
+      : { kind: "none", because: `only with the whole quarantine: \`${releaseCommand}\`` },
+    notes: quarantineNotes(datasetUse),
+    highlights: notHeldLines(datasetUse),
   });
 }
 

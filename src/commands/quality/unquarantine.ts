@@ -55,16 +55,22 @@ export const unquarantine = defineChange({
         `${name} is not in quarantine.`,
         `To see its gate: \`/ops quality ${typedName(dataset.ref)}\``,
       );
-    const freed = held.map((live): Edit => {
-      const others = listText(holdingDatasets(live).filter((holder) => holder !== name));
-      return { live, annotations: { [heldByAnnotation]: others }, ...(others === null ? { suspend: false } : {}) };
+    const consumerEdits = held.map((live): Edit => {
+      const otherHolders = listText(holdingDatasets(live).filter((holder) => holder !== name));
+      return {
+        live,
+        annotations: { [heldByAnnotation]: otherHolders },
+        ...(otherHolders === null ? { suspend: false } : {}),
+      };
     });
     const unmark = { live: dataset, annotations: { [quarantinedAnnotation]: null, [holdsAnnotation]: null } };
-    const staying = freed.filter(({ suspend }) => suspend === undefined).map(({ live }) => shortName(live.ref));
+    const stillHeld = consumerEdits
+      .filter(({ suspend }) => suspend === undefined)
+      .map(({ live }) => shortName(live.ref));
     return draft({
       title: `Release ${formatObjectInProse(dataset.ref)} from quarantine`,
       // The dataset comes last, so that if the plan stops halfway, the same command does the rest.
-      ...editsDraft([...freed, ...(isMarked ? [unmark] : [])]),
+      ...editsDraft([...consumerEdits, ...(isMarked ? [unmark] : [])]),
       undo: {
         kind: "command",
         invocation: { verb: "quarantine", args: { target: fullName(dataset.ref) } },
@@ -72,10 +78,10 @@ export const unquarantine = defineChange({
       },
       notes: [
         "The gate opens only if the last validation has passed.",
-        ...(freed.length > staying.length
+        ...(consumerEdits.length > stillHeld.length
           ? ["A CronJob that missed its time may start at once, whatever the gate says."]
           : []),
-        ...(staying.length === 0 ? [] : [`Still held by another quarantine: ${staying.join(", ")}.`]),
+        ...(stillHeld.length === 0 ? [] : [`Still held by another quarantine: ${stillHeld.join(", ")}.`]),
       ],
     });
   },

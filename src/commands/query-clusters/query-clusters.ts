@@ -33,20 +33,20 @@ export const queryClusters = defineRead({
   async observe({ clusters, systems, policy, prices }, { target }, { person }) {
     const servers = findServers(systems, target);
     if (isRefusal(servers)) return servers;
-    const read = async (server: EngineServer): Promise<QueryCluster> => {
-      const ref = await workersWorkload(clusters, server);
+    const readQueryCluster = async (server: EngineServer): Promise<QueryCluster> => {
+      const ref = await resolveWorkersRef(clusters, server);
       const live = isRefusal(ref) ? ref : await readLive(clusters, ref);
       const load = isRefusal(live) ? "" : await readEngineLoad(policy, server, person);
       return { server, live, load, prices: prices(server.cluster) };
     };
-    return Promise.all(servers.map(read));
+    return Promise.all(servers.map(readQueryCluster));
   },
   answer: (found: readonly QueryCluster[]) => render(found),
 });
 
 function findServers(systems: Systems, target: Target): readonly EngineServer[] | Refusal {
   const all = listEngines(systems);
-  const found = all.filter((server) => isIn(server, target));
+  const found = all.filter((server) => isInTarget(server, target));
   if (found.length > 0) return found;
   if (all.length === 0 || target.kind === "everything")
     return refuse(
@@ -61,7 +61,7 @@ function findServers(systems: Systems, target: Target): readonly EngineServer[] 
   return refuse("no-such-system", message, "All of them: `/ops query clusters`");
 }
 
-function isIn(server: EngineServer, target: Target): boolean {
+function isInTarget(server: EngineServer, target: Target): boolean {
   if (target.kind === "everything") return true;
   if (target.kind === "object") return runsOn(server, target.object);
   const { namespace } = server.engine.workers;
@@ -70,12 +70,12 @@ function isIn(server: EngineServer, target: Target): boolean {
 
 /** If the server's cluster does not answer, the policy is asked about the whole namespace, so other servers are still shown. */
 async function policyTarget(clusters: Clusters, server: EngineServer): Promise<Target> {
-  const object = await workersWorkload(clusters, server);
+  const object = await resolveWorkersRef(clusters, server);
   if (!isRefusal(object)) return { kind: "object", object };
   return { kind: "namespace", cluster: server.cluster, namespace: server.engine.workers.namespace };
 }
 
-async function workersWorkload(clusters: Clusters, server: EngineServer): Promise<ObjectRef | Refusal> {
+async function resolveWorkersRef(clusters: Clusters, server: EngineServer): Promise<ObjectRef | Refusal> {
   const { resource, namespace, name } = server.engine.workers;
   const cluster = requireCluster(clusters, server.cluster);
   if (isRefusal(cluster)) return cluster;

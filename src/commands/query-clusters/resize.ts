@@ -54,8 +54,8 @@ export const resize = defineChange({
       scale.decide(workload, { ...args, undoIfWorse: false }, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
-    const now = numberAt(workload.scale, 0, "spec", "replicas");
-    const [from, to] = [numberAt(commandContext.declared?.object, now, "spec", "replicas"), args.replicas];
+    const liveReplicas = numberAt(workload.scale, 0, "spec", "replicas");
+    const [from, to] = [numberAt(commandContext.declared?.object, liveReplicas, "spec", "replicas"), args.replicas];
     const cost = workloadCost(template, [from, to], prices);
     return {
       ...scaled,
@@ -67,7 +67,7 @@ export const resize = defineChange({
       },
       risks: [
         ...scaled.risks,
-        ...(isEngine && to < Math.max(from, now) ? [endedQueriesRisk(load, to, fullName(ref))] : []),
+        ...(isEngine && to < Math.max(from, liveReplicas) ? [endedQueriesRisk(load, to, fullName(ref))] : []),
       ],
       highlights: [...costLines(cost, commandContext), ...loadLine(load)],
       alsoDecidedAs: { verb: scale.name, args: { target: exactName(ref), replicas: String(to) } },
@@ -92,7 +92,7 @@ function endedQueriesRisk(load: LoadOrReason | null, to: number, object: string)
   const running = load === null || typeof load === "string" ? null : load.running;
   if (running === 0)
     return { ...fact, object, says: "No query was running. One that starts before the resize can fail." };
-  const which = running === null ? "running queries" : `the ${queriesText(running)} running now`;
+  const queries = running === null ? "running queries" : `the ${queriesText(running)} running now`;
   const rule = "A query fails when one of its workers is removed, unless the workers shut down gracefully.";
-  return { ...fact, object, says: `This can end ${which}. ${rule}` };
+  return { ...fact, object, says: `This can end ${queries}. ${rule}` };
 }

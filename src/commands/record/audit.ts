@@ -60,8 +60,8 @@ export const audit = defineRead({
     const prunedRequest = id === null ? null : await requests.pruned(id);
     if (prunedRequest !== null) return prunedRefusal(prunedRequest);
     const period = { now: clock.now(), askedMs: args.since };
-    const cut = cutGaps(found, period);
-    return { ...found, gaps: cut.length > 0 ? cut : keptGaps(found.kept, "entries", period) };
+    const truncation = truncationGaps(found, period);
+    return { ...found, gaps: truncation.length > 0 ? truncation : keptGaps(found.kept, "entries", period) };
   },
   answer: (facts) => {
     if (facts.kind === "verified")
@@ -70,12 +70,12 @@ export const audit = defineRead({
       const text = sentence(`${facts.message} ${facts.hint}`);
       return withGapsFirst(message(facts.message, [{ kind: "text", icon: "info", text }]), facts.gaps);
     }
-    return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(renderFound(facts), facts.gaps);
+    return facts.kind === "story" ? renderHistory(facts.rows) : withGapsFirst(renderSearchResults(facts), facts.gaps);
   },
 });
 
 /** Reports that the search stopped before the start of the period. Without a period, people expect the newest entries. */
-function cutGaps(found: AuditAnswer, period: Period): readonly string[] {
+function truncationGaps(found: AuditAnswer, period: Period): readonly string[] {
   const { lookedBackTo = null } = found;
   if (lookedBackTo !== null)
     return [`The search covers ${formatLastPeriod(lookedBackTo, period)}. To search further back, add --until.`];
@@ -87,7 +87,7 @@ function cutGaps(found: AuditAnswer, period: Period): readonly string[] {
 /** Nobody reads more rows than this on a phone. The rest goes into a file. */
 const maxRows = 20;
 
-function renderFound({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
+function renderSearchResults({ rows, isMore, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
   const notes: Piece[] = [];
   if (isMore)
     notes.push({

@@ -57,8 +57,8 @@ export const approvals = defineRead({
         { kind: "heading", icon: "info", text: mine.length > 0 ? "Others" : "Open requests" },
         renderList(others, context),
       );
-    const all = waiting.length === maxRequests ? `${maxRequests} or more` : `${waiting.length}`;
-    return message(`${all} open, ${mine.length} waiting for you`, parts);
+    const openCount = waiting.length === maxRequests ? `${maxRequests} or more` : `${waiting.length}`;
+    return message(`${openCount} open, ${mine.length} waiting for you`, parts);
   },
 });
 
@@ -70,13 +70,13 @@ function renderList(waiting: readonly WaitingRequest[], context: CommandContext)
   const rank = ({ request }: WaitingRequest): number => Number(request.called?.severity === undefined);
   return {
     kind: "list",
-    rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((entry) => row(entry, context)),
+    rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((entry) => renderRow(entry, context)),
     toSee,
   };
 }
 
 /** The missing approvals are left out for people who can give them, because the form shows them. */
-function row({ request, forMe }: WaitingRequest, context: CommandContext): readonly Piece[] {
+function renderRow({ request, forMe }: WaitingRequest, context: CommandContext): readonly Piece[] {
   const severity = awaitsApproval(request) ? request.called?.severity : undefined;
   const statusText = awaitsApproval(request)
     ? [`. Needs ${request.says}.`]

@@ -44,8 +44,8 @@ export const policyApply = defineChange({
     const replaced = await policyFile.replacedClusters();
     const clusterChanges = await policyFile.clusterChanges(offered, replaced);
     const endingFreezes = endingFreezeNames(clusterChanges, approved);
-    const isPlain = replaced.length === 0 && endingFreezes.length === 0;
-    const unchanged = isPlain ? earlierChange(policyFile, offered, approved) : null;
+    const isPolicyOnly = replaced.length === 0 && endingFreezes.length === 0;
+    const unchanged = isPolicyOnly ? findUnchangedApproval(policyFile, offered, approved) : null;
     return { inForce: policyFile.inForce(), offered, replaced, clusterChanges, endingFreezes, unchanged };
   },
   decide: (facts: Facts) => {
@@ -85,18 +85,22 @@ async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
 }
 
 /** Keeps a change that an earlier version planned. A new plan would show keys that the upgrade added, and void the votes. */
-function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly Change[]): SettingChange | null {
+function findUnchangedApproval(
+  file: PolicyFile,
+  offered: PolicyText,
+  [change]: readonly Change[],
+): SettingChange | null {
   const { earlier } = file.inForce();
   if (change?.kind !== "setting" || earlier === undefined) return null;
-  const isFromSame = digestOf(mapAt(change.before, "source")) === digestOf(earlier);
-  return isFromSame && file.isSame(mapAt(change.after, "source"), offered) ? change : null;
+  const hasSameBase = digestOf(mapAt(change.before, "source")) === digestOf(earlier);
+  return hasSameBase && file.isSame(mapAt(change.after, "source"), offered) ? change : null;
 }
 
 /** These names are part of the digest. A freeze set after the card was posted needs new votes; one that has ended does not. */
 function endingFreezeNames(changes: readonly ClusterChangeText[], [change]: readonly Change[]): readonly string[] {
-  const now = [...new Set(changes.flatMap(({ freezes }) => freezes))].sort();
+  const currentNames = [...new Set(changes.flatMap(({ freezes }) => freezes))].sort();
   const approved = change?.kind === "setting" ? listAt(change.after, "endingFreezes").map(String) : [];
-  return now.every((name) => approved.includes(name)) ? approved : now;
+  return currentNames.every((name) => approved.includes(name)) ? approved : currentNames;
 }
 
 function settingChange({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {

@@ -43,8 +43,8 @@ async function findWaitingRequest(
     requesterUserId: person.account.userId,
     limit: 50,
   });
-  const here = mine.filter(({ askedIn, card }) => askedIn.channelId === channelId || card.channelId === channelId);
-  const [only, ...others] = here.length > 0 ? here : mine;
+  const inChannel = mine.filter(({ askedIn, card }) => askedIn.channelId === channelId || card.channelId === channelId);
+  const [only, ...others] = inChannel.length > 0 ? inChannel : mine;
   if (only === undefined)
     return refuse("no-such-request", "No request of yours waits for approval.", "Open requests: `/ops approvals`");
   if (others.length === 0) return only;

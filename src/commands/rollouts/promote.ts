@@ -52,10 +52,11 @@ export const promote = defineChange({
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readRollout(clusters, args.target),
-  decide: (live, { full, ...only }, commandContext) => {
+  decide: (live, { full, ...expected }, commandContext) => {
     const state = rolloutState(live.object);
     const { hash, step, steps, revision } = state;
-    if ((only.revision ?? revision) !== revision || (only.step ?? step + 1) !== step + 1) return refuseMovedOn(live);
+    if ((expected.revision ?? revision) !== revision || (expected.step ?? step + 1) !== step + 1)
+      return refuseMovedOn(live);
     const refusal =
       checkAsApproved(live, commandContext) ??
       checkStatusIsCurrent(live) ??
@@ -66,11 +67,13 @@ export const promote = defineChange({
     const patch = full ? { promoteFull: true } : stepPatch(live.object, state);
     if (patch === null) return refuse("already-so", `${args.target} is not waiting to be promoted.`, seeState(live));
     const next = full ? [] : steps.slice(step + 1);
-    const stop = next.findIndex(
+    const pauseIndex = next.findIndex(
       (nextStep) => at(nextStep, "pause") !== undefined && at(nextStep, "pause", "duration") === undefined,
     );
-    const then =
-      stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
+    const nextSteps =
+      pauseIndex < 0
+        ? [...next.map(formatRolloutStep), "all traffic"]
+        : next.slice(0, pauseIndex + 1).map(formatRolloutStep);
     const images = templateImages(at((live.workload ?? live).object, "spec", "template"))
       .map(shortImage)
       .join(", ");
@@ -80,14 +83,14 @@ export const promote = defineChange({
       changes: [statusPatchChange(live, patch, stepFields)],
       goals: [rolloutGoal(live, full ? { after: "full", hash } : { after: "promote", hash, step })],
       undo:
-        stop < 0
+        pauseIndex < 0
           ? { kind: "none", because: `once it is rolled out, type \`/ops undo ${args.target}\`` }
           : { kind: "command", invocation: { verb: "abort", args }, says: "Abort the rollout" },
       notes: [
         formatRolloutState(state),
         ...analysisLines(live.object),
         ...("currentStepIndex" in patch ? ["This step has not passed. It is skipped."] : []),
-        full ? "All remaining steps and analyses are skipped." : `Next: ${then.join(", ")}.`,
+        full ? "All remaining steps and analyses are skipped." : `Next: ${nextSteps.join(", ")}.`,
       ],
       alsoDecidedAs: equivalentVerb("resume", live),
     });

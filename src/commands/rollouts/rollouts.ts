@@ -23,7 +23,7 @@ export const rollouts = defineRead({
       const live = await readLive(clusters, target.object);
       return isRefusal(live) ? live : { items: [live], gaps: [] };
     }
-    const only = targetCluster(target);
+    const onlyCluster = targetCluster(target);
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<Found> => {
       const cluster = requireCluster(clusters, name);
@@ -32,7 +32,9 @@ export const rollouts = defineRead({
         : await createLister(cluster, namespace, { maxPages: 10, keep: withoutLargeFields });
       return isRefusal(list) ? { items: [], gaps: [`${list.message} ${list.hint}`] } : list(rolloutResource);
     };
-    const found = await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read));
+    const found = await Promise.all(
+      (onlyCluster === null ? clusters.all().map(({ name }) => name) : [onlyCluster]).map(read),
+    );
     return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps) };
   },
   answer: (found: Found) => render(found),

@@ -73,17 +73,18 @@ export const undo = defineChange({
       checkNotPaused(live);
     if (refusal !== null) return refusal;
     const { declared } = commandContext;
-    const now = rolloutState(live.object);
-    const running = declared && to === undefined && now.isStable ? findRunningBefore(revisions, declared) : undefined;
+    const current = rolloutState(live.object);
+    const running =
+      declared && to === undefined && current.isStable ? findRunningBefore(revisions, declared) : undefined;
     const chosen = running ?? undoTarget(revisions, to);
     if (isRefusal(chosen)) {
-      const none = refuse(chosen.code, `${name}: ${chosen.message}`, `${chosen.hint} ${seeState(live)}`.trim());
+      const noRevision = refuse(chosen.code, `${name}: ${chosen.message}`, `${chosen.hint} ${seeState(live)}`.trim());
       // The GitOps owner may have a release that is not in the cluster's history.
-      return to === undefined ? { ...none, edits: { object: holder.ref, fields: [] } } : none;
+      return to === undefined ? { ...noRevision, edits: { object: holder.ref, fields: [] } } : noRevision;
     }
     const hash = textAt(chosen.template, "metadata", "labels", rolloutHash);
     const edits = editsToRevision({ live: holder, revisions }, chosen, declared);
-    const isRunning = hash === now.hash;
+    const isRunning = hash === current.hash;
     if (isRunning && (declared === undefined || edits.fields.length === 0)) {
       const message = `${name} already runs revision ${chosen.revision}.`;
       return { ...(checkRolledOut(live) ?? refuse("already-so", message, seeState(live))), edits };
@@ -91,15 +92,15 @@ export const undo = defineChange({
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);
     return draft({
-      title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
+      title: `Roll back ${formatObjectInProse(live.ref)} from revision ${current.revision} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
       changes: [templateChange(holder, chosen.template)],
       edits,
-      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: chosen.images })],
+      goals: [rolloutGoal(live, { after: "undo", hash, from: isRunning ? null : current.hash, images: chosen.images })],
       restores: { object: holder.ref, revision: chosen.revision, name: chosen.name, template: chosen.template },
       undo: {
         kind: "command",
-        invocation: { verb: "undo", args: { target: name, to: String(now.revision) } },
-        says: `Go forward to revision ${now.revision} again`,
+        invocation: { verb: "undo", args: { target: name, to: String(current.revision) } },
+        says: `Go forward to revision ${current.revision} again`,
       },
       ...facts,
       risks: [...badRevisionRisks(fullName(live.ref), chosen.revision, chosen.problem), ...facts.risks],

@@ -14,7 +14,7 @@ import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { formatParameter } from "./runbooks.ts";
 
 /** How long the request watches the run. The run has its own deadlines, and goes on after that. */
-const watchedForMs = 7 * dayMs;
+const watchTimeoutMs = 7 * dayMs;
 
 export const runRunbook = defineChange({
   name: runRunbookVerb,
@@ -46,15 +46,15 @@ export const runRunbook = defineChange({
           : "the runbook names none.",
       },
       risks,
-      verifyWithinMs: watchedForMs,
+      verifyWithinMs: watchTimeoutMs,
       // Values have many spellings and defaults, so rules see them only in the steps, where they are filled in.
       decidedAs: { verb: "run runbook", args: { runbook: change.runbook?.name ?? "" } },
     }),
   form: async ({ runbookService }, args, { reason }) => {
     const runbook = runbookNamed(runbookService.runbooks(), args.runbook);
     if (isRefusal(runbook)) return runbook;
-    const given = parsePairs(args.values ?? "", runbook);
-    if (isRefusal(given)) return given;
+    const givenValues = parsePairs(args.values ?? "", runbook);
+    if (isRefusal(givenValues)) return givenValues;
     const reasonField: FormField = {
       name: "reason",
       label: "Reason",
@@ -65,7 +65,7 @@ export const runRunbook = defineChange({
       initial: reason ?? "",
     };
     const fields = [
-      ...runbook.parameters.map((parameter) => parameterField(parameter, given.get(parameter.name))),
+      ...runbook.parameters.map((parameter) => parameterField(parameter, givenValues.get(parameter.name))),
       reasonField,
     ];
     return { title: "Start a runbook", intro: runbook.title, text: `run runbook ${runbook.name}`, fields };

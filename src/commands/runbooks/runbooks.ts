@@ -30,8 +30,8 @@ export const listRunbooks = defineRead({
             startButtons(runbook),
           ]);
     }
-    const none = "There are no runbooks. The bot's admin can add them to the configuration.";
-    if (all.length === 0) return message(none, [{ kind: "text", icon: "info", text: [none] }]);
+    const emptyText = "There are no runbooks. The bot's admin can add them to the configuration.";
+    if (all.length === 0) return message(emptyText, [{ kind: "text", icon: "info", text: [emptyText] }]);
     const rows = all.map((runbook) => [renderHeading(runbook), startButtons(runbook)]);
     const toSee = `All names: ${all.map((runbook) => runbook.name).join(", ")}`;
     return message(counted(all.length, "runbook"), [{ kind: "list", rows, toSee }]);
@@ -62,12 +62,12 @@ function startButtons({ name }: Runbook): Piece {
   };
 }
 
-export function formatParameter({ description, type, minimum, maximum, ...more }: Parameter): string {
-  const takes = [
-    more.enum?.join(" or ") ?? type,
+export function formatParameter({ description, type, minimum, maximum, ...parameter }: Parameter): string {
+  const constraints = [
+    parameter.enum?.join(" or ") ?? type,
     ...(minimum === undefined ? [] : [`at least ${minimum}`]),
     ...(maximum === undefined ? [] : [`at most ${maximum}`]),
-    more.default === undefined ? "required" : `by default ${more.default}`,
+    parameter.default === undefined ? "required" : `by default ${parameter.default}`,
   ].join(", ");
-  return description === undefined ? takes : `${description} (${takes})`;
+  return description === undefined ? constraints : `${description} (${constraints})`;
 }

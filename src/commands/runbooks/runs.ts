@@ -33,9 +33,9 @@ export const listRuns = defineRead({
   },
   answer: (facts) => {
     if ("all" in facts) {
-      const none = "Nothing has run yet.";
+      const emptyText = "Nothing has run yet.";
       return facts.all.length === 0
-        ? message(none, [{ kind: "text", icon: "info", text: [none] }])
+        ? message(emptyText, [{ kind: "text", icon: "info", text: [emptyText] }])
         : message("The newest runs", facts.all.map(runLine));
     }
     const { summary, parts: all } = runMessage(facts.run);

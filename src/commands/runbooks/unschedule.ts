@@ -19,10 +19,10 @@ export const unschedule = defineOwn({
   run: async ({ runbookService }, args, commandContext) => {
     const ended = await runbookService.unschedule(args.schedule, commandContext.person);
     if (isRefusal(ended)) return ended;
-    const last = await runbookService.runs.get(`${ended.id}-${ended.count}`);
-    const goesOn =
-      last !== null && isActive(last) ? ` Its last run goes on. To stop it: \`/ops stop run ${last.id}\`` : "";
+    const lastRun = await runbookService.runs.get(`${ended.id}-${ended.count}`);
+    const activeRunNote =
+      lastRun !== null && isActive(lastRun) ? ` Its last run goes on. To stop it: \`/ops stop run ${lastRun.id}\`` : "";
     const text = `Schedule ${ended.id} has ended.`;
-    return message(text, [{ kind: "text", icon: "ok", text: sentence(text + goesOn) }]);
+    return message(text, [{ kind: "text", icon: "ok", text: sentence(text + activeRunNote) }]);
   },
 });

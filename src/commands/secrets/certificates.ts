@@ -47,11 +47,11 @@ export const certificates = defineRead({
     const all = found.items
       .map((held) => ({ held, problem: findProblem(held, now), endsAt: expiryTime(held) ?? 0 }))
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
-    const troubled = all.filter(({ problem }) => problem !== null).length;
-    const title = headline("Certificates", found, troubled);
+    const problemCount = all.filter(({ problem }) => problem !== null).length;
+    const title = headline("Certificates", found, problemCount);
     const rows = all.slice(0, maxRows).map(({ held, problem }) => renderRow(held, problem, now));
     return message(title, [
-      { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
+      { kind: "heading", icon: problemCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },
       ...gapParts(found.gaps),
     ]);

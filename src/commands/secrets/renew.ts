@@ -54,14 +54,14 @@ export const renew = defineChange({
       observedGeneration: numberAt(object, 0, "metadata", "generation"),
       lastTransitionTime: `${new Date(requestedAt).toISOString().slice(0, 19)}Z`,
     };
-    const others = listAt(object, "status", "conditions").filter(
+    const otherConditions = listAt(object, "status", "conditions").filter(
       (condition) => textAt(condition, "type") !== "Issuing",
     );
     const secret = secretOverwriteParts(`Secret ${textAt(object, "spec", "secretName")}`, ref);
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
       title: `Renew the certificate ${formatObjectInProse(ref)}`,
-      changes: [boundTo(statusPatchChange(live, { conditions: [...others, issuing] }), "spec")],
+      changes: [boundTo(statusPatchChange(live, { conditions: [...otherConditions, issuing] }), "spec")],
       goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceState(object) }],
       ...secret,
       ...key,
@@ -81,11 +81,11 @@ function privateKeyFacts({ object, ref }: Live, reason: string): Pick<Draft, "ri
   const revoke = "Revoke the old certificate at its issuer: a renewal does not.";
   if (policy === "Always")
     return { risks: [], highlights: [`A new private key is made.${leakPattern.test(reason) ? ` ${revoke}` : ""}`] };
-  const kept =
+  const keyNote =
     policy === ""
       ? "The private key may be kept: rotationPolicy is not set, and cert-manager before 1.18 then reuses the key."
       : `The private key is kept: rotationPolicy is ${policy}.`;
   const fix = `If the key has leaked, first set spec.privateKey.rotationPolicy to Always in ${typedName(ref)}, then renew.`;
   const level = leakPattern.test(reason) ? "high" : "medium";
-  return { risks: [{ kind: "secret-change", level, says: `${kept} ${fix} ${revoke}`, object: fullName(ref) }] };
+  return { risks: [{ kind: "secret-change", level, says: `${keyNote} ${fix} ${revoke}`, object: fullName(ref) }] };
 }

@@ -13,7 +13,7 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { kindsAround, planRotation } from "./values/rotation.ts";
 
 /** How long the request watches the run. Each step has its own deadline. */
-const watchedForMs = 7 * dayMs;
+const watchTimeoutMs = 7 * dayMs;
 
 export const rotate = defineChange({
   name: "rotate",
@@ -65,6 +65,6 @@ export const rotate = defineChange({
       risks,
       notes,
       alsoDecidedAs: { verb: "run runbook", args: {} },
-      verifyWithinMs: watchedForMs,
+      verifyWithinMs: watchTimeoutMs,
     }),
 });

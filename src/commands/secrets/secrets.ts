@@ -31,26 +31,26 @@ export const secrets = defineRead({
   },
   needs: ["clusters", "checks"],
   async observe(ports, { target, verify }): Promise<Facts | Refusal> {
-    const named = target.kind === "object" ? target.object : null;
-    if (verify && named === null)
+    const secretRef = target.kind === "object" ? target.object : null;
+    if (verify && secretRef === null)
       return refuse("missing-argument", "--verify needs one Secret.", "Type `/ops secrets secret/NAME --verify`");
-    const found = await survey(ports, target, (listing) => readSecretInfos(listing, named?.name ?? null));
-    if (named === null) return found;
-    const [stored] = found.items;
-    if (stored !== undefined) return { ...found, users: await readUsers(ports, stored) };
-    if (found.gaps.length === 0) return refuseGone(named);
+    const found = await survey(ports, target, (listing) => readSecretInfos(listing, secretRef?.name ?? null));
+    if (secretRef === null) return found;
+    const [secretInfo] = found.items;
+    if (secretInfo !== undefined) return { ...found, users: await readUsers(ports, secretInfo) };
+    if (found.gaps.length === 0) return refuseGone(secretRef);
     return refuse(
       "not-confirmed",
-      `${fullName(named)} could not be read. ${found.gaps[0]}`,
+      `${fullName(secretRef)} could not be read. ${found.gaps[0]}`,
       "What you may see: `/ops secrets`",
     );
   },
   answer({ users, ...found }, { verify }, { requestedAt: now }) {
-    const [stored] = found.items;
-    if (users === undefined || stored === undefined) return renderList(found, now);
-    if (!verify) return renderSecret(stored, users, { gaps: found.gaps, now });
-    const text = `Verified: no pod keeps an old value of ${stored.name}.`;
-    return checkRotated(stored, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);
+    const [secretInfo] = found.items;
+    if (users === undefined || secretInfo === undefined) return renderList(found, now);
+    if (!verify) return renderSecret(secretInfo, users, { gaps: found.gaps, now });
+    const text = `Verified: no pod keeps an old value of ${secretInfo.name}.`;
+    return checkRotated(secretInfo, users) ?? message(text, [{ kind: "text", icon: "ok", text: [text] }]);
   },
 });
 
@@ -59,25 +59,25 @@ function renderList(found: Survey<SecretInfo>, now: number): Message {
   const all = found.items.toSorted(
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),
   );
-  const troubled = all.filter(isFailing).length;
-  const title = headline("Secrets", found, troubled);
+  const failingCount = all.filter(isFailing).length;
+  const title = headline("Secrets", found, failingCount);
   const rows = all.slice(0, maxRows).map((secret) => renderRow(secret, now));
   return message(title, [
-    { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
+    { kind: "heading", icon: failingCount + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },
     ...gapParts(found.gaps),
   ]);
 }
 
-function renderRow(stored: SecretInfo, now: number): readonly Piece[] {
-  const { ref, created, written, external } = stored;
+function renderRow(secretInfo: SecretInfo, now: number): readonly Piece[] {
+  const { ref, created, written, external } = secretInfo;
   const facts = [
     created === null ? "" : `${formatKubectlAge(now - created)} old`,
     written === null || written === created ? "" : `written ${formatKubectlAge(now - written)} ago`,
     external === null ? "" : formatSyncState(external, now),
   ];
   const text = [code(typedName(ref)), ` ${facts.filter(Boolean).join(" · ")}`];
-  if (external === null || !isFailing(stored)) return [{ kind: "text", text }];
+  if (external === null || !isFailing(secretInfo)) return [{ kind: "text", text }];
   return [
     { kind: "text", icon: "warn", text },
     {

@@ -27,16 +27,18 @@ export const sparkList = defineRead({
   params: { target: place({ summary: "a cluster or a namespace; all if left out" }) },
   needs: ["clusters", "clock"],
   async observe({ clusters, clock }, { target }) {
-    const only = targetCluster(target);
+    const onlyCluster = targetCluster(target);
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<readonly Found[]> => {
       const cluster = requireCluster(clusters, name);
-      const list = isRefusal(cluster) ? cluster : await createLister(cluster, namespace, { maxPages: 10, keep });
+      const list = isRefusal(cluster)
+        ? cluster
+        : await createLister(cluster, namespace, { maxPages: 10, keep: keepShownFields });
       if (isRefusal(list)) return [{ items: [], gaps: [`${list.message} ${list.hint}`] }];
       return Promise.all([list(applications), list(schedules)]);
     };
     const found = (
-      await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read))
+      await Promise.all((onlyCluster === null ? clusters.all().map(({ name }) => name) : [onlyCluster]).map(read))
     ).flat();
     return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps), now: clock.now() };
   },
@@ -44,7 +46,7 @@ export const sparkList = defineRead({
 });
 
 /** Keeps only the fields that the list shows, because specs are large and there may be thousands. */
-function keep(object: KubeObject): KubeObject {
+function keepShownFields(object: KubeObject): KubeObject {
   const { name = "", creationTimestamp = "" } = mapAt(object, "metadata");
   const { schedule = "", suspend = false } = mapAt(object, "spec");
   return {
@@ -63,8 +65,9 @@ function render({ items, gaps }: Found, now: number): Message {
   const counts = [...Map.groupBy(sorted, ({ object }) => shownState(object).toLowerCase())].map(
     ([state, all]) => `${all.length} ${state}`,
   );
-  const none = gaps.length === 0 ? "There are no Spark applications here." : "No Spark applications could be read.";
-  const title = items.length === 0 ? none : `Spark: ${counts.join(", ")}`;
+  const emptyTitle =
+    gaps.length === 0 ? "There are no Spark applications here." : "No Spark applications could be read.";
+  const title = items.length === 0 ? emptyTitle : `Spark: ${counts.join(", ")}`;
   const shown = sorted.slice(0, maxShown);
   const choices = shown.map(({ ref }) => ({
     label: `${ref.namespace}/${ref.name}`,
@@ -89,12 +92,12 @@ function render({ items, gaps }: Found, now: number): Message {
 }
 
 function renderRow({ object, ref }: Live, now: number): Piece {
-  const ran = ranMs(object, now);
+  const durationMs = ranMs(object, now);
   const executors = executorStates(object);
   const details = [
     shownState(object),
     textAt(object, "spec", "schedule"),
-    ran === null ? "" : formatDuration(ran),
+    durationMs === null ? "" : formatDuration(durationMs),
     executors && `executors: ${executors}`,
   ];
   return {

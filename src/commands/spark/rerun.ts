@@ -50,8 +50,8 @@ export const sparkRerun = defineChange({
         "Set it by a flag (`/ops help spark rerun`), or correct the manifest: `/ops apply`",
       );
     const run = isSchedule(origin.object)
-      ? fromSchedule(origin, after, commandContext)
-      : inPlace(origin, patch, commandContext);
+      ? planScheduleRun(origin, after, commandContext)
+      : planRerunInPlace(origin, patch, commandContext);
     if (isRefusal(run)) return run;
     const { ref, from, ...parts } = run;
     // The operator never lets such an application complete.
@@ -68,7 +68,11 @@ export const sparkRerun = defineChange({
 
 type Run = Pick<Draft, "title" | "changes"> & Partial<Draft> & { readonly ref: Origin["ref"]; readonly from: string };
 
-function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: CommandContext): Run | Refusal {
+function planRerunInPlace(
+  live: Origin,
+  patch: JsonObject,
+  { requestId, approved = [] }: CommandContext,
+): Run | Refusal {
   const { object, ref } = live;
   const name = typedName(ref);
   const from = submissionId(object);
@@ -96,7 +100,11 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   };
 }
 
-function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, commandContext: CommandContext): Run {
+function planScheduleRun(
+  origin: Origin,
+  { suspend: _suspend, ...spec }: JsonObject,
+  commandContext: CommandContext,
+): Run {
   const { ref, object } = origin;
   const owner = { apiVersion: apiVersionOf(ref.kind), kind: ref.kind.kind, name: ref.name, uid: ref.uid };
   // Omit the operator's label for scheduled runs: it sorts them by name, and would always treat this run as the newest.
@@ -114,9 +122,12 @@ function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject
 }
 
 function sizeLines(before: JsonObject, after: JsonObject, prices: Prices | null): readonly string[] {
-  const [was, size] = [runSize(before), runSize(after)];
+  const [oldSize, size] = [runSize(before), runSize(after)];
   const sizes = `Driver: ${memoryFormula(size.driver)}. ${executorCount(size)}: ${memoryFormula(size.executor)} each.`;
   if (prices === null) return [sizes];
-  const [old, cost] = [formatRunCost(was, prices), formatRunCost(size, prices)];
-  return [sizes, `An hour costs ${cost}${old === cost || was.misread.length > 0 ? "" : ` (before: ${old})`}.`];
+  const [oldCost, cost] = [formatRunCost(oldSize, prices), formatRunCost(size, prices)];
+  return [
+    sizes,
+    `An hour costs ${cost}${oldCost === cost || oldSize.misread.length > 0 ? "" : ` (before: ${oldCost})`}.`,
+  ];
 }

@@ -43,16 +43,16 @@ export const sparkSize = defineRead({
     if (size.misread.length > 0) return message(title, [heading, ...size.misread.map(line)]);
     const snapshot = buildSnapshot({ ...read, signals: [] });
     const [run] = relevantRuns(snapshot, object);
-    const short = run === undefined ? undefined : findSparkProblem(snapshot, run)?.short;
-    const advice = short && run && adviceFor(short.role, short.part, runSize(runSpecOf(run))[short.role]);
+    const shortage = run === undefined ? undefined : findSparkProblem(snapshot, run)?.short;
+    const advice = shortage && run && adviceFor(shortage.role, shortage.part, runSize(runSpecOf(run))[shortage.role]);
     return message(title, [
       heading,
       ...(advice
         ? [
-            line(`The last run had too little ${short.role} ${short.part}. ${advice.formula}`),
+            line(`The last run had too little ${shortage.role} ${shortage.part}. ${advice.formula}`),
             {
               kind: "buttons" as const,
-              buttons: [button(`Re-run with ${advice.amount} ${short.part}`, "spark rerun", ref, advice.flags)],
+              buttons: [button(`Re-run with ${advice.amount} ${shortage.part}`, "spark rerun", ref, advice.flags)],
             },
           ]
         : [
@@ -86,14 +86,14 @@ function sizingHints(spec: JsonObject, { executor, executors }: RunSize): readon
   const conf = (key: string, defaultValue: number) => Number(textAt(spec, "sparkConf", key)) || defaultValue;
   const fraction = conf("spark.memory.fraction", 0.6);
   const tasks = Math.max(1, Math.floor(executor.cores / conf("spark.task.cpus", 1)));
-  const each = sparkAmount(Math.max(0, Math.floor(((executor.heap - 300) * fraction) / tasks)));
-  const [outside, defaultValue] = [executor.overhead + executor.python, Math.trunc(0.4 * executor.heap)];
-  const isTight = (spec.type === "Python" || spec.type === "R") && outside < defaultValue;
+  const heapPerTask = sparkAmount(Math.max(0, Math.floor(((executor.heap - 300) * fraction) / tasks)));
+  const [offHeap, defaultValue] = [executor.overhead + executor.python, Math.trunc(0.4 * executor.heap)];
+  const isTight = (spec.type === "Python" || spec.type === "R") && offHeap < defaultValue;
   return [
-    `Each task gets (${sparkAmount(executor.heap)} − 300m) × ${fraction} ÷ ${tasks} at once = ${each} of the heap.`,
+    `Each task gets (${sparkAmount(executor.heap)} − 300m) × ${fraction} ÷ ${tasks} at once = ${heapPerTask} of the heap.`,
     ...(isTight
       ? [
-          `${spec.type} runs outside the heap, where it has ${sparkAmount(outside)}. Spark's default is 0.4 × ${sparkAmount(executor.heap)} = ${sparkAmount(defaultValue)}.`,
+          `${spec.type} runs outside the heap, where it has ${sparkAmount(offHeap)}. Spark's default is 0.4 × ${sparkAmount(executor.heap)} = ${sparkAmount(defaultValue)}.`,
         ]
       : []),
     ...(executors.max === null ? ["Dynamic allocation has no maxExecutors, so the cost has no upper bound."] : []),

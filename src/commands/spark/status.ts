@@ -57,24 +57,26 @@ export const sparkStatus = defineRead({
 const formatError = (error: string): string => (error.length > 600 && findExitReason(error)) || brief(error, 600);
 
 /** Returns "" if the cost is unknown. */
-function runCost(app: JsonObject, { now, prices }: Facts): string {
-  const [ran, size] = [ranMs(app, now), runSize(runSpecOf(app))];
-  return ran === null || prices === null || size.misread.length > 0 ? "" : formatRunCost(size, prices, ran / hourMs);
+function formatCostSoFar(app: JsonObject, { now, prices }: Facts): string {
+  const [durationMs, size] = [ranMs(app, now), runSize(runSpecOf(app))];
+  return durationMs === null || prices === null || size.misread.length > 0
+    ? ""
+    : formatRunCost(size, prices, durationMs / hourMs);
 }
 
 function renderApplication(facts: Facts): readonly Part[] {
   const { object, now } = facts;
-  const [start, ran, cost] = [
+  const [start, durationMs, cost] = [
     momentAt(object, "status", "lastSubmissionAttemptTime"),
     ranMs(object, now),
-    runCost(object, facts),
+    formatCostSoFar(object, facts),
   ];
   const attempts = numberAt(object, 0, "status", "executionAttempts");
   const states = executorStates(object);
   const fields = [
     {
       label: "Submitted",
-      value: start === null ? [] : [time(start), ran === null ? "" : `, ran for ${formatDuration(ran)}`],
+      value: start === null ? [] : [time(start), durationMs === null ? "" : `, ran for ${formatDuration(durationMs)}`],
     },
     { label: "Attempts", value: attempts > 1 ? [`${attempts}; time and cost are of the last one`] : [] },
     { label: "Driver", value: [driverPodName(object) || "none"] },
@@ -89,8 +91,13 @@ function renderSchedule(facts: Facts): readonly Part[] {
   const next = isSuspended(object) ? null : momentAt(object, "status", "nextRun");
   const schedule = `${textAt(object, "spec", "schedule")} ${textAt(object, "spec", "timeZone")}`.trim();
   const rows = runs.slice(0, maxRuns).map((run) => {
-    const ran = ranMs(run.object, now);
-    return [run.ref.name, shownState(run.object), ran === null ? "" : formatDuration(ran), runCost(run.object, facts)];
+    const durationMs = ranMs(run.object, now);
+    return [
+      run.ref.name,
+      shownState(run.object),
+      durationMs === null ? "" : formatDuration(durationMs),
+      formatCostSoFar(run.object, facts),
+    ];
   });
   return [
     {

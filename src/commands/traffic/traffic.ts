@@ -52,8 +52,8 @@ export const traffic = defineRead({
 });
 
 async function readTraffic(cluster: Cluster, target: Target) {
-  const only = target.kind === "object" ? target.object : null;
-  const namespace = target.kind === "namespace" ? target.namespace : (only?.namespace ?? null);
+  const onlyRoute = target.kind === "object" ? target.object : null;
+  const namespace = target.kind === "namespace" ? target.namespace : (onlyRoute?.namespace ?? null);
   const [list, kinds] = await Promise.all([createLister(cluster, namespace), cluster.kinds()]);
   if (isRefusal(list)) return { routes: [], tls: [], gaps: [`${list.message} ${list.hint}`] };
   const [policies, destinations, ...lists] = await Promise.all([
@@ -66,11 +66,11 @@ async function readTraffic(cluster: Cluster, target: Target) {
   ]);
   const routes = lists
     .flatMap(({ items }) => items)
-    .filter(({ ref }) => only === null || fullName(ref) === fullName(only));
+    .filter(({ ref }) => onlyRoute === null || fullName(ref) === fullName(onlyRoute));
   const hasIstio = !isRefusal(kinds) && kinds.some(({ group }) => group === "security.istio.io");
   const places = new Set(namespace === null ? routes.map(({ ref }) => ref.namespace ?? "") : [namespace]);
-  const where = target.kind === "everything" ? `${cluster.info.name}: ` : "";
-  const tls = hasIstio ? [...places].map((place) => where + mutualTls(place, policies, destinations)) : [];
+  const clusterPrefix = target.kind === "everything" ? `${cluster.info.name}: ` : "";
+  const tls = hasIstio ? [...places].map((place) => clusterPrefix + mutualTls(place, policies, destinations)) : [];
   return { routes, tls, gaps: [...lists, destinations].flatMap(({ gaps }) => gaps) };
 }
 
@@ -93,8 +93,8 @@ function routeParts({ object, ref }: Live): readonly Piece[] {
 function matchText(rule: Json): string {
   const matches = [...listAt(rule, "match"), ...listAt(rule, "matches")].map((match) => {
     const path = textAt(match, "path", "value") || String(Object.values(mapAt(match, "uri"))[0] ?? "/");
-    const more = Object.keys(mapAt(match)).filter((key) => !["path", "uri", "name"].includes(key));
-    return more.length === 0 ? path : `${path} (by ${more.join(", ")})`;
+    const otherKeys = Object.keys(mapAt(match)).filter((key) => !["path", "uri", "name"].includes(key));
+    return otherKeys.length === 0 ? path : `${path} (by ${otherKeys.join(", ")})`;
   });
   return matches.join(", ") || "/";
 }

@@ -29,9 +29,9 @@ export const versions = defineRead({
   observe: async (ports, args, { person }) => {
     const targets = targetsAcross(ports.clusters, args);
     if (isRefusal(targets)) return targets;
-    const read = await readVersions({ ports, person }, targets);
-    const behind = workloadsBehind(read.running, ports.promotions.order, ports.clusters.all());
-    return { ...read, behind, mayPromote: behind.length > 0 && ports.promotions.mayPromote() };
+    const versionData = await readVersions({ ports, person }, targets);
+    const behind = workloadsBehind(versionData.running, ports.promotions.order, ports.clusters.all());
+    return { ...versionData, behind, mayPromote: behind.length > 0 && ports.promotions.mayPromote() };
   },
   answer: ({ running, gaps, behind, mayPromote }, { name = "" }) => {
     const all = compareVersions(running).filter(
@@ -76,8 +76,8 @@ function behindParts(all: readonly Behind[], { mayPromote }: { readonly mayPromo
         ...buttonRow(mayPromote ? [{ action: "run-command", label: `Promote ${name}`, value }] : []),
       ];
     });
-  const more = `${all.length - maxBehindShown} more are behind. To see them, add a name or -n NAMESPACE.`;
-  return all.length > maxBehindShown ? [...parts, { kind: "small", text: [more] }] : parts;
+  const overflowNote = `${all.length - maxBehindShown} more are behind. To see them, add a name or -n NAMESPACE.`;
+  return all.length > maxBehindShown ? [...parts, { kind: "small", text: [overflowNote] }] : parts;
 }
 
 const renderLines = ({ what, where }: ComparedVersions): readonly Piece[] => [

@@ -63,12 +63,12 @@ export const openWindow = defineChange({
   decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, commandContext) => {
     if (environments.length + clusters.length + namespaces.length === 0 || args.scope.includes("*"))
       return badArgument(`A window needs a named place, not “${args.scope}”.`);
-    const other = set.find((freeze) => freeze.window !== undefined && freeze.from < until && from < freeze.until);
-    if (other !== undefined)
+    const overlapping = set.find((freeze) => freeze.window !== undefined && freeze.from < until && from < freeze.until);
+    if (overlapping !== undefined)
       return refuse(
         "already-so",
-        `The window ${other.name} lasts until ${plainTime(other.until)}. Two windows would freeze each other.`,
-        `Begin later with --from, or end it: \`/ops window close ${other.name}\``,
+        `The window ${overlapping.name} lasts until ${plainTime(overlapping.until)}. Two windows would freeze each other.`,
+        `Begin later with --from, or end it: \`/ops window close ${overlapping.name}\``,
       );
     const place = { environments, clusters, namespaces };
     const where = formatWindowScope(place);

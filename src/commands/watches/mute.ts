@@ -21,7 +21,7 @@ const id = parsedWord(
   (text) => text.toLowerCase(),
 );
 
-interface Search {
+interface MessageSearch {
   readonly channelId: string;
   readonly name: string;
   /** What the refusal calls the message, such as “an open message”. */
@@ -31,7 +31,7 @@ interface Search {
 }
 
 /** Returns the id of the message that the search matches, or refuses unless there is exactly one. */
-async function findMessage(watches: Watches, search: Search): Promise<string | Refusal> {
+async function findMessage(watches: Watches, search: MessageSearch): Promise<string | Refusal> {
   const { channelId, name, what, fits, commandFor } = search;
   if (/^n-[0-9a-f]{12}$/.test(name)) return name;
   const found = (await watches.messagesAbout(channelId, name)).filter(fits);
@@ -75,8 +75,12 @@ export const mute = defineOwn({
     const until = requestedAt + (args.for ?? dayMs);
     const muted = await mutes.set({ id: found, channelId, until });
     if (isRefusal(muted)) return muted;
-    const longer = { action: "run-command", label: "Mute for a week", value: `watch mute ${found} for 7d` } as const;
-    return notice("ok", ["Muted until ", time(until), `: ${muted.title}`], args.for === undefined ? [longer] : []);
+    const weekButton = {
+      action: "run-command",
+      label: "Mute for a week",
+      value: `watch mute ${found} for 7d`,
+    } as const;
+    return notice("ok", ["Muted until ", time(until), `: ${muted.title}`], args.for === undefined ? [weekButton] : []);
   },
 });
 

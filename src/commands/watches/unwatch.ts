@@ -44,22 +44,22 @@ export const unwatch = defineOwn({
         (selector === undefined || selectorText(scope.selector) === selectorText(selector)),
     );
     const word = which?.toLowerCase().replace(/[:/]$/, "");
-    const named = narrowed.filter((watch) => word === undefined || watchSpellings(watch).includes(word));
-    const isAll = named.length === 0 && (word === "all" || word === "everything");
+    const matching = narrowed.filter((watch) => word === undefined || watchSpellings(watch).includes(word));
+    const isAll = matching.length === 0 && (word === "all" || word === "everything");
     // `all` prefers the channel's watches, because an answer in the channel could not say that personal ones ended too.
-    const shared = narrowed.filter(({ source, isUntilHealthy }) => source === "command" && !isUntilHealthy);
-    const selected = isAll ? (shared.length > 0 ? shared : narrowed) : named;
+    const channelWatches = narrowed.filter(({ source, isUntilHealthy }) => source === "command" && !isUntilHealthy);
+    const selected = isAll ? (channelWatches.length > 0 ? channelWatches : narrowed) : matching;
     const fromCommands = selected.filter(({ source }) => source === "command");
-    const [other] = selected;
-    if (other === undefined) return noSuchWatch(which, all);
-    if (fromCommands.length === 0) return refuseNotByCommand(other);
-    const wider = fromCommands.map((entry) => checkOnlyTopics(entry, topics)).find((entry) => entry !== null);
-    if (wider !== undefined) return wider;
+    const [firstWatch] = selected;
+    if (firstWatch === undefined) return noSuchWatch(which, all);
+    if (fromCommands.length === 0) return refuseNotByCommand(firstWatch);
+    const topicRefusal = fromCommands.map((entry) => checkOnlyTopics(entry, topics)).find((entry) => entry !== null);
+    if (topicRefusal !== undefined) return topicRefusal;
     // `unwatch shop` ends that watch in every cluster. A bare `unwatch` must match a single watch.
-    const kinds = new Set(
+    const distinctScopes = new Set(
       fromCommands.map(({ scope, channelId: to }) => to + formatScope(word ? { ...scope, cluster: "" } : scope)),
     );
-    if (isAll || kinds.size === 1) return watches.end(fromCommands);
+    if (isAll || distinctScopes.size === 1) return watches.end(fromCommands);
     return refuse(
       "ambiguous-target",
       `Which of ${counted(fromCommands.length, "watch", "watches")}?`,
@@ -69,7 +69,7 @@ export const unwatch = defineOwn({
   },
 });
 
-/** Keeping some topics starts a new watch, which needs the right to `watch`. */
+/** Refuses to end only some topics, because keeping the others starts a new watch, which needs the right to `watch`. */
 function checkOnlyTopics({ scope, topics }: Watch, unwanted: readonly WatchTopic[] | undefined): Refusal | null {
   const kept = topics.filter((topic) => unwanted?.includes(topic) === false);
   if (kept.length === 0) return null;

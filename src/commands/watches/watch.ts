@@ -82,7 +82,7 @@ function readLength(text: string): number | Refusal {
   return refuse("bad-argument", `A watch that ends by itself lasts from 1m to 30d, not “${text}”.`, "For example 2h.");
 }
 
-interface Narrowing {
+interface ScopeFilters {
   readonly cluster: string | undefined;
   readonly selector: JsonObject | undefined;
 }
@@ -91,24 +91,25 @@ interface Narrowing {
 async function resolveScopes(
   clusters: Clusters,
   target: Target,
-  { cluster: typed, selector }: Narrowing,
+  { cluster: clusterArg, selector }: ScopeFilters,
 ): Promise<readonly WatchScope[] | Refusal> {
   const object = target.kind === "object" ? target.object : null;
-  const found = object?.cluster ?? ("cluster" in target ? target.cluster : null);
+  const targetCluster = object?.cluster ?? ("cluster" in target ? target.cluster : null);
   const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
   const all = clusters.all().map(({ name }) => name);
-  const names = typed === undefined ? (found === null ? all : [found]) : parseClusterNames(typed, all);
-  if (found !== null && !names.includes(found))
+  const names =
+    clusterArg === undefined ? (targetCluster === null ? all : [targetCluster]) : parseClusterNames(clusterArg, all);
+  if (targetCluster !== null && !names.includes(targetCluster))
     return refuse(
       "bad-argument",
-      `The target is in ${found}, which --cluster does not name.`,
+      `The target is in ${targetCluster}, which --cluster does not name.`,
       "Name the clusters once.",
     );
   const scopes: WatchScope[] = [];
   for (const name of names) {
     const cluster = requireCluster(clusters, name);
     if (isRefusal(cluster)) return cluster;
-    if (name !== found && namespace !== null) {
+    if (name !== targetCluster && namespace !== null) {
       const candidates =
         object === null
           ? await cluster.namespaces()
@@ -116,7 +117,7 @@ async function resolveScopes(
       if (isRefusal(candidates)) return candidates;
       const targetName = object?.name ?? namespace;
       const hasTarget = candidates.some((entry) => (typeof entry === "string" ? entry : entry.name) === targetName);
-      if (!hasTarget && typed?.toLowerCase() === "all") continue;
+      if (!hasTarget && clusterArg?.toLowerCase() === "all") continue;
       if (!hasTarget)
         return refuse("no-such-target", `The cluster ${name} has no “${targetName}”.`, "Leave that cluster out.");
     }

@@ -15,10 +15,10 @@ const clusterOnlyKeys = ["clusterRole", "role", "rules", "scope", "credential", 
 /** The paths of the problems are relative to the section. */
 export function accessProblems({ access, identity, policy, file }: Config): readonly Problem[] {
   const groups = policy.groups.filter(({ isFormer }) => isFormer !== true).map(({ name }) => String(name));
-  const signIn = "People are known in other systems by their sign-in. Configure identity, or remove targets.";
+  const noSignInMessage = "People are known in other systems by their sign-in. Configure identity, or remove targets.";
   const written = listAt(file, "access", "targets");
   return [
-    ...(written.length > 0 && identity === null ? [{ path: ["targets"], message: signIn }] : []),
+    ...(written.length > 0 && identity === null ? [{ path: ["targets"], message: noSignInMessage }] : []),
     ...access.roles.flatMap((role, index) => {
       const problems = roleProblems(role, listAt(file, "access", "roles")[index] ?? {}, access.targets);
       return [...prefixProblemPaths(["roles", index], problems), ...timeProblems(role, file, index)];
@@ -35,44 +35,44 @@ export function accessProblems({ access, identity, policy, file }: Config): read
 }
 
 function timeProblems(
-  { name, maxForMs, credentials: given }: RoleConfig,
+  { name, maxForMs, credentials: roleCredentials }: RoleConfig,
   file: Json,
   index: number,
 ): readonly Problem[] {
-  const own = textAt(file, "access", "roles", index, "maxFor");
-  const path = own === "" ? ["maxFor"] : ["roles", index, "maxFor"];
-  const problem = (message: string): readonly Problem[] => [{ path, message, actual: own }];
+  const roleMaxFor = textAt(file, "access", "roles", index, "maxFor");
+  const path = roleMaxFor === "" ? ["maxFor"] : ["roles", index, "maxFor"];
+  const problem = (message: string): readonly Problem[] => [{ path, message, actual: roleMaxFor }];
   if (maxForMs < minGrantMs) return problem(`Role “${name}” needs a maxFor of at least one minute.`);
-  if (!given.includes("token") || maxForMs >= minTokenMs) return [];
+  if (!roleCredentials.includes("token") || maxForMs >= minTokenMs) return [];
   return problem(
     `Role “${name}” is given by token, so its maxFor must be at least 10m: no API server makes shorter tokens.`,
   );
 }
 
 function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessTargetConfig[]): readonly Problem[] {
-  const on = textAt(written, "on");
-  if (on === "" || on === "kubernetes") return clusterRoleProblems(role, written);
-  const target = targets.find(({ name }) => name === on);
+  const systemName = textAt(written, "on");
+  if (systemName === "" || systemName === "kubernetes") return clusterRoleProblems(role, written);
+  const target = targets.find(({ name }) => name === systemName);
   if (target === undefined)
-    return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
+    return [unknownNameProblem(["on"], "system", systemName, ["kubernetes", ...targets.map(({ name }) => name)])];
   const clusterKeys = listKeys(written, clusterOnlyKeys).map((key) => ({
     path: [key],
     actual: key,
-    message: `“${key}” is only for roles of clusters; this role is on ${on}.`,
+    message: `“${key}” is only for roles of clusters; this role is on ${systemName}.`,
   }));
   if (membershipName(target, role.name) !== null) return clusterKeys;
   const hint = suggestion(role.name, [...target.roles.keys()]);
-  const message = `Target “${on}” does not list the role “${role.name}”; ${hint}`;
+  const message = `Target “${systemName}” does not list the role “${role.name}”; ${hint}`;
   return [...clusterKeys, { path: ["name"], message, actual: role.name }];
 }
 
-const isGrantable = unlessText(
+const checkGrantable = unlessText(
   (role) => !role.startsWith("system:"),
   "is one of the cluster's own roles, which are never granted.",
 );
 
 function clusterRoleProblems(
-  { name, scope, bound, credentials: given, rules, allowStreams }: RoleConfig,
+  { name, scope, bound, credentials: roleCredentials, rules, allowStreams }: RoleConfig,
   written: Json,
 ) {
   const isTooWide = bound.kind === "Role" && scope === "cluster";
@@ -80,8 +80,8 @@ function clusterRoleProblems(
   return [
     ...exactlyOne("Role", ["clusterRole", "role", "rules"])(written),
     ...(isTooWide ? [{ path: ["scope"], message }] : []),
-    ...prefixProblemPaths(listKeys(written, ["clusterRole", "role"]), isGrantable(bound.name)),
-    ...given.flatMap((word) => unlessKnown(["credential"], "credential", word, credentials)),
+    ...prefixProblemPaths(listKeys(written, ["clusterRole", "role"]), checkGrantable(bound.name)),
+    ...roleCredentials.flatMap((word) => unlessKnown(["credential"], "credential", word, credentials)),
     ...(rules === null ? [] : prefixProblemPaths(["rules"], ruleProblems(name, rules, allowStreams))),
   ];
 }
@@ -109,16 +109,16 @@ function targetProblems(target: AccessTargetConfig, roles: readonly RoleConfig[]
   );
   if (target.roles.size === 0)
     return [{ path: [], message: `Target “${target.name}” has no roles; write at least one.` }];
-  const first = new Map<string, string>();
+  const firstRoleById = new Map<string, string>();
   return [...target.roles].flatMap(([role, mapped]): readonly Problem[] => {
     const actual = typeof mapped === "string" ? mapped : mapped.id;
-    const other = first.get(actual);
-    first.set(actual, other ?? role);
-    const twice = `“${actual}” already belongs to the role “${other}”. When one of them ended, the other would end too.`;
-    const missing = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, targetRoles)}`;
+    const earlierRole = firstRoleById.get(actual);
+    firstRoleById.set(actual, earlierRole ?? role);
+    const duplicateMessage = `“${actual}” already belongs to the role “${earlierRole}”. When one of them ended, the other would end too.`;
+    const missingMessage = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, targetRoles)}`;
     return [
-      ...(targetRoles.includes(role) ? [] : [{ path: [role], message: missing, actual: role }]),
-      ...(other === undefined ? [] : [{ path: [role], message: twice, actual }]),
+      ...(targetRoles.includes(role) ? [] : [{ path: [role], message: missingMessage, actual: role }]),
+      ...(earlierRole === undefined ? [] : [{ path: [role], message: duplicateMessage, actual }]),
     ];
   });
 }

@@ -97,11 +97,11 @@ function roleConfig(parsed: Role, { maxForMs, known, installation }: RoleContext
  * A role with its own rules gets a prefixed name in the cluster, so that it is never confused with another ClusterRole.
  */
 function boundRole(
-  { name: roleName, clusterRole, role: local }: Role,
+  { name: roleName, clusterRole, role: namespacedRole }: Role,
   installation: Installation,
 ): RoleConfig["bound"] {
   if (clusterRole !== undefined) return { kind: "ClusterRole", name: clusterRole };
-  if (local !== undefined) return { kind: "Role", name: local };
+  if (namespacedRole !== undefined) return { kind: "Role", name: namespacedRole };
   return { kind: "ClusterRole", name: botObjectName(installation, `grant:${roleName}`) };
 }
 

@@ -9,7 +9,7 @@ import { exactlyOne } from "../checks.ts";
 import { assurance, channels, groups, memberSchema, reason, weekly, weeklyWindow } from "../kinds.ts";
 import { findProblems } from "../walk-schema.ts";
 
-const counts = { minimum: 1, maximum: 20 };
+const countRange = { minimum: 1, maximum: 20 };
 
 /** Nested needs. The schema refers to the definition below. */
 const needs = s.kind<readonly Need[]>(
@@ -23,7 +23,7 @@ const needs = s.kind<readonly Need[]>(
 );
 
 const needSettings = {
-  count: s.whole("How many people must approve.", counts),
+  count: s.whole("How many people must approve.", countRange),
   from: groups("Groups. The approvers must be in one of these. Default: anybody in the workspace."),
   distinctGroups: s.whole("The approvers must come from at least this many different groups of `from`.", {
     minimum: 2,
@@ -34,17 +34,19 @@ const needSettings = {
   stages: needs("All of these, one after another. The next are asked when the ones before have approved."),
 };
 
-function hasOneNeed(written: Json): readonly s.Problem[] {
+function checkOneNeed(written: Json): readonly s.Problem[] {
   const { from, count } = written as JsonObject;
-  const lone = from !== undefined && count === undefined;
+  const lacksCount = from !== undefined && count === undefined;
   return [
     ...exactlyOne("A required approval", ["count", "all", "any", "stages"])(written),
-    ...(lone ? [{ path: ["from"], message: "“count” is missing: write how many people of “from” must approve." }] : []),
+    ...(lacksCount
+      ? [{ path: ["from"], message: "“count” is missing: write how many people of “from” must approve." }]
+      : []),
   ];
 }
 
 export const need: s.Setting<Need> = s.readAs(
-  s.object("A required approval.", [], needSettings, { check: hasOneNeed }),
+  s.object("A required approval.", [], needSettings, { check: checkOneNeed }),
   toNeed,
 );
 
@@ -74,7 +76,7 @@ export const approvals = s.object(
   [],
   {
     ...needSettings,
-    denials: s.whole("How many denials end the request.", counts),
+    denials: s.whole("How many denials end the request.", countRange),
     veto: groups("Groups. One denial from any of their members ends the request.", { default: [] }),
     expiresIn: s.duration(
       "A request that is not approved within this time expires. The time counts from the next start of the approvers' `hours`. A request with a planned start does not expire before it.",
@@ -122,7 +124,7 @@ export const approvals = s.object(
       minItems: 1,
     }),
   },
-  { check: hasOneNeed },
+  { check: checkOneNeed },
 );
 
 /** The parts of the policy that a rule's approvals depend on. */
@@ -135,10 +137,20 @@ export interface ApprovalsContext {
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
 export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
   const { count, from, distinctGroups, all, any, stages, ...settings } = parsed;
-  const { denials, expiresInMs, startWithinMs, reasonToAsk, reasonToApprove, veto, ticket, rings, hours, ...more } =
-    settings;
-  const { notifyChannels, notifyUsers, notifyGroups, ...others } = more;
-  const own = {
+  const {
+    denials,
+    expiresInMs,
+    startWithinMs,
+    reasonToAsk,
+    reasonToApprove,
+    veto,
+    ticket,
+    rings,
+    hours,
+    ...remaining
+  } = settings;
+  const { notifyChannels, notifyUsers, notifyGroups, ...others } = remaining;
+  const overrides = {
     ...(denials !== undefined && { denyThreshold: denials }),
     ...(expiresInMs !== undefined && { expiresInMs }),
     ...(startWithinMs !== undefined && { startWithinMs }),
@@ -148,9 +160,9 @@ export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: Appr
     ...others,
     need: toNeed(parsed),
     ...(context.onePersonMeets === "several-rules" && { onePersonMeets: context.onePersonMeets }),
-    said: Object.keys(own) as readonly (keyof typeof own)[],
+    said: Object.keys(overrides) as readonly (keyof typeof overrides)[],
     ...context.defaults,
-    ...own,
+    ...overrides,
     vetoGroups: veto,
     reasonToAsk: reasonToAsk ?? { kind: "optional" },
     reasonToApprove: reasonToApprove ?? { kind: "optional" },
@@ -159,6 +171,6 @@ export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: Appr
     ...(notifyGroups && { tellGroups: notifyGroups }),
     ...(ticket && { tickets: [{ ...ticket, link: ticket.link ?? null }] }),
     ...(remind !== undefined && escalate !== undefined && { rings: [remind, escalate] as const }),
-    ...(hours && { hours: [hours.map((each) => weeklyWindow(each, context.zone))] }),
+    ...(hours && { hours: [hours.map((entry) => weeklyWindow(entry, context.zone))] }),
   };
 }

@@ -12,11 +12,11 @@ import { listKeys, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText 
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
-const isUnreservedName = unlessText(
+const checkUnreserved = unlessText(
   (written) => !isReservedName(written),
   "is reserved: names with system: belong to the cluster, names with countersign:approved: to approvals.",
 );
-const isExtraKey = unlessText(
+const checkExtraKey = unlessText(
   (key) => /^[a-z0-9][a-z0-9._/-]{0,200}$/.test(key) && key !== "countersign.dev/request",
   "cannot be an extra key. Use lower-case letters, digits and . _ / -; countersign.dev/request is reserved.",
 );
@@ -26,7 +26,7 @@ const prefix = s.kind<string>({
   type: "string",
   pattern: "^[!-~]{0,100}$",
   examples: ["oidc:"],
-  check: isUnreservedName,
+  check: checkUnreserved,
 });
 
 const impersonation = s.object(
@@ -46,16 +46,16 @@ const impersonation = s.object(
     extra: s.map("Extra keys, each with the claim that holds its value.", claim("A claim."), {
       default: {},
       check: (written) =>
-        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isExtraKey(key))),
+        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], checkExtraKey(key))),
     }),
     unlinked: s.object(
       "The user for people who have not signed in but whom the policy allows something. Default: they are refused.",
       ["user"],
       {
-        user: s.text("The user name, as it is.", { check: isUnreservedName }),
+        user: s.text("The user name, as it is.", { check: checkUnreserved }),
         groups: s.names("The groups, as they are.", {
           default: [],
-          check: (written) => [written].flat().flatMap(isUnreservedName),
+          check: (written) => [written].flat().flatMap(checkUnreserved),
         }),
       },
     ),
@@ -63,8 +63,8 @@ const impersonation = s.object(
 );
 
 const variableName = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
-const isVariableName = unlessText((written) => variableName.test(written), "is not the name of a variable.");
-const isPassable = unlessText(
+const checkVariableName = unlessText((written) => variableName.test(written), "is not the name of a variable.");
+const checkPassable = unlessText(
   (written) => !isOwnVariable(written),
   "is one of the bot's own variables, which no plugin gets.",
 );
@@ -92,14 +92,14 @@ const exec = s.object(
     env: s.map("The variables that the kubeconfig sets for it.", anyText("A value, which must not be a secret."), {
       default: {},
       check: (written) =>
-        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isVariableName(key))),
+        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], checkVariableName(key))),
     }),
     passEnv: s.names(
       "Variables, such as secrets, whose values come from the kubeconfig or else from the bot's environment.",
       {
         default: [],
         check: (written) =>
-          [written].flat().flatMap((variable) => [...isVariableName(variable), ...isPassable(variable)]),
+          [written].flat().flatMap((variable) => [...checkVariableName(variable), ...checkPassable(variable)]),
       },
     ),
   },
@@ -160,7 +160,7 @@ export function clusterConfig(
   isOnly: boolean,
   installation: Installation,
 ): ClusterConfig {
-  const { kubeconfig, context, inCluster, publicServer, impersonation: mapped } = parsed;
+  const { kubeconfig, context, inCluster, publicServer, impersonation: mapping } = parsed;
   return {
     name: parsed.name,
     environment: parsed.environment,
@@ -177,7 +177,7 @@ export function clusterConfig(
     isDefault: parsed.default ?? isOnly,
     unstablePaths: parsed.ignoreDifferences,
     ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
-    ...(mapped && { impersonation: { ...impersonationConfig(mapped), ...(installation && { installation }) } }),
+    ...(mapping && { impersonation: { ...impersonationConfig(mapping), ...(installation && { installation }) } }),
   };
 }
 

@@ -100,7 +100,7 @@ const requestKeys = {
 
 export const condition = s.optional(matchDescription, requestKeys);
 
-const health = (description: string) =>
+const healthCondition = (description: string) =>
   s.object(
     `${description} Only for \`promotion\` and \`set image\`: see docs/use/delivery/promotion.md.`,
     ["in", "for"],
@@ -132,8 +132,8 @@ export const ruleCondition = s.optional(matchDescription, {
     account: s.text("The account whose rights read the gate, from `accounts`. Default: the requester's rights."),
     is: s.choice(gateResults)("The result that matches.", { default: "passed" }),
   }),
-  healthy: health("The new images have been healthy in an environment for at least this long."),
-  notHealthy: health("The new images have not been healthy in an environment for this long."),
+  healthy: healthCondition("The new images have been healthy in an environment for at least this long."),
+  notHealthy: healthCondition("The new images have not been healthy in an environment for this long."),
   incident: s.choice(["open"])(
     "An incident about the place is open or mitigated. Only for changes: see docs/use/incidents/incident-powers.md.",
   ),
@@ -150,17 +150,25 @@ type Condition = s.ValueOf<typeof planCondition> & Partial<s.ValueOf<typeof rule
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
 export function toMatch({ incident, severity, ...read }: Condition, { zone, calendars }: ConditionContext): Match {
-  const { actions: verbKinds, hours, outside, calendars: on, outsideCalendars: notOn, if: expression, ...rest } = read;
+  const {
+    actions: verbKinds,
+    hours,
+    outside,
+    calendars: onCalendars,
+    outsideCalendars: offCalendars,
+    if: expression,
+    ...rest
+  } = read;
   return {
     groups: [],
     ...rest,
     verbs: rest.verbs.map(verbNamed),
     verbKinds,
     ...((incident || severity) && { incident: severity ?? severities }),
-    ...(hours && { hours: hours.map((each) => weeklyWindow(each, zone)) }),
-    ...(outside && { outside: outside.map((each) => weeklyWindow(each, zone)) }),
-    ...(on && { calendars: resolveCalendars(on, calendars) }),
-    ...(notOn && { outsideCalendars: resolveCalendars(notOn, calendars) }),
+    ...(hours && { hours: hours.map((entry) => weeklyWindow(entry, zone)) }),
+    ...(outside && { outside: outside.map((entry) => weeklyWindow(entry, zone)) }),
+    ...(onCalendars && { calendars: resolveCalendars(onCalendars, calendars) }),
+    ...(offCalendars && { outsideCalendars: resolveCalendars(offCalendars, calendars) }),
     ...(expression !== undefined && { if: { expression, zone } }),
   };
 }

@@ -31,7 +31,7 @@ const groupEntry = s.object(
       default: [],
     }),
   },
-  { check: hasMembers },
+  { check: checkHasMembers },
 );
 
 type Group = s.ValueOf<typeof groupEntry>;
@@ -47,7 +47,7 @@ export const groups = s.list(
 
 /** Each former name becomes a separate group that contains the renamed group. */
 export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
-  const earlier = read.flatMap(({ name: groupName, was, onCall }) =>
+  const formerGroups = read.flatMap(({ name: groupName, was, onCall }) =>
     was.map((formerName) => ({
       name: formerName,
       members: [],
@@ -57,10 +57,10 @@ export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
       ...(onCall === undefined ? {} : { onCall }),
     })),
   );
-  return [...read.map(({ was: _, ...rest }) => ({ slackUserGroup: null, ...rest })), ...earlier];
+  return [...read.map(({ was: _, ...rest }) => ({ slackUserGroup: null, ...rest })), ...formerGroups];
 }
 
-function hasMembers(written: Json): readonly s.Problem[] {
+function checkHasMembers(written: Json): readonly s.Problem[] {
   if (listKeys(written, sources).some((key) => key === "slackUserGroup" || namesAt(written, key).length > 0)) return [];
   const message = `Group “${textAt(written, "name")}” is empty. Write at least one of ${sources.join(", ")}.`;
   return [{ path: [], message }];
@@ -82,9 +82,9 @@ function formerNameProblems(written: Json): readonly s.Problem[] {
 
 function nestingProblems(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
-  const known = all.map((entry) => textAt(entry, "name"));
-  const unknowns = all.flatMap((entry, index) =>
-    namesAt(entry, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, known)),
+  const knownNames = all.map((entry) => textAt(entry, "name"));
+  const unknownProblems = all.flatMap((entry, index) =>
+    namesAt(entry, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, knownNames)),
   );
   const nested = all.map((entry) => ({
     name: asGroupName(textAt(entry, "name")),
@@ -93,10 +93,10 @@ function nestingProblems(written: Json): readonly s.Problem[] {
   const cycles = findGroupCycles(nested).map((cycle) => {
     const actual = cycle.join(" → ");
     return {
-      path: [known.indexOf(String(cycle[0])), "groups"],
+      path: [knownNames.indexOf(String(cycle[0])), "groups"],
       message: `These groups contain each other: ${actual}.`,
       actual,
     };
   });
-  return [...unknowns, ...cycles];
+  return [...unknownProblems, ...cycles];
 }

@@ -105,11 +105,11 @@ function urlProblems(written: Json, ...path: readonly string[]): readonly s.Prob
   ];
 }
 
-/** `mapped` lists the claims that name people in clusters. They are stored too, without being listed twice. */
+/** `clusterClaims` lists the claims that name people in clusters. They are stored too, without being listed twice. */
 export function identityConfig(
   { groupsExpireAfterMs: groupMaxAgeMs, ...read }: s.ValueOf<typeof identity>,
-  mapped: readonly string[],
+  clusterClaims: readonly string[],
 ): IdentityConfig {
-  const claims = [...new Set([...read.provider.claims, ...mapped])];
+  const claims = [...new Set([...read.provider.claims, ...clusterClaims])];
   return { ...read, groupMaxAgeMs, provider: { groupsClaim: null, ...read.provider, claims } };
 }

@@ -26,15 +26,15 @@ const drills = s.optional("Drills. Nobody can start one until a rule names `dril
 });
 
 const severity = s.choice(severities);
-const atLeastAMinute = "^[1-9][0-9]{0,3}(d([0-9]{1,4}h)?([0-9]{1,4}m)?|h([0-9]{1,4}m)?|m)([0-9]{1,4}s)?$";
+const minutesPattern = "^[1-9][0-9]{0,3}(d([0-9]{1,4}h)?([0-9]{1,4}m)?|h([0-9]{1,4}m)?|m)([0-9]{1,4}s)?$";
 
 const responseTime = s.kind(
-  { type: "string", pattern: `${atLeastAMinute}|^next-business-day$`, examples: ["15m"] },
+  { type: "string", pattern: `${minutesPattern}|^next-business-day$`, examples: ["15m"] },
   (written): number | "next-business-day" =>
     written === "next-business-day" ? written : s.readSetting(s.duration(""), written),
 );
 
-const times = (respondWithin: string, updateEvery: string) =>
+const severityTimes = (respondWithin: string, updateEvery: string) =>
   s.optional("The times of this severity.", {
     respondWithin: responseTime(
       "How long it may be without a lead before the next schedule is called: a duration, or `next-business-day`.",
@@ -42,7 +42,7 @@ const times = (respondWithin: string, updateEvery: string) =>
     ),
     updateEvery: s.duration("When an update for stakeholders is overdue.", {
       default: updateEvery,
-      pattern: atLeastAMinute,
+      pattern: minutesPattern,
     }),
   });
 
@@ -106,10 +106,10 @@ export const incidents = s.optional("Incidents. They work without this section."
     { default: [] },
   ),
   severities: s.optional("Response times and update intervals.", {
-    P0: times("5m", "30m"),
-    P1: times("15m", "1h"),
-    P2: times("2h", "4h"),
-    P3: times("next-business-day", "3d"),
+    P0: severityTimes("5m", "30m"),
+    P1: severityTimes("15m", "1h"),
+    P2: severityTimes("2h", "4h"),
+    P3: severityTimes("next-business-day", "3d"),
   }),
   businessDays: s.optional("What `next-business-day` means.", {
     days: weekdayList("The business days.", { default: ["mon", "tue", "wed", "thu", "fri"] }),
@@ -159,7 +159,7 @@ export function incidentProblems(
   const { alerts, escalation, checklists: lists } = config.incidents;
   const accounts = config.accounts.map((account) => account.name);
   const clusters = config.clusters.map((cluster) => cluster.name);
-  const known = listAt(config.file, "onCall", "schedules").map((entry) => textAt(entry, "name"));
+  const scheduleNames = listAt(config.file, "onCall", "schedules").map((entry) => textAt(entry, "name"));
   return prefixProblemPaths(
     ["incidents"],
     [
@@ -171,7 +171,9 @@ export function incidentProblems(
         unlessKnown(["alerts", "clusterAliases", value], "cluster", cluster, clusters),
       ),
       ...escalation.flatMap(({ schedules }, index) =>
-        schedules.flatMap((schedule) => unlessKnown(["escalation", index, "schedules"], "schedule", schedule, known)),
+        schedules.flatMap((schedule) =>
+          unlessKnown(["escalation", index, "schedules"], "schedule", schedule, scheduleNames),
+        ),
       ),
       ...lists.flatMap(({ items }, list) =>
         items.flatMap(({ command = "" }, index) => {

@@ -14,18 +14,24 @@ export const installation = s.kind<string>({ type: "string", pattern: installati
 );
 
 /** A copied configuration would otherwise act with the first bot's rights, or make tokens for its grants. */
-export function installationProblems({ installation: own, accounts, access }: Config): readonly s.Problem[] {
-  if (own === undefined) return [];
-  const taken = (path: s.Problem["path"], written: string, nameOf: (installation: string | undefined) => string) =>
+export function installationProblems({ installation: ownName, accounts, access }: Config): readonly s.Problem[] {
+  if (ownName === undefined) return [];
+  const conflictProblems = (
+    path: s.Problem["path"],
+    written: string,
+    nameOf: (installation: string | undefined) => string,
+  ) =>
     written === nameOf(undefined)
-      ? [{ path, message: `“${written}” belongs to the bot without “installation”. Write ${nameOf(own)}.` }]
+      ? [{ path, message: `“${written}” belongs to the bot without “installation”. Write ${nameOf(ownName)}.` }]
       : [];
-  const message = checkInstallation(own);
+  const message = checkInstallation(ownName);
   return [
     ...(message === null ? [] : [{ path: ["installation"], message }]),
     ...accounts.flatMap(({ user }, index) =>
-      [watchesUserName, alertsUserName].flatMap((nameOf) => taken(["accounts", index, "user"], user, nameOf)),
+      [watchesUserName, alertsUserName].flatMap((nameOf) =>
+        conflictProblems(["accounts", index, "user"], user, nameOf),
+      ),
     ),
-    ...taken(["access", "namespace"], access.namespace, grantsNamespaceName),
+    ...conflictProblems(["access", "namespace"], access.namespace, grantsNamespaceName),
   ];
 }

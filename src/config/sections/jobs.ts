@@ -2,21 +2,25 @@
 import type { JobsConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 
-const atOnce = { minimum: 1, maximum: 200 };
+const limitRange = { minimum: 1, maximum: 200 };
 const prefix = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$" });
 
 export const jobs = s.optional(
   "Background work: executions, expirations, notifications. All jobs are stored in the database; a queue only tells replicas sooner.",
   {
-    executions: s.whole("Executions at once in one process.", { ...atOnce, default: 8 }),
+    executions: s.whole("Executions at once in one process.", { ...limitRange, default: 8 }),
     executionsPerCluster: s.whole("Executions at once on one cluster, in all processes together.", {
-      ...atOnce,
+      ...limitRange,
       default: 8,
     }),
-    recoveries: s.whole("Interrupted executions that one process checks at once.", { ...atOnce, default: 4 }),
-    expirations: s.whole("Grants and freezes that one process ends at once.", { ...atOnce, was: "ends", default: 4 }),
+    recoveries: s.whole("Interrupted executions that one process checks at once.", { ...limitRange, default: 4 }),
+    expirations: s.whole("Grants and freezes that one process ends at once.", {
+      ...limitRange,
+      was: "ends",
+      default: 4,
+    }),
     notifications: s.whole("Reminders, expired requests, digests and warnings that one process handles at once.", {
-      ...atOnce,
+      ...limitRange,
       was: "people",
       default: 4,
     }),

@@ -20,9 +20,9 @@ const remoteScheduleSettings = {
   maxAge: s.duration("After this time without an answer, the bot treats nobody as on call.", { default: "30m" }),
   allowPrivateNetwork,
 };
-const ages = s.object("", [], remoteScheduleSettings);
-const isFreshEnough = (written: Json): readonly s.Problem[] => {
-  const { refreshMs, maxAgeMs } = s.readSetting(ages, written);
+const refreshSettings = s.object("", [], remoteScheduleSettings);
+const checkMaxAge = (written: Json): readonly s.Problem[] => {
+  const { refreshMs, maxAgeMs } = s.readSetting(refreshSettings, written);
   return maxAgeMs >= refreshMs ? [] : [{ path: ["maxAge"], message: "Make maxAge at least as long as refresh." }];
 };
 
@@ -74,7 +74,7 @@ const calendar = s.object(
     ...remoteScheduleSettings,
     auth,
   },
-  { check: (written) => [...isFreshEnough(written), ...checkAuth(written)] },
+  { check: (written) => [...checkMaxAge(written), ...checkAuth(written)] },
 );
 
 const pagerDuty = s.object(
@@ -93,7 +93,7 @@ const pagerDuty = s.object(
     ...remoteScheduleSettings,
     auth,
   },
-  { check: (written) => [...isFreshEnough(written), ...checkAuth(written, { needsCredential: true })] },
+  { check: (written) => [...checkMaxAge(written), ...checkAuth(written, { needsCredential: true })] },
 );
 
 const schedule = s.object(
@@ -145,21 +145,25 @@ export function foreignIssuerProblems({ onCall: { schedules }, identity, file }:
   const written = listAt(file, "onCall", "schedules");
   return schedules.flatMap((entry) => {
     const index = written.findIndex((candidate) => textAt(candidate, "name") === entry.name);
-    return listPeople(entry).flatMap(([given, ...path]) => {
-      const subject = parseSubject(given);
+    return listPeople(entry).flatMap(([personRef, ...path]) => {
+      const subject = parseSubject(personRef);
       if (subject === null || subject.issuer === issuer) return [];
       return [
-        { path: [index, entry.kind, ...path], message: `“${given}” cannot sign in here: ${why}.`, actual: given },
+        {
+          path: [index, entry.kind, ...path],
+          message: `“${personRef}” cannot sign in here: ${why}.`,
+          actual: personRef,
+        },
       ];
     });
   });
 }
 
 function listPeople(entry: ScheduleConfig): readonly (readonly [given: string, ...path: (string | number)[]])[] {
-  if (entry.kind !== "static") return [...entry.people].map(([key, given]) => [given, "people", key]);
+  if (entry.kind !== "static") return [...entry.people].map(([key, personRef]) => [personRef, "people", key]);
   const { members, overrides } = entry.rotation;
   return [
-    ...members.map((given, index) => [given, "members", index] as const),
+    ...members.map((personRef, index) => [personRef, "members", index] as const),
     ...overrides.map(({ userId }, index) => [userId, "overrides", index, "person"] as const),
   ];
 }

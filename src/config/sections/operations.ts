@@ -48,6 +48,6 @@ export const operations = s.optional(
   },
 );
 
-export function operationsConfig({ traces: sent, ...read }: s.ValueOf<typeof operations>): OperationsConfig {
-  return { notifyChannel: null, ...read, traces: sent === undefined ? null : { headersEnv: null, ...sent } };
+export function operationsConfig({ traces: tracing, ...read }: s.ValueOf<typeof operations>): OperationsConfig {
+  return { notifyChannel: null, ...read, traces: tracing === undefined ? null : { headersEnv: null, ...tracing } };
 }

@@ -126,7 +126,7 @@ export function toPolicy(read: s.ValueOf<typeof policy>, policyContext: PolicyCo
   const calendars = read.calendars.map((entry) => ({
     name: entry.name,
     zone: entry.timeZone ?? timeZone,
-    days: entry.days.map((each) => (typeof each === "string" ? { from: each, until: each } : each)),
+    days: entry.days.map((span) => (typeof span === "string" ? { from: span, until: span } : span)),
   }));
   const context = { zone: timeZone, calendars, assurance, defaults, onePersonMeets };
   const canonical = {
@@ -163,16 +163,16 @@ function withExplicitDefaults(policyRule: Rule, defaults: Policy["defaults"]): o
 type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
 function toRule(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
-  const { name: givenName, when, replaces = null, limits, undoIfWorse } = read;
+  const { name: entryName, when, replaces = null, limits, undoIfWorse } = read;
   const match = toMatch(when, context);
   const effect = toEffect(read, context);
-  // A rule that allows without naming an assurance asks for the configured one.
-  const isOpen = effect.kind === "deny" || context.assurance === "none";
+  // A rule that allows something without naming an assurance requires the configured one.
+  const needsNoAssurance = effect.kind === "deny" || context.assurance === "none";
   return {
-    name: givenName,
+    name: entryName,
     effect,
     replaces,
-    match: isOpen ? match : { assurance: context.assurance, ...match },
+    match: needsNoAssurance ? match : { assurance: context.assurance, ...match },
     ...(limits && { limits }),
     ...(undoIfWorse === true && { undoIfWorse }),
   };
@@ -188,10 +188,10 @@ function toEffect(
 }
 
 function toFreeze(
-  { name: givenName, when, reason, ...window }: s.ValueOf<typeof freeze>,
+  { name: entryName, when, reason, ...window }: s.ValueOf<typeof freeze>,
   context: ConditionContext,
 ): Freeze {
-  return { name: givenName, match: toMatch(when, context), window: toWindow(window, context), reason };
+  return { name: entryName, match: toMatch(when, context), window: toWindow(window, context), reason };
 }
 
 type Window = Pick<s.ValueOf<typeof freeze>, "between" | "weekly" | "calendars">;

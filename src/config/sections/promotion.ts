@@ -20,20 +20,20 @@ export const promotion = s.object("For `promote WORKLOAD to ENVIRONMENT`.", ["en
 });
 
 export function promotionProblems({ promotion: { environments, namespaces }, clusters }: Config): readonly s.Problem[] {
-  const known = [...new Set(clusters.map(({ environment }) => environment))];
+  const knownEnvironments = [...new Set(clusters.map(({ environment }) => environment))];
   const orderProblems = environments.flatMap((environment, index) => {
     const path = ["promotion", "environments", index];
     const isRepeated = environments.indexOf(environment) < index;
     return isRepeated
       ? [{ path, message: `“${environment}” is listed twice.` }]
-      : unlessKnown(path, "environment", environment, known);
+      : unlessKnown(path, "environment", environment, knownEnvironments);
   });
   const namespaceProblems = namespaces.flatMap((names, index) =>
     Object.entries(names).flatMap(([environment, namespaceName]) => {
       const path = ["promotion", "namespaces", index, environment];
       const isRepeated = namespaces.findIndex((other) => other[environment] === namespaceName) < index;
       if (isRepeated) return [{ path, message: `“${namespaceName}” is listed twice for ${environment}.` }];
-      return unlessKnown(path, "environment", environment, known);
+      return unlessKnown(path, "environment", environment, knownEnvironments);
     }),
   );
   return [...orderProblems, ...namespaceProblems];

@@ -37,13 +37,13 @@ export function reportProblems(
   }: { readonly reports: readonly ReportConfig[]; readonly accounts: readonly AccountConfig[] },
   checkCommand: (command: string) => string | null = () => null,
 ): readonly s.Problem[] {
-  const known = accounts.map((account) => account.name);
+  const accountNames = accounts.map((account) => account.name);
   return all.flatMap(({ account, command, days, dayOfMonth }, index) => {
     const message = checkCommand(command);
     const hasOneTime = (days.length === 0) !== (dayOfMonth === undefined);
     return [
       ...(hasOneTime ? [] : [{ path: ["reports", index], message: "A report needs either `days` or `dayOfMonth`." }]),
-      ...unlessKnown(["reports", index, "account"], "account", account, known),
+      ...unlessKnown(["reports", index, "account"], "account", account, accountNames),
       ...(message === null ? [] : [{ path: ["reports", index, "command"], message, actual: command }]),
     ];
   });

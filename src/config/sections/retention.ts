@@ -35,7 +35,7 @@ interface MinRetention {
 export function retentionProblems(config: Config): readonly s.Problem[] {
   if (config.retention === null) return [];
   const { requestsMs, recordsMs } = config.retention;
-  const floor = lifetimes(config).reduce((longest, lifetime) => (lifetime.ms > longest.ms ? lifetime : longest), {
+  const minimum = lifetimes(config).reduce((longest, lifetime) => (lifetime.ms > longest.ms ? lifetime : longest), {
     ms: 7 * dayMs,
     what: "so that people have a week to look at it",
   });
@@ -45,10 +45,10 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
     message: `“${written(key)}” is too short: ${why}.`,
     actual: written(key),
   });
-  const min = `at least ${formatWholeDaysOrHours(floor.ms)}, ${floor.what}`;
+  const minimumText = `at least ${formatWholeDaysOrHours(minimum.ms)}, ${minimum.what}`;
   const found = [
-    ...(requestsMs < floor.ms ? [problem("requests", min)] : []),
-    ...(recordsMs !== null && recordsMs < floor.ms ? [problem("records", min)] : []),
+    ...(requestsMs < minimum.ms ? [problem("requests", minimumText)] : []),
+    ...(recordsMs !== null && recordsMs < minimum.ms ? [problem("records", minimumText)] : []),
   ];
   if (recordsMs === null || recordsMs >= requestsMs || found.length > 0) return found;
   return [problem("records", `at least as long as retention.requests, “${written("requests")}”`)];

@@ -29,17 +29,17 @@ export const tracker = s.object(
     caFile: s.file("A file of certificates (PEM) to trust for it instead of the usual ones."),
     allowPrivateNetwork: s.flag("Allow an address in a private network.", { default: false }),
   },
-  { check: problems },
+  { check: trackerProblems },
 );
 
-function problems(written: Json): readonly s.Problem[] {
+function trackerProblems(written: Json): readonly s.Problem[] {
   const [kind, project] = [textAt(written, "kind"), textAt(written, "project")];
   const isJira = kind.startsWith("jira");
-  const shape = isJira ? /^[A-Z][A-Z0-9_]*$/ : kind === "github" ? /^[\w-]+\/\.?\w[\w.-]*$/ : /^\w[\w./-]*$/;
+  const projectPattern = isJira ? /^[A-Z][A-Z0-9_]*$/ : kind === "github" ? /^[\w-]+\/\.?\w[\w.-]*$/ : /^\w[\w./-]*$/;
   const isUnsafe = textAt(written, "url").startsWith("http:") && at(written, "allowPrivateNetwork") !== true;
   return [
     ...checkAuth(written),
-    ...(shape.test(project)
+    ...(projectPattern.test(project)
       ? []
       : [{ path: ["project"], message: `Write it like ${isJira ? "OPS" : "acme/shop"}.`, actual: project }]),
     ...(isUnsafe

@@ -82,8 +82,8 @@ export function watchProblems({
           [...path, "channel"],
           `${entry.channel} is listed twice. Put its watches in one entry.`,
         ),
-        ...entry.watch.flatMap(({ clusters: named = [], namespace, workload }, at) => [
-          ...named.flatMap((name) => unlessKnown([...path, "watch", at, "clusters"], "cluster", name, knownClusters)),
+        ...entry.watch.flatMap(({ clusters: names = [], namespace, workload }, at) => [
+          ...names.flatMap((name) => unlessKnown([...path, "watch", at, "clusters"], "cluster", name, knownClusters)),
           ...problemIf(
             workload !== undefined && namespace === undefined,
             [...path, "watch", at],

@@ -9,9 +9,9 @@ const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(tex
 
 /** The narrowest of workload, node, namespace and cluster that all the alerts are about. */
 function formatTarget({ cluster, namespace, workload, object }: FiredAlert, all: readonly FiredAlert[]): string {
-  const on = cluster === null ? "" : `${cluster}:`;
+  const prefix = cluster === null ? "" : `${cluster}:`;
   if (object?.kind === "Node" && isName(object.name) && all.every((a) => a.object?.name === object.name))
-    return `${on}node/${object.name}`;
-  if (namespace === null || !isName(namespace) || all.some((a) => a.namespace !== namespace)) return on;
-  return `${on}${namespace}/${all.every((a) => a.workload === workload) ? (workload ?? "") : ""}`;
+    return `${prefix}node/${object.name}`;
+  if (namespace === null || !isName(namespace) || all.some((a) => a.namespace !== namespace)) return prefix;
+  return `${prefix}${namespace}/${all.every((a) => a.workload === workload) ? (workload ?? "") : ""}`;
 }

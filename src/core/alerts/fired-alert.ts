@@ -61,7 +61,7 @@ export function alertTitle({ name, summary, workload, object }: FiredAlert): str
   return summary.includes(workload) ? summary : `${workload}: ${summary || name}`;
 }
 
-/** `KubeNodeNotReady (node worker-17)` */
+/** Formats an alert like `KubeNodeNotReady (node worker-17)`. */
 export const formatAlert = ({ name, object }: Pick<FiredAlert, "name" | "object">): string =>
   object ? `${name} (${formatAlertObject(object)})` : name;
 

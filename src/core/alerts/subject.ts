@@ -8,7 +8,7 @@ import { oneLine } from "../text/one-line.ts";
 type Labels = Readonly<Record<string, string>>;
 
 export interface AlertSubject {
-  /** null: the namespace as a whole, or the cluster. */
+  /** It is null if the alert is about the whole namespace or the cluster. */
   readonly object: AlertObject | null;
   readonly namespace: string | null;
   /** The workload or service that the object belongs to. A valid Kubernetes name, because it becomes part of commands. */
@@ -61,7 +61,7 @@ const labelledKinds: readonly (readonly [kind: string, label: string, workload?:
   ["Secret", "secret_name"],
 ];
 
-/** Kinds that their controller names in the label `name`, by the controller or the alert's name. */
+/** Kinds whose name is in the label `name`. The pattern matches the controller or the alert's name. */
 const namedKinds: readonly (readonly [kind: string, by: RegExp])[] = [
   ["APIService", /kubeaggregatedapi|aggregatedapi/],
   ["ApplicationSet", /applicationset|appset/],
@@ -78,7 +78,7 @@ interface FoundObject {
 type NamedObject = FoundObject & { readonly kind: string; readonly workload?: string | undefined };
 
 /** Reads labels by their plain names, whichever collector wrote them. */
-class Reader {
+class LabelReader {
   readonly #labels = new Map<string, FoundObject>();
 
   constructor(labels: Labels) {
@@ -97,7 +97,7 @@ class Reader {
       .flatMap((key) => this.#labels.get(key) ?? []);
   }
 
-  /** Only valid Kubernetes names. */
+  /** Like `all`, but returns only valid Kubernetes names. */
   names(...keys: readonly string[]): readonly FoundObject[] {
     return this.all(...keys)
       .map(({ label, name }) => ({ label, name: name.toLowerCase() }))
@@ -113,31 +113,31 @@ const plainLabel = (label: string): string =>
     .replace(/^(resource_labels?|metadata_system(_labels)?)_/, "");
 
 export function alertSubject(labels: Labels): AlertSubject {
-  const read = new Reader(labels);
-  const named = findObject(read);
+  const read = new LabelReader(labels);
+  const subject = findObject(read);
   const [namespace] = read.names(
-    ...(named?.kind === "Secret" ? ["secret_namespace"] : []),
+    ...(subject?.kind === "Secret" ? ["secret_namespace"] : []),
     "namespace",
     "namespace_name",
     "destination_workload_namespace",
   );
-  const object = named === null ? null : { kind: named.kind, name: named.name };
-  const namedBy = named === null ? [] : [named.label];
-  const workload = named === null ? null : workloadName(named, read);
+  const object = subject === null ? null : { kind: subject.kind, name: subject.name };
+  const namedBy = subject === null ? [] : [subject.label];
+  const workload = subject === null ? null : workloadName(subject, read);
   if (namespace === undefined) return { object, namespace: null, workload, namedBy };
-  if (named !== null && workload === null && isOutsideNamespaces(named, read))
+  if (subject !== null && workload === null && isOutsideNamespaces(subject, read))
     return { object, namespace: null, workload, exporterNamespace: namespace.name, namedBy };
   return { object, namespace: namespace.name, workload, namedBy: [namespace.label, ...namedBy] };
 }
 
 /** A Probe gives its own namespace to what it probes. A ServiceMonitor gives the exporter's, with its service and pod. */
-function isOutsideNamespaces({ kind }: NamedObject, read: Reader): boolean {
+function isOutsideNamespaces({ kind }: NamedObject, read: LabelReader): boolean {
   if (kind === "Node" || kind === "Host") return isMachineAlert(read) || exporters.test(findScrapeTarget(read));
   if (kind !== "Address") return ["PersistentVolume", "APIService", "Component"].includes(kind);
   return read.text("exported_namespace") === "" && /blackbox/.test(`${read.text("service")} ${read.text("pod")}`);
 }
 
-function findObject(read: Reader): NamedObject | null {
+function findObject(read: LabelReader): NamedObject | null {
   const alert = read.text("alertname");
   const [rule] = read.all("rulename");
   // These alerts carry their rule's labels, but report nothing about the rule's subject.
@@ -145,23 +145,23 @@ function findObject(read: Reader): NamedObject | null {
   // In these alerts the exporter itself is failing.
   const [target] = alert === "TargetDown" ? read.names("service", "job") : [];
   if (target !== undefined) return { ...target, kind: "Service", workload: target.name };
-  const own = byOwnLabel(read) ?? byNameLabel(read);
+  const byKind = findByKindLabel(read) ?? findByNameLabel(read);
   // A Probe may find its addresses in Ingresses.
-  if (own !== null && own.kind !== "Ingress") return own;
+  if (byKind !== null && byKind.kind !== "Ingress") return byKind;
   const outside =
-    findProbeTarget(read) ?? own ?? findControlPlanePart(read) ?? (isMachineAlert(read) ? findMachine(read) : null);
+    findProbeTarget(read) ?? byKind ?? findControlPlanePart(read) ?? (isMachineAlert(read) ? findMachine(read) : null);
   return outside ?? findRunningObject(read) ?? findMachine(read);
 }
 
 /** Whether the alert is about a machine, even if its other labels name a pod or service. */
-function isMachineAlert(read: Reader): boolean {
+function isMachineAlert(read: LabelReader): boolean {
   if (/node[-_]?exporter|windows[-_]exporter/.test(read.text("job"))) return true;
   return /^(Kube(rnetes)?)?Node(?!J[Ss])[A-Z]|^Kubelet/.test(read.text("alertname")) && read.all("node").length > 0;
 }
 
 export const isDataSourceAlert = (name: string): boolean => name === "DatasourceNoData" || name === "DatasourceError";
 
-function byOwnLabel(read: Reader): NamedObject | null {
+function findByKindLabel(read: LabelReader): NamedObject | null {
   for (const [kind, label, workload] of labelledKinds) {
     const [found] = read.names(label, ...(label === "job_name" ? ["k8s_job_name"] : []));
     if (found !== undefined) return { ...found, kind, workload: workload?.(found.name) };
@@ -169,30 +169,30 @@ function byOwnLabel(read: Reader): NamedObject | null {
   return null;
 }
 
-function byNameLabel(read: Reader): NamedObject | null {
+function findByNameLabel(read: LabelReader): NamedObject | null {
   const [found] = read.names("name");
   // cAdvisor's `name` is a container's id, and the node exporter's a unit of systemd.
   if (found === undefined || /kubelet|cadvisor|node[-_]?exporter/.test(findScrapeTarget(read))) return null;
   const hints = [read.text("alertname").toLowerCase(), findScrapeTarget(read)];
-  const own = read.text("customresource_kind") || read.text("kind");
+  const kindLabel = read.text("customresource_kind") || read.text("kind");
   const isApplication = ["dest_server", "sync_status", "health_status"].some((key) => read.text(key) !== "");
   const kind = isApplication
     ? "Application"
-    : /^[A-Z][A-Za-z0-9]{1,62}$/.test(own)
-      ? own
-      : namedKinds.find(([, by]) => hints.some((hint) => by.test(hint)))?.[0];
+    : /^[A-Z][A-Za-z0-9]{1,62}$/.test(kindLabel)
+      ? kindLabel
+      : namedKinds.find(([, pattern]) => hints.some((hint) => pattern.test(hint)))?.[0];
   return kind === undefined ? null : { ...found, kind, workload: kind === "Rollout" ? found.name : undefined };
 }
 
 /** The name of what Prometheus scraped. Rules that aggregate drop some of these labels. */
-const findScrapeTarget = (read: Reader): string =>
+const findScrapeTarget = (read: LabelReader): string =>
   ["job", "service", "app", "app_kubernetes_io_name"]
     .map((key) => read.text(key))
     .join(" ")
     .toLowerCase();
 
-function findProbeTarget(read: Reader): NamedObject | null {
-  // The probes of a pod are the kubelet's.
+function findProbeTarget(read: LabelReader): NamedObject | null {
+  // An alert with a pod label is about the kubelet's probes, not about a blackbox probe.
   const isProbe =
     /blackbox|(^|[\s/])probe/.test(findScrapeTarget(read)) ||
     (/^(blackbox|probe)/i.test(read.text("alertname")) && read.all("pod").length === 0);
@@ -203,15 +203,15 @@ function findProbeTarget(read: Reader): NamedObject | null {
   return server === undefined ? null : { ...redactAddress(server), kind: "Address" };
 }
 
-function findControlPlanePart(read: Reader): NamedObject | null {
+function findControlPlanePart(read: LabelReader): NamedObject | null {
   const job = read.text("job");
   const part = /kube|^apiserver$/.test(job) ? controlPlane.exec(job)?.[1] : undefined;
   if (part === undefined) return null;
   return { label: "job", kind: "Component", name: part === "etcd" ? part : `kube-${part}` };
 }
 
-/** A pod, or else a service or workload. */
-function findRunningObject(read: Reader): NamedObject | null {
+/** Finds the alert's pod, or else its service or workload. */
+function findRunningObject(read: LabelReader): NamedObject | null {
   const pod = read.names("pod", "pod_name").find((found) => !isExportersPod(found, read));
   if (pod !== undefined) return { ...pod, kind: "Pod", workload: pod.name.replace(podSuffix, "") };
   const [service] = [...findOwners(read), ...findServices(read)];
@@ -220,7 +220,7 @@ function findRunningObject(read: Reader): NamedObject | null {
 }
 
 /** An exporter's pod can be in trouble too: kube-state-metrics then gives its `uid`, and the kubelet reports on any pod. */
-function isExportersPod({ label, name }: FoundObject, read: Reader): boolean {
+function isExportersPod({ label, name }: FoundObject, read: LabelReader): boolean {
   if (label.startsWith("exported_") || read.text("uid") !== "") return false;
   const exporter = exporters.exec(name)?.[0];
   if (exporter === undefined) return false;
@@ -230,7 +230,7 @@ function isExportersPod({ label, name }: FoundObject, read: Reader): boolean {
 }
 
 /** Returns the machine, or the scrape job if the labels name no machine. */
-function findMachine(read: Reader): NamedObject | null {
+function findMachine(read: LabelReader): NamedObject | null {
   const [node] = read.names("node", "node_name", "nodename");
   const [instance] = read.all("instance");
   const job = read.names("job").find(({ name }) => !exporters.test(name) && !sharedJob.test(name));
@@ -249,12 +249,12 @@ function findMachine(read: Reader): NamedObject | null {
 }
 
 /** GKE names the controller of the pod that it scraped, which may be an exporter. */
-const findOwners = (read: Reader): readonly FoundObject[] => [
+const findOwners = (read: LabelReader): readonly FoundObject[] => [
   ...read.names("workload"),
   ...read.names("top_level_controller_name").filter(({ name }) => !exporters.test(name)),
 ];
 
-function findServices(read: Reader): readonly FoundObject[] {
+function findServices(read: LabelReader): readonly FoundObject[] {
   const callee = read.text("destination_workload_namespace");
   const isCalleeHere = [callee, ""].includes(read.text("namespace"));
   return read
@@ -268,7 +268,7 @@ function findServices(read: Reader): readonly FoundObject[] {
     .filter(({ name }) => !exporters.test(name) && name !== "unknown");
 }
 
-function workloadName({ kind, workload }: NamedObject, read: Reader): string | null {
+function workloadName({ kind, workload }: NamedObject, read: LabelReader): string | null {
   if (["Rule", "Component", "Node", "PersistentVolume", "APIService"].includes(kind)) return null;
   const isRunning = ["Pod", "Service", "Workload"].includes(kind);
   if (!isRunning && workload !== undefined) return workload;
@@ -296,7 +296,7 @@ const kindLabels: Readonly<Record<string, string>> = {
   Rule: "rule",
 };
 
-/** `node worker-17`, `Job nightly-29001234`. A service, a workload and an address need no kind. */
+/** Formats an object like `node worker-17`. A service, a workload and an address are shown without their kind. */
 export function formatAlertObject({ kind, name }: AlertObject): string {
   const isPlain = ["Service", "Workload", "Address", "Component"].includes(kind);
   return isPlain ? name : `${Object.hasOwn(kindLabels, kind) ? kindLabels[kind] : kind} ${name}`;

@@ -1,21 +1,21 @@
 // Yields to the event loop between pieces of CPU-heavy work, so that they don't block everything else.
 
-let last: Promise<void> = Promise.resolve();
+let lastYield: Promise<void> = Promise.resolve();
 
 export function yieldToEventLoop(): Promise<void> {
-  last = last.then(() => new Promise((resolve) => setImmediate(resolve)));
-  return last;
+  lastYield = lastYield.then(() => new Promise((resolve) => setImmediate(resolve)));
+  return lastYield;
 }
 
 const sliceMs = 20;
 
-/** For a long loop: await the result in each round. It lets other work run once the loop has had its time slice. */
+/** Returns a function to await in each round of a long loop. It lets other work run once the loop has had its time slice. */
 export function timeSlices(): () => Promise<void> {
-  let since = performance.now();
+  let sliceStart = performance.now();
   return async () => {
-    if (performance.now() - since < sliceMs) return;
+    if (performance.now() - sliceStart < sliceMs) return;
     await yieldToEventLoop();
-    since = performance.now();
+    sliceStart = performance.now();
   };
 }
 

@@ -1,7 +1,7 @@
 // Waits for a promise with a timeout.
 import type { Clock } from "../ports/clock.ts";
 
-/** The promise's value, or `late` when it takes longer than `ms`. The promise's own failure is passed on. */
+/** Returns the promise's value, or the result of `late` if it takes longer than `ms`. The promise's own failure is passed on. */
 export async function withTimeout<T, L>(clock: Clock, ms: number, promise: Promise<T>, late: () => L): Promise<T | L> {
   const stop = new AbortController();
   try {

@@ -38,7 +38,7 @@ const caller = s.object(
     caFile: s.file("A file of certificates (PEM) to trust for its callbacks instead of the usual ones."),
     allowPrivateNetwork: s.flag("Allow callbacks into a private network. `http` needs it.", { default: false }),
   },
-  { check: (written) => [...lengthProblems(written), ...callbackProblems(written)] },
+  { check: (written) => [...validForProblems(written), ...callbackProblems(written)] },
 );
 
 export const serviceSection: s.Section<ServiceSettings> = {
@@ -64,11 +64,11 @@ function findDuplicates(callers: Json, key: string): readonly s.Problem[] {
   );
 }
 
-function lengthProblems(written: Json): readonly s.Problem[] {
+function validForProblems(written: Json): readonly s.Problem[] {
   const actual = textAt(written, "validFor");
   const ms = readDuration(actual || "10m");
-  const fits = typeof ms === "number" && ms >= 60_000 && ms <= dayMs;
-  return fits ? [] : [{ path: ["validFor"], message: "Write a time from 1m to 24h.", actual }];
+  const isInRange = typeof ms === "number" && ms >= 60_000 && ms <= dayMs;
+  return isInRange ? [] : [{ path: ["validFor"], message: "Write a time from 1m to 24h.", actual }];
 }
 
 function callbackProblems(written: Json): readonly s.Problem[] {

@@ -87,9 +87,9 @@ type Path = s.Problem["path"];
 
 /** The settings of `auth` that fill the Authorization header, as paths from the object that has `auth`. */
 export function findAuthorizations(server: Json): readonly Path[] {
-  const ways = ["basic", "tokenFile", "oauth2", "aws", "google", "azure"];
+  const methods = ["basic", "tokenFile", "oauth2", "aws", "google", "azure"];
   return [
-    ...ways.filter((way) => at(server, "auth", way) !== undefined).map((way) => ["auth", way]),
+    ...methods.filter((method) => at(server, "auth", method) !== undefined).map((method) => ["auth", method]),
     ...listHeaders(mapAt(server, "auth"))
       .filter(({ name }) => name === "authorization")
       .map(({ path }) => ["auth", ...path]),
@@ -137,7 +137,7 @@ export function checkAuth(
 }
 
 const tenantHeaders = /^(x-scope-orgid|thanos-tenant|accountid|projectid)$/;
-const ownHeaders =
+const reservedHeaders =
   /^(host|accept(-encoding)?|content-(length|type|encoding)|transfer-encoding|connection|keep-alive|upgrade|expect|te|proxy-.*|idempotency-key)$/;
 
 function listHeaders(written: Json): readonly { readonly name: string; readonly path: Path }[] {
@@ -150,7 +150,7 @@ function checkHeaders(written: Json): readonly s.Problem[] {
   return listHeaders(written).flatMap(({ name, path }, index, all) => {
     if (!/^[a-z0-9][a-z0-9_.-]{0,99}$/.test(name))
       return [{ path, message: "That is no header name. Write it like X-Api-Key." }];
-    if (ownHeaders.test(name)) return [{ path, message: "The bot sets this header itself. Leave it out." }];
+    if (reservedHeaders.test(name)) return [{ path, message: "The bot sets this header itself. Leave it out." }];
     if (all.findIndex((other) => other.name === name) < index)
       return [{ path, message: "This header is written twice. Keep one." }];
     const isSecret = path[0] === "headers" && (name === "authorization" || name === "cookie");

@@ -40,15 +40,15 @@ export function narrowToCluster(scope: ClusterScope, cluster: string | null): Cl
 
 /** The aliases of a cluster, then its name, unless that name is an alias itself. */
 export function labelValues({ aliases }: ClusterScope, cluster: string): readonly string[] {
-  const own = Object.keys(aliases).filter((value) => aliases[value] === cluster);
-  return Object.hasOwn(aliases, cluster) ? own : [...own, cluster];
+  const aliasValues = Object.keys(aliases).filter((value) => aliases[value] === cluster);
+  return Object.hasOwn(aliases, cluster) ? aliasValues : [...aliasValues, cluster];
 }
 
 /** An RE2 pattern that fits these values and no others. */
 export const valuesPattern = (values: readonly string[]): string =>
   values.map((value) => value.replaceAll(/[\\.+*?()|[\]{}^$]/g, "\\$&")).join("|");
 
-function clusterNamed({ aliases, known }: ClusterScope, value: string): string | null {
+function findCluster({ aliases, known }: ClusterScope, value: string): string | null {
   if (Object.hasOwn(aliases, value)) return aliases[value] ?? null;
   return known.includes(value) ? value : null;
 }
@@ -63,14 +63,14 @@ export function clusterOfLabels(senders: readonly ClusterScope[], labels: Labels
   const labelled = readings.filter(({ value }) => value !== "");
   const [first] = labelled;
   if (first !== undefined)
-    return onlyCluster(labelled.map(({ scope, value }) => clusterNamed(scope, value))) ?? findUnknownCluster(first);
-  // `cluster=staging` is not about production, even where another label is configured.
-  const named = onlyCluster(senders.map((scope) => clusterNamed(scope, read(defaultLabel))));
+    return onlyCluster(labelled.map(({ scope, value }) => findCluster(scope, value))) ?? toUnknownCluster(first);
+  // The default label still counts if another one is configured: an alert with `cluster=staging` is not about production.
+  const byDefault = onlyCluster(senders.map((scope) => findCluster(scope, read(defaultLabel))));
   const label = senders.find((scope) => scope.label !== null)?.label ?? defaultLabel;
-  return named ?? onlyCluster(senders.flatMap(({ clusters }) => clusters)) ?? { label, value: "" };
+  return byDefault ?? onlyCluster(senders.flatMap(({ clusters }) => clusters)) ?? { label, value: "" };
 }
 
-const findUnknownCluster = ({ label, value }: UnknownCluster): UnknownCluster => ({ label, value });
+const toUnknownCluster = ({ label, value }: UnknownCluster): UnknownCluster => ({ label, value });
 
 function onlyCluster(clusters: readonly (string | null)[]): string | null {
   const [first, second] = new Set(clusters.filter((cluster) => cluster !== null));
@@ -84,11 +84,11 @@ export const formatClusters = ({ clusters }: Pick<ClusterView, "clusters">): str
 export const hasOtherCluster = ({ clusters }: ClusterView, cluster: string): boolean =>
   clusters.some((name) => name !== cluster);
 
-/** "Prometheus (production)" where the query is narrowed. */
+/** Formats a server's title, with its clusters if the query is narrowed: "Prometheus (production)". */
 export const formatServer = (title: string, view: ClusterView): string =>
   view.matcher === null ? title : `${title} (${formatClusters(view)})`;
 
-/** null unless the server holds several clusters and has no label to tell them apart. */
+/** Returns a warning if the server holds several clusters and has no label to tell them apart, or else null. */
 export function mixedWarning(title: string, view: ClusterView): string | null {
   if (view.matcher !== null || view.clusters.length < 2) return null;
   return `${title} may mix data of ${formatClusters(view)}. The bot's admin can set its clusterLabel, or its clusters.`;

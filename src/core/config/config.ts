@@ -22,7 +22,7 @@ export interface Config {
     /** Where cards go unless a rule says otherwise. Name or id. */
     readonly approvals: string;
     readonly audit: string;
-    /** Channel → default cluster and namespace for targets typed there. */
+    /** Each channel's default cluster and namespace for targets that are typed there. */
     readonly defaults: readonly {
       readonly channel: string;
       readonly cluster?: ClusterName;
@@ -200,7 +200,7 @@ export interface ClusterConfig {
 
 /** The exec plugin that the bot may run for a cluster. The kubeconfig must name the same. */
 export interface ExecConfig {
-  /** Absolute. */
+  /** The program's absolute path. */
   readonly command: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -219,7 +219,7 @@ export interface ImpersonationConfig {
     readonly only: readonly string[] | null;
   } | null;
   readonly uidClaim: string | null;
-  /** Key → claim. */
+  /** Maps each extra key to the claim that holds its value. */
   readonly extra: Readonly<Record<string, string>>;
   /** The identity for people who have not signed in. null: they are refused. */
   readonly unlinked: { readonly user: string; readonly groups: readonly string[] } | null;

@@ -6,9 +6,9 @@ export interface ClusterScope {
   readonly clusters: readonly string[];
   /** All clusters of the configuration. */
   readonly known: readonly string[];
-  /** null: none is configured, so queries get no matcher. */
+  /** The label that names the cluster. It is null if none is configured, and queries then get no matcher. */
   readonly label: string | null;
-  /** Value of the label → cluster. */
+  /** Maps each value of the label to a cluster. */
   readonly aliases: Readonly<Record<string, string>>;
 }
 
@@ -16,7 +16,7 @@ export interface ClusterScope {
 export const defaultLabel = "cluster";
 
 export interface ClusterSettings {
-  /** Absent or empty: any cluster. */
+  /** If this is absent or empty, the server may hold data of any cluster. */
   readonly clusters?: readonly string[];
   readonly clusterLabel?: string;
   readonly clusterAliases?: Readonly<Record<string, string>>;
@@ -32,19 +32,19 @@ export function buildClusterScope(settings: ClusterSettings, known: readonly str
   };
 }
 
-/** An alert may come from any Alertmanager, as the webhook can't tell which calls it. Its own `clusters` override theirs. */
+/** Returns every possible sender, since the webhook can't tell which Alertmanager calls. Its own `clusters` override theirs. */
 export function webhookSenders(
-  own: ClusterSettings,
+  webhook: ClusterSettings,
   alertmanagers: readonly ClusterScope[],
   known: readonly string[],
 ): readonly ClusterScope[] {
-  const theirs = [...new Set(alertmanagers.flatMap(({ clusters }) => clusters))];
-  const scope = buildClusterScope({ ...own, clusters: own.clusters ?? theirs }, known);
+  const senderClusters = [...new Set(alertmanagers.flatMap(({ clusters }) => clusters))];
+  const scope = buildClusterScope({ ...webhook, clusters: webhook.clusters ?? senderClusters }, known);
   const withDefaults = (sender: ClusterScope): ClusterScope => ({
     ...sender,
     clusters: scope.clusters,
     label: sender.label ?? scope.label,
   });
-  const isRead = scope.label !== null || alertmanagers.length === 0;
-  return [...(isRead ? [scope] : []), ...alertmanagers.map(withDefaults)];
+  const usesOwnScope = scope.label !== null || alertmanagers.length === 0;
+  return [...(usesOwnScope ? [scope] : []), ...alertmanagers.map(withDefaults)];
 }

@@ -6,11 +6,11 @@ export interface Prices {
   readonly currency: string;
   readonly cpuHour: number;
   readonly memoryGiBHour: number;
-  /** null: the list has no price for it. */
+  /** It is null if the price list has no price for GPUs. */
   readonly gpuHour: number | null;
 }
 
-/** By the name of a cluster; null where the configuration has no price list. */
+/** Returns a cluster's prices, or null if the configuration has no price list. */
 export type PriceList = (cluster: string) => Prices | null;
 
 export interface RequestedResources {
@@ -55,11 +55,11 @@ export function costOfPods(pod: RequestedResources, sizes: readonly number[], pr
   if (prices === null) return "The cost is unknown: the bot's configuration has no prices.";
   if (pod.cores + pod.memoryBytes + pod.gpus === 0)
     return "The cost is unknown: its pods request no CPU and no memory.";
-  const each = costPerHour(pod, prices);
-  const over = (hours: number) => sizes.map((size) => formatMoney(size * each * hours, prices)).join(" → ");
+  const podCost = costPerHour(pod, prices);
+  const costFor = (hours: number) => sizes.map((size) => formatMoney(size * podCost * hours, prices)).join(" → ");
   return {
-    hour: `Cost per hour: ${over(1)}`,
-    month: `Per month (${monthHours} hours): ${over(monthHours)}`,
+    hour: `Cost per hour: ${costFor(1)}`,
+    month: `Per month (${monthHours} hours): ${costFor(monthHours)}`,
     formula: `Formula: pods × (${costFormula(pod, prices)}) ${prices.currency} per hour`,
   };
 }

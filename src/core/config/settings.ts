@@ -37,7 +37,7 @@ export interface Schema {
 // These keys are symbols, so that JSON output and the validator ignore them.
 export const oldName: unique symbol = Symbol("old name");
 export const check: unique symbol = Symbol("check");
-const reads: unique symbol = Symbol("reads");
+const reader: unique symbol = Symbol("reads");
 const unit: unique symbol = Symbol("unit");
 
 /** A configuration problem: its path, a message and the value that was found. */
@@ -54,7 +54,7 @@ export type Check = (written: Json) => readonly Problem[];
 type Unit = "" | "Ms" | "Minute";
 
 export interface Setting<Value = unknown, In extends Unit = Unit> extends Schema {
-  readonly [reads]: (written: Json) => Value;
+  readonly [reader]: (written: Json) => Value;
   readonly [unit]: In;
 }
 
@@ -62,7 +62,7 @@ export interface Setting<Value = unknown, In extends Unit = Unit> extends Schema
 export type ValueOf<S> = S extends Setting<infer Value> ? Value : never;
 type UnitOf<S> = S extends Setting<unknown, infer In> ? In : "";
 
-interface More extends Schema {
+interface Extras extends Schema {
   /** The key's former name, which still works. */
   readonly was?: string;
   readonly check?: Check;
@@ -70,16 +70,16 @@ interface More extends Schema {
 
 /** Defines a kind of value. `read` converts a value that passed the schema. */
 export function kind<Value, In extends Unit = "">(
-  schema: More,
+  schema: Extras,
   read: (written: Json) => Value = (written) => written as Value,
   readIn: In = "" as In,
-): <const M extends More = object>(description: string, more?: M & More) => Setting<Value, In> & HasDefault<M> {
+): <const M extends Extras = object>(description: string, more?: M & Extras) => Setting<Value, In> & HasDefault<M> {
   return (description, more) => {
-    const shown =
+    const example =
       typeof more?.default === "string" && schema.examples !== undefined ? { examples: [more.default] } : {};
-    const { was, check: checker, ...rest }: More = { ...schema, description, ...shown, ...more };
+    const { was, check: checker, ...rest }: Extras = { ...schema, description, ...example, ...more };
     const hidden = { ...(was && { [oldName]: was }), ...(checker && { [check]: checker }) };
-    return { ...rest, ...hidden, [reads]: read, [unit]: readIn } as never;
+    return { ...rest, ...hidden, [reader]: read, [unit]: readIn } as never;
   };
 }
 
@@ -101,18 +101,18 @@ type Flat<T> = { [K in keyof T]: T[K] };
 export function object<
   const P extends Settings,
   const R extends keyof P & string = never,
-  const M extends More = object,
+  const M extends Extras = object,
 >(
   description: string,
   required: readonly R[],
   properties: P,
-  more?: M & More,
+  more?: M & Extras,
 ): Setting<ObjectOf<P, R>, ""> & { readonly properties: P } & HasDefault<M> {
   const schema = { type: "object", additionalProperties: false, properties, required };
   const read = (written: Json): ObjectOf<P, R> => {
     const entries = Object.entries(properties).flatMap(([key, setting]) => {
       const value = (written as JsonObject)[key] ?? setting.default;
-      return value === undefined ? [] : [[`${key}${setting[unit]}`, setting[reads](value)]];
+      return value === undefined ? [] : [[`${key}${setting[unit]}`, setting[reader](value)]];
     });
     return Object.fromEntries(entries) as ObjectOf<P, R>;
   };
@@ -124,23 +124,23 @@ export function optional<const P extends Settings>(description: string, properti
   return object(description, [], properties, { default: {} });
 }
 
-export function list<Value, const M extends More = object>(
+export function list<Value, const M extends Extras = object>(
   description: string,
   items: Setting<Value>,
-  more?: M & More,
+  more?: M & Extras,
 ) {
-  const read = (written: Json): readonly Value[] => (written as readonly Json[]).map((item) => items[reads](item));
+  const read = (written: Json): readonly Value[] => (written as readonly Json[]).map((item) => items[reader](item));
   return kind({ type: "array", items, maxItems: 10_000 }, read)(description, more);
 }
 
 /** A map with keys that people choose, and values of one kind. */
-export function map<Value, const M extends More = object>(
+export function map<Value, const M extends Extras = object>(
   description: string,
   values: Setting<Value>,
-  more?: M & More,
+  more?: M & Extras,
 ) {
   const read = (written: Json): Readonly<Record<string, Value>> =>
-    Object.fromEntries(Object.entries(written as JsonObject).map(([key, item]) => [key, values[reads](item)]));
+    Object.fromEntries(Object.entries(written as JsonObject).map(([key, item]) => [key, values[reader](item)]));
   return kind({ type: "object", additionalProperties: values }, read)(description, more);
 }
 
@@ -158,7 +158,7 @@ export const duration = kind(
 export const variable = kind<string>({ type: "string", pattern: "^[A-Z][A-Z0-9_]{0,127}$", examples: ["API_TOKEN"] });
 
 /** Accepts a list or a single value. */
-export function oneOrMany<Name extends string>(more: More = {}) {
+export function oneOrMany<Name extends string>(more: Extras = {}) {
   const schema = { type: ["array", "string"], items: { type: "string", minLength: 1, maxLength: 253 } };
   const read = (written: Json) => (typeof written === "string" ? [written] : written) as readonly Name[];
   return kind({ ...schema, minItems: 1, minLength: 1, maxItems: 10_000, ...more }, read);
@@ -170,12 +170,12 @@ export function readAs<Value, In extends Unit, Result>(
   setting: Setting<Value, In>,
   make: (read: Value) => Result,
 ): Setting<Result, In> {
-  return { ...setting, [reads]: (written) => make(setting[reads](written)) };
+  return { ...setting, [reader]: (written) => make(setting[reader](written)) };
 }
 
 /** Reads a value that passed the schema. Pass `{}` for an object that is left out. */
 export function readSetting<Value>(setting: Setting<Value>, written: Json): Value {
-  return setting[reads](written);
+  return setting[reader](written);
 }
 
 function parseMs(written: Json): number {
@@ -191,7 +191,7 @@ export interface Section<Value = unknown> {
   readonly setting: Setting<Value>;
 }
 
-/** null where the file does not have it. */
+/** Reads a section, or returns null if the file does not have it. */
 export function readSection<Value>({ name, setting }: Section<Value>, file: JsonObject): Value | null {
   const written = file[name];
   return written === undefined ? null : readSetting(setting, written);

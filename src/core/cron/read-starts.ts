@@ -28,11 +28,11 @@ export function readStarts(typed: string, now: number): Starts | Refusal {
   if (dated !== null) return dated;
   if (text === "") return invalidTiming("The schedule has no times.", "Add days and a time.");
   if (/^(cron( |$)|[\d*][^ :]* [\d*]|[\d*][^ :]*( \S+){4,}$)/.test(text)) return readCron(text.replace(/^cron ?/, ""));
-  if (text === "hourly") return every(60, text);
+  if (text === "hourly") return intervalCron(60, text);
   const [, count = "1", unit] = /^every (?:(\d+) ?)?(m|mins?|minutes?|h|hours?)$/.exec(text) ?? [];
-  if (unit !== undefined) return every(Number(count) * (unit.startsWith("h") ? 60 : 1), text);
+  if (unit !== undefined) return intervalCron(Number(count) * (unit.startsWith("h") ? 60 : 1), text);
   const [, days, time] = daysAndTime.exec(text) ?? [];
-  if (days !== undefined && time !== undefined) return onDays(days, time);
+  if (days !== undefined && time !== undefined) return weeklyCron(days, time);
   return invalidTiming(
     `“${text}” does not say on which days and at what time.`,
     "Write it like “daily at 02:00”, “every 15m” or “cron 30 1 * * 1-5”.",
@@ -53,7 +53,7 @@ export function readUntil(text: string): Pick<Timing, "backAtMinute" | "backOnDa
   return { backAtMinute, backOnDays: days.days, words: `${days.words} at ${clock}` };
 }
 
-/** A day of each month, or one date. Null for other texts. */
+/** Parses a day of each month, or one date. Returns null for other texts. */
 function readDated(text: string, now: number): Starts | Refusal | null {
   const monthly = /^(?:monthly|every month)(?: on(?: the| day)? (\S+?)(?: day)?)? (?:at )?(\S+(?: [ap]m)?)$/.exec(text);
   const once = /^(?:once )?(?:on )?(today|tonight|tomorrow|\d{4}-\d\d-\d\d) (?:at )?(.+)$/.exec(text);
@@ -65,12 +65,12 @@ function readDated(text: string, now: number): Starts | Refusal | null {
     return invalidTiming(`“${text}” could be the start or the end of that day.`, "Write 00:00 for its start.");
   if (day === "tonight" && minute >= 6 * 60 && minute < 12 * 60)
     return invalidTiming(`${clockText(minute * minuteMs)} is in the morning, not tonight.`, "Add pm, or name the day.");
-  return monthly === null ? onDate(day, minute, now) : onDayOfMonth(day, minute);
+  return monthly === null ? dateCron(day, minute, now) : monthlyCron(day, minute);
 }
 
 const cronAt = (minute: number, days: string): string => `${minute % 60} ${Math.floor(minute / 60)} ${days}`;
 
-function onDayOfMonth(text: string, minute: number): Starts | Refusal {
+function monthlyCron(text: string, minute: number): Starts | Refusal {
   const day = text === "first" ? 1 : Number(/^(\d{1,2})(?:st|nd|rd|th|\.)?$/.exec(text)?.[1]);
   if (!(day >= 1 && day <= 28))
     return invalidTiming(
@@ -81,16 +81,16 @@ function onDayOfMonth(text: string, minute: number): Starts | Refusal {
 }
 
 /** Cron has no year. No schedule lasts a year, so the date comes once. */
-function onDate(text: string, minute: number, now: number): Starts | Refusal {
+function dateCron(text: string, minute: number, now: number): Starts | Refusal {
   const today = Math.floor(now / dayMs) * dayMs;
-  const named = new Map([
+  const namedDays = new Map([
     ["today", today],
     ["tonight", minute < 12 * 60 && minute * minuteMs <= now - today ? today + dayMs : today],
     ["tomorrow", today + dayMs],
   ]);
-  const date = new Date((named.get(text) ?? Date.parse(text)) + minute * minuteMs);
+  const date = new Date((namedDays.get(text) ?? Date.parse(text)) + minute * minuteMs);
   const day = date.toJSON()?.slice(0, 10);
-  if (day === undefined || (!named.has(text) && day !== text))
+  if (day === undefined || (!namedDays.has(text) && day !== text))
     return invalidTiming(`There is no day ${text}.`, "Write it like 2027-01-31.");
   const words = `once on ${day} at ${clockText(date.getTime())}`;
   if (date.getTime() <= now) return invalidTiming(`“${words}” has passed.`, "Choose a later time.");
@@ -112,7 +112,7 @@ function readClock(text: string, after: "at" | "until"): number | Refusal {
   return invalidTiming(message, "Write it like 06:00, 15:30 or 3pm.");
 }
 
-function every(minutes: number, text: string): Starts | Refusal {
+function intervalCron(minutes: number, text: string): Starts | Refusal {
   if (minutes === 60) return { cron: "0 * * * *", words: "hourly" };
   if (60 % minutes === 0) return { cron: `*/${minutes} * * * *`, words: `every ${minutes}m` };
   const hours = minutes / 60;
@@ -132,7 +132,7 @@ const dayGroups = [
   { typed: /^weekends?$/, words: "weekends", field: "0,6", days: [5, 6] },
 ];
 
-function onDays(text: string, time: string): Starts | Refusal {
+function weeklyCron(text: string, time: string): Starts | Refusal {
   const days = readDayList(text);
   if (isRefusal(days)) return days;
   const minute = readClock(time, "at");
@@ -178,16 +178,16 @@ const fields = [
 ] as const;
 
 function readCron(cron: string): Starts | Refusal {
-  const given = cron.split(" ").filter((field) => field !== "");
-  if (given.length !== fields.length)
+  const cronFields = cron.split(" ").filter((field) => field !== "");
+  if (cronFields.length !== fields.length)
     return invalidTiming(
-      `Cron takes 5 fields, and “${cron}” has ${given.length}.`,
+      `Cron takes 5 fields, and “${cron}” has ${cronFields.length}.`,
       `Give ${fields.map(([name]) => name).join(", ")}, without seconds or a year.`,
     );
   for (const [index, [name, range]] of fields.entries())
-    if (!isField(given[index] ?? "", index))
+    if (!isField(cronFields[index] ?? "", index))
       return invalidTiming(
-        `Field ${index + 1} of the cron, the ${name}, cannot be “${given[index]}”.`,
+        `Field ${index + 1} of the cron, the ${name}, cannot be “${cronFields[index]}”.`,
         `It takes ${range}, also as “1,3”, “1-5”, “*” or “*/5”.`,
       );
   return { cron, words: `cron ${cron}` };

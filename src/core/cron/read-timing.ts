@@ -17,14 +17,14 @@ export function readTiming(text: string, here: { readonly zone: string; readonly
   if (text.length > maxTextLength)
     return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
   const parts = splitTiming(text);
-  const zone = oneZone(parts.zones, here.zone);
+  const zone = chooseZone(parts.zones, here.zone);
   if (isRefusal(zone)) return zone;
   const starts = readStarts(parts.starts, wallTimeAt(here.now, zone));
   if (isRefusal(starts)) return starts;
-  const back = parts.until === null ? null : readUntil(parts.until);
-  if (isRefusal(back)) return back;
-  const words = `${starts.words} ${zone}${back === null ? "" : ` until ${back.words}`}`;
-  const timing = { cron: starts.cron, zone, backAtMinute: null, ...back, words };
+  const undo = parts.until === null ? null : readUntil(parts.until);
+  if (isRefusal(undo)) return undo;
+  const words = `${starts.words} ${zone}${undo === null ? "" : ` until ${undo.words}`}`;
+  const timing = { cron: starts.cron, zone, backAtMinute: null, ...undo, words };
   return checkTiming(timing, here.now) ?? timing;
 }
 
@@ -56,13 +56,13 @@ function withoutZone(text: string): { rest: string; zone: string | undefined } {
   return { rest: rest.toLowerCase(), zone };
 }
 
-function oneZone(named: readonly string[], otherwise: string): string | Refusal {
+function chooseZone(named: readonly string[], fallback: string): string | Refusal {
   const read = named.map(readZone);
   const refusal = read.find(isRefusal);
   if (refusal !== undefined) return refusal;
   if (new Set(read).size > 1)
     return invalidTiming(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
-  return read[0] ?? canonicalZone(otherwise);
+  return read[0] ?? canonicalZone(fallback);
 }
 
 /** Rejects abbreviations, which are ambiguous: Node reads CST as Chicago and BST as Dhaka. */
@@ -78,7 +78,7 @@ function readZone(text: string): string | Refusal {
 export function withNearestZones(text: string): string {
   if (text.length > maxTextLength) return text;
   return splitTiming(text).zones.reduce(
-    (meant, zone) => (isZone(zone) ? meant : meant.replace(zone, nearestZone(zone) ?? zone)),
+    (fixed, zone) => (isZone(zone) ? fixed : fixed.replace(zone, nearestZone(zone) ?? zone)),
     text,
   );
 }
@@ -97,7 +97,7 @@ function canonicalZone(zone: string): string | Refusal {
 }
 
 /** This is more starts than one day can have. */
-const startsChecked = 300;
+const maxStarts = 300;
 
 function checkTiming({ cron, zone, backAtMinute, backOnDays, words }: Timing, now: number): Refusal | null {
   const next = compileCron(cron);
@@ -105,20 +105,20 @@ function checkTiming({ cron, zone, backAtMinute, backOnDays, words }: Timing, no
   if (first === null)
     return invalidTiming(`The cron “${cron}” never comes: its months have no such day.`, "Change field 3 or 4.");
   let start = first;
-  for (let count = 0; count < startsChecked && start <= first + 366 * dayMs; count += 1) {
-    const then = next(start);
-    if (then === null) break;
-    if (then - start < minIntervalMinutes * minuteMs)
+  for (let count = 0; count < maxStarts && start <= first + 366 * dayMs; count += 1) {
+    const nextStart = next(start);
+    if (nextStart === null) break;
+    if (nextStart - start < minIntervalMinutes * minuteMs)
       return invalidTiming(
-        `“${words}” would act at ${clockText(start)} and again at ${clockText(then)}.`,
+        `“${words}” would act at ${clockText(start)} and again at ${clockText(nextStart)}.`,
         `Leave at least ${minIntervalMinutes} minutes between two starts.`,
       );
-    if (backAtMinute !== null && minuteAfter(start, backAtMinute, backOnDays) >= then)
+    if (backAtMinute !== null && minuteAfter(start, backAtMinute, backOnDays) >= nextStart)
       return invalidTiming(
-        `From the start at ${clockText(start)}, “${words.slice(words.indexOf("until"))}” reaches the next start at ${clockText(then)}.`,
+        `From the start at ${clockText(start)}, “${words.slice(words.indexOf("until"))}” reaches the next start at ${clockText(nextStart)}.`,
         "End it before the next start, or leave “until” out.",
       );
-    start = then;
+    start = nextStart;
   }
   return null;
 }

@@ -10,8 +10,8 @@ import { compileCron, minuteAfter } from "./wall-clock.ts";
  */
 export function undoTime({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
   if (backAtMinute === null) return null;
-  const shown = wallTimeAt(startedMs, zone);
+  const started = wallTimeAt(startedMs, zone);
   // A start at the end of a daylight saving gap may have been scheduled for a time inside the gap.
-  const meant = Math.min(shown, compileCron(cron)(wallTimeAt(startedMs - 1, zone)) ?? shown);
-  return Math.max(startedMs, firstMomentAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
+  const planned = Math.min(started, compileCron(cron)(wallTimeAt(startedMs - 1, zone)) ?? started);
+  return Math.max(startedMs, firstMomentAt(minuteAfter(planned, backAtMinute, backOnDays), zone));
 }

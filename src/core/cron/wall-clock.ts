@@ -21,5 +21,5 @@ export function minuteAfter(wall: number, minute: number, days: readonly number[
 /** Monday is 0. */
 export const weekdayOf = (wall: number): number => (new Date(wall).getUTCDay() + 6) % 7;
 
-/** `01:30`. */
+/** Formats the time of day, such as `01:30`. */
 export const clockText = (wall: number): string => new Date(wall).toISOString().slice(11, 16);

@@ -4,7 +4,7 @@ export interface OwnPod {
   readonly namespace: string;
   /** The bot's Deployment. */
   readonly deployment: string;
-  /** This is the pod that the chart runs in the bot's place. */
+  /** Whether this is the maintenance pod, which the chart runs instead of the bot. */
   readonly isMaintenance: boolean;
 }
 

@@ -38,8 +38,8 @@ export const acceptKeysCommand = (names: readonly KeyName[]): string =>
 export const costOfNewKeys = (names: readonly KeyName[]): string =>
   names.map((name) => `with a new ${name}, ${costs[name]}`).join("; ");
 
-export function missingKeys(directory: string, among: readonly KeyName[]): readonly KeyName[] {
-  return among.filter((name) => !existsSync(join(directory, "keys", name)));
+export function missingKeys(directory: string, names: readonly KeyName[]): readonly KeyName[] {
+  return names.filter((name) => !existsSync(join(directory, "keys", name)));
 }
 
 /** Returns the content of the accept-keys file, or null if it is missing. Throws if it is not text. */
@@ -50,8 +50,8 @@ function readAcceptance(directory: string): string | null {
 
 /** Returns the keys whose replacement a person accepted. Empty if the file is missing or says anything else. */
 export function acceptedKeys(directory: string): readonly KeyName[] {
-  const [accept, fresh, ...named] = (readAcceptance(directory) ?? "").split(/[\s,]+/);
-  if (accept !== "accept" || fresh !== "new") return [];
+  const [accept, second, ...named] = (readAcceptance(directory) ?? "").split(/[\s,]+/);
+  if (accept !== "accept" || second !== "new") return [];
   const known = keyNames.filter((name) => named.includes(name));
   return known.length === new Set(named).size ? known : [];
 }
@@ -62,12 +62,12 @@ export function useUpAcceptance(directory: string): void {
 }
 
 /**
- * For a store that was written with these keys. Throws with instructions if one is missing and no replacement was
+ * Checks a store that was written with these keys. Throws with instructions if one is missing and no replacement was
  * accepted.
  */
-export function mustHaveKeys(location: KeyLocation, among: readonly KeyName[]): void {
+export function mustHaveKeys(location: KeyLocation, names: readonly KeyName[]): void {
   const accepted = acceptedKeys(location.directory);
-  const missing = missingKeys(location.directory, among);
+  const missing = missingKeys(location.directory, names);
   if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(location, missing));
 }
 
@@ -85,9 +85,9 @@ export function putBackText(location: KeyLocation, names: readonly KeyName[]): s
   const where = location.isShared
     ? "from another replica, which has the same keys, or from the saved keys"
     : "from the saved keys";
-  const lost = location.isShared ? "If no replica has them and none were saved" : "If none were saved";
+  const ifUnsaved = location.isShared ? "If no replica has them and none were saved" : "If none were saved";
   const accept = `run ${acceptKeysCommand(names)}, and start the bot again`;
-  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(location, names)}`;
+  return `Put ${names.join(", ")} back ${where}. ${ifUnsaved}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(location, names)}`;
 }
 
 /** Explains an accept-keys file that exists but does not cover these keys. Otherwise returns "". */

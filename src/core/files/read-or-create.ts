@@ -23,7 +23,7 @@ export interface NewFileOptions {
  * first one's file. A killed process leaves at most a draft file, which nobody reads.
  */
 export function readOrCreateFile(file: string, { mode, make }: NewFileOptions): string {
-  const existing = read(file);
+  const existing = readIfExists(file);
   if (existing !== null) return existing;
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const text = make();
@@ -32,7 +32,7 @@ export function readOrCreateFile(file: string, { mode, make }: NewFileOptions): 
     linkSync(draft, file);
   } catch (error) {
     const code = errorCode(error);
-    if (code !== undefined && withoutLinks.has(code)) writeFirst(file, { text, mode });
+    if (code !== undefined && noHardLinkCodes.has(code)) writeIfAbsent(file, { text, mode });
     else if (code !== "EEXIST") throw error;
   } finally {
     unlinkSync(draft);
@@ -45,9 +45,9 @@ export function readOrCreateFile(file: string, { mode, make }: NewFileOptions): 
  * The error codes of file systems without hard links, such as network shares. There the first process writes the file
  * in place.
  */
-const withoutLinks = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK"]);
+const noHardLinkCodes = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK"]);
 
-function read(file: string): string | null {
+function readIfExists(file: string): string | null {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
@@ -56,7 +56,7 @@ function read(file: string): string | null {
   }
 }
 
-function writeFirst(file: string, { text, mode }: { readonly text: string; readonly mode: number }): void {
+function writeIfAbsent(file: string, { text, mode }: { readonly text: string; readonly mode: number }): void {
   try {
     writeFileSync(file, text, { mode, flag: "wx", flush: true });
   } catch (error) {

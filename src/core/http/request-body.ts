@@ -46,28 +46,28 @@ function collect<Refused>(
     const declared = Number(request.headers["content-length"] ?? 0);
     const chunks: Buffer[] = [];
     // With a declared length the body is held once, not as chunks and a copy of them.
-    let whole: Buffer | null = null;
+    let buffer: Buffer | null = null;
     let size = 0;
     const refuse = (refused: Refused): void => {
-      request.off("data", take).off("end", finish).resume();
+      request.off("data", onData).off("end", onEnd).resume();
       chunks.length = 0;
       resolve(refused);
     };
-    const take = (chunk: Buffer): void => {
-      if (whole === null) chunks.push(chunk);
-      else chunk.copy(whole, size);
+    const onData = (chunk: Buffer): void => {
+      if (buffer === null) chunks.push(chunk);
+      else chunk.copy(buffer, size);
       size += chunk.length;
       const refused = reserve(size);
       if (refused !== null) refuse(refused);
     };
-    const finish = (): void => {
-      request.off("data", take);
-      resolve(whole?.subarray(0, size) ?? Buffer.concat(chunks.splice(0)));
-      whole = null;
+    const onEnd = (): void => {
+      request.off("data", onData);
+      resolve(buffer?.subarray(0, size) ?? Buffer.concat(chunks.splice(0)));
+      buffer = null;
     };
-    request.on("data", take).once("end", finish).on("error", reject);
+    request.on("data", onData).once("end", onEnd).on("error", reject);
     const refused = reserve(declared);
     if (refused !== null) refuse(refused);
-    else if (declared > smallBytes) whole = Buffer.alloc(declared);
+    else if (declared > smallBytes) buffer = Buffer.alloc(declared);
   });
 }

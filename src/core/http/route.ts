@@ -27,7 +27,7 @@ export interface Route {
   readonly method: "GET" | "POST";
   /** Must match the whole path. `:id` matches any one segment. The first matching route answers. */
   readonly path: string;
-  /** Default: what a form needs. */
+  /** The default is enough for a form. */
   readonly maxBodyBytes?: number;
   /** The answer to a larger body. Default: a plain 413. */
   readonly tooLarge?: WebResponse;
@@ -38,24 +38,24 @@ export interface Route {
 }
 
 /** Larger than any of the bot's forms. */
-const formBytes = 16_384;
+const formLimit = 16_384;
 
 /** Returns true if a route handles the request. False leaves it untouched for another handler. */
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
-  const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
+  const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formLimit) }));
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");
     const route = served.find((each) => each.method === request.method && matchRoute(each, path) !== null);
     if (route === undefined) return false;
-    const gone = new AbortController();
-    response.once("close", () => gone.abort());
+    const closed = new AbortController();
+    response.once("close", () => closed.abort());
     const sent = route.bodyOf(request);
-    answerOne(
+    handle(
       route,
       { request, sent },
-      { query: new URLSearchParams(query), signal: gone.signal, ...matchRoute(route, path) },
+      { query: new URLSearchParams(query), signal: closed.signal, ...matchRoute(route, path) },
     )
       .finally(sent.release)
       .catch((error: unknown): WebResponse => {
@@ -85,7 +85,7 @@ function matchRoute(route: Route, path: string): Pick<WebRequest, "id"> | null {
   return path === `${before}${id}${after}` && /^[^/]+$/.test(id) ? { id } : null;
 }
 
-async function answerOne(
+async function handle(
   route: Route,
   { request, sent }: { readonly request: IncomingMessage; readonly sent: RequestBody },
   base: Omit<WebRequest, "headers" | "body">,
@@ -95,15 +95,15 @@ async function answerOne(
   if (route.method === "GET" || refused !== null) request.resume();
   if (refused !== null) return refused;
   const body = route.method === "GET" ? "" : await sent.read();
-  if (body === "busy") return busy;
+  if (body === "busy") return busyResponse;
   if (body !== "too-large") return route.answer({ ...base, headers, body: body.toString() });
   return (
     route.tooLarge ??
-    plainResponse(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)
+    plainResponse(413, `request body too large: the limit is ${route.maxBodyBytes ?? formLimit} bytes\n`)
   );
 }
 
-const busy: WebResponse = {
+const busyResponse: WebResponse = {
   status: 503,
   headers: { "content-type": "text/plain", "retry-after": "2" },
   body: "other large requests are being read: try again\n",

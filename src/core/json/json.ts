@@ -15,13 +15,13 @@ export function isJsonObject(value: unknown): value is JsonObject {
  * followed, so `constructor` or `__proto__` in a path never reach a prototype.
  */
 export function at(value: Json | undefined, ...path: readonly (string | number)[]): Json | undefined {
-  let here: Json | undefined = value;
+  let current: Json | undefined = value;
   for (const step of path) {
-    if (Array.isArray(here) && typeof step === "number") here = (here as readonly Json[])[step];
-    else if (isJsonObject(here) && Object.hasOwn(here, step)) here = here[step];
+    if (Array.isArray(current) && typeof step === "number") current = (current as readonly Json[])[step];
+    else if (isJsonObject(current) && Object.hasOwn(current, step)) current = current[step];
     else return undefined;
   }
-  return here;
+  return current;
 }
 
 /** The text at a path, or "" when there is none. */

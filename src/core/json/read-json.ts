@@ -11,7 +11,7 @@ export interface JsonLimits {
 /** Twice the depth that a manifest may have. Code that walks a value overflows the stack at a few thousand levels. */
 const maxDepth = 200;
 
-/** docs/operate/sizing.md lists them. Above `usual`, use `readLargeJson`, which lets other work run in between. */
+/** The limits that docs/operate/sizing.md lists. Above `usual`, use `readLargeJson`, which lets other work run in between. */
 export const jsonLimits = {
   usual: { maxValues: 200_000, maxDepth },
   /** Its values are walked several times. Templates and manifests are strings, and count as one value each. */
@@ -59,7 +59,7 @@ export function tryJson(text: string, limits?: JsonLimits, reviver?: Reviver): J
   return read.kind === "json" ? read.value : undefined;
 }
 
-/** For text that a library is going to parse. */
+/** Checks the limits without parsing, for text that a library is going to parse. */
 export function checkJsonLimits(text: string, limits: JsonLimits = jsonLimits.usual): JsonProblem | null {
   return countJson(text, { at: 0, values: 1, depth: 0 }, { ...limits, until: text.length });
 }

@@ -63,7 +63,7 @@ interface Parser {
   at: number;
 }
 
-/** False at the end of the text. */
+/** Parses the next slice. Returns false at the end of the text. */
 function parseSlice(parser: Parser): boolean {
   const { text, open } = parser;
   for (const until = Math.min(parser.at + parser.sliceLength, text.length); parser.at < until; parser.at += 1) {
@@ -78,20 +78,20 @@ function parseSlice(parser: Parser): boolean {
   return parser.at < text.length;
 }
 
-const isDue = ({ at, sliceLength }: Parser, { from, child }: Container): boolean =>
+const isFull = ({ at, sliceLength }: Parser, { from, child }: Container): boolean =>
   child !== null || at - from > sliceLength;
 
 function endMember(parser: Parser): void {
   const container = parser.open.at(-1);
   if (container === undefined || container.opensAt === -1) throw new SyntaxError("a comma outside of all brackets");
-  if (isDue(parser, container)) parseMembers(parser, container, parser.text[container.opensAt] === "{" ? "}" : "]");
+  if (isFull(parser, container)) parseMembers(parser, container, parser.text[container.opensAt] === "{" ? "}" : "]");
   container.memberFrom = parser.at + 1;
 }
 
 function endContainer(parser: Parser): void {
   const [container, parent] = [parser.open.pop(), parser.open.at(-1)];
   if (container === undefined || parent?.child !== null) throw new SyntaxError("a bracket in the wrong place");
-  if (container.members === null && !isDue(parser, container)) return;
+  if (container.members === null && !isFull(parser, container)) return;
   const value = parseMembers(parser, container, parser.text.charAt(parser.at));
   parent.child = { from: container.opensAt, to: parser.at + 1, value };
 }

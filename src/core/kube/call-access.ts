@@ -44,7 +44,7 @@ function parseApiPath(path: string): Omit<Access, "verb"> {
   };
 }
 
-/** `patch deployments.apps/scale` */
+/** Formats a right like `patch deployments.apps/scale`. */
 export function formatAccess({ verb, group, resource, subresource }: Omit<Access, "namespace">): string {
   const kind = group === "" ? resource : `${resource}.${group}`;
   return `${verb} ${kind}${subresource === undefined ? "" : `/${subresource}`}`;

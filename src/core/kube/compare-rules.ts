@@ -9,11 +9,11 @@ export function rulesOf(role: JsonObject): readonly RightsRule[] {
   return listAt(role, "rules")
     .filter((rule) => isJsonObject(rule))
     .map((rule) => ({
-      apiGroups: texts(listAt(rule, "apiGroups")),
-      resources: texts(listAt(rule, "resources")),
-      verbs: texts(listAt(rule, "verbs")),
-      resourceNames: texts(listAt(rule, "resourceNames")),
-      nonResourceURLs: texts(listAt(rule, "nonResourceURLs")),
+      apiGroups: onlyStrings(listAt(rule, "apiGroups")),
+      resources: onlyStrings(listAt(rule, "resources")),
+      verbs: onlyStrings(listAt(rule, "verbs")),
+      resourceNames: onlyStrings(listAt(rule, "resourceNames")),
+      nonResourceURLs: onlyStrings(listAt(rule, "nonResourceURLs")),
     }));
 }
 
@@ -59,14 +59,14 @@ export function sameRules(a: readonly RightsRule[], b: readonly RightsRule[]): b
 }
 
 function canonicalRules(rules: readonly RightsRule[]): string {
-  const lines = rules.map((rule) => JSON.stringify(Object.values(sortedRule(rule)).map((list) => [...list].sort())));
+  const lines = rules.map((rule) => JSON.stringify(Object.values(orderedFields(rule)).map((list) => [...list].sort())));
   return lines.sort().join("\n");
 }
 
-function sortedRule({ apiGroups, resources, verbs, resourceNames, nonResourceURLs }: RightsRule): RightsRule {
+function orderedFields({ apiGroups, resources, verbs, resourceNames, nonResourceURLs }: RightsRule): RightsRule {
   return { apiGroups, resources, verbs, resourceNames, nonResourceURLs };
 }
 
-function texts(list: readonly Json[]): readonly string[] {
+function onlyStrings(list: readonly Json[]): readonly string[] {
   return list.filter((item): item is string => typeof item === "string");
 }

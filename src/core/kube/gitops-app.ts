@@ -10,7 +10,7 @@ export const gitRepositories = { group: "source.toolkit.fluxcd.io", resource: "g
 
 export const appResources = Object.values(appKinds).map(({ group, resource }) => `${resource}.${group}`);
 
-/** Worst first. */
+/** The states of an app, the worst first. */
 export const appStates = ["failing", "out of sync", "unknown", "suspended", "syncing", "in sync"] as const;
 
 /** The fields of an app that lists keep. */
@@ -22,7 +22,7 @@ export type AppRow = {
   readonly revision: string;
 };
 
-/** The limit for one kind in one cluster. */
+/** The most apps that are read of one kind in one cluster. */
 export const maxApps = 10_000;
 
 /** An object that an app deploys. An empty kind and name match anything in the namespace. */

@@ -2,7 +2,7 @@
 import type { AccessTargetConfig } from "../config/access-targets.ts";
 import type { ImpersonationConfig } from "../config/config.ts";
 
-/** Sorted; without `sub` and `iss`, which every link has. */
+/** Returns the claims sorted, without `sub` and `iss`, which every link has. */
 export function mappedClaims(
   mappings: readonly (ImpersonationConfig | undefined)[],
   targets: readonly Pick<AccessTargetConfig, "claim">[] = [],

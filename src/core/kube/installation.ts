@@ -19,7 +19,7 @@ export function checkInstallation(name: string): string | null {
 const suffix = (separator: string, installation: Installation): string =>
   installation === undefined ? "" : `${separator}${installation}`;
 
-/** `countersign:acts`, `countersign.team-b:acts`. No name of one bot begins with a prefix of another's. */
+/** Returns a name such as `countersign:acts` or `countersign.team-b:acts`. No bot's names begin with another's prefix. */
 export function botObjectName(installation: Installation, part?: string): string {
   return `countersign${suffix(".", installation)}${suffix(":", part)}`;
 }

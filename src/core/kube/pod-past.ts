@@ -1,10 +1,10 @@
 // Types for what has happened to a pod: its restarts, its eviction, and the times at which it stopped being ready.
 
-/** Small, so that the watch caches can keep it, also after the pod has gone. Times are in ms. */
+/** A pod's history. It is small, so that the watch caches can keep it after the pod has gone. Times are in ms. */
 export interface PodPast {
   readonly namespace: string;
   readonly pod: string;
-  /** `Deployment/checkout`; "" without a controller. */
+  /** Its workload, such as `Deployment/checkout`, or "" if it has no controller. */
   readonly workload: string;
   /** The hash of its template, from its labels; "" if unknown. */
   readonly revision: string;
@@ -18,7 +18,7 @@ export interface PodPast {
 export interface RestartedContainer {
   readonly name: string;
   readonly restarts: number;
-  /** When the kubelet took the pod. */
+  /** When the kubelet accepted the pod. */
   readonly podStart: number | null;
   readonly runsSince: number | null;
   readonly lastEnd: PodEnding;

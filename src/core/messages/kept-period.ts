@@ -5,14 +5,14 @@ import { formatCovered, onlyTheLast } from "./partial-period.ts";
 
 export interface Period {
   readonly now: number;
-  /** Absent: all time. */
+  /** The length of the requested period. If it is absent, the period is all time. */
   readonly askedMs: number | undefined;
 }
 
 export const formatLastPeriod = (from: number, { now, askedMs }: Period): string =>
   askedMs === undefined ? `only the last ${formatCovered(now - from)}` : onlyTheLast(now - from, askedMs);
 
-/** `things` is like "incidents". */
+/** Explains why the records begin after the period does. `things` is a plural noun, such as "incidents". */
 export function keptGaps(kept: KeptSince | undefined, things: string, period: Period): readonly string[] {
   if (kept === undefined) return [];
   const why = kept.why === "pruned" ? `older ${things} were pruned` : "the bot's records begin then";

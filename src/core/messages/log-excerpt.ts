@@ -29,10 +29,10 @@ export function logExcerpt(log: string, focus: LogFocus): LogExcerpt {
   const total = counted(all.length, "line");
   const range =
     to === all.length ? `the last ${shown.length} of ${total}` : `lines ${from + 1} to ${to} of ${all.length}`;
-  const long = shown.filter((line) => line.length > maxLineChars).length;
+  const cutCount = shown.filter((line) => line.length > maxLineChars).length;
   return {
     text: shown.map(truncateLine).join("\n"),
-    which: `${range}${errorAt === null ? "" : ", around the error"}${long === 0 ? "" : `, with ${counted(long, "long line")} cut`}`,
+    which: `${range}${errorAt === null ? "" : ", around the error"}${cutCount === 0 ? "" : `, with ${counted(cutCount, "long line")} cut`}`,
   };
 }
 

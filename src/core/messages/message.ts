@@ -134,7 +134,7 @@ export interface Message {
     readonly releases?: Picture["moments"];
     /** The namespaces of its causes. */
     readonly namespaces?: readonly string[];
-    /** The likeliest first. */
+    /** Its causes, the likeliest first. */
     readonly causes?: readonly DiagnosedCause[];
     /** The causes that affect workloads, the likeliest first. */
     readonly problems?: readonly DiagnosedProblem[];
@@ -156,7 +156,7 @@ export interface DiagnosedProblem {
   readonly symptoms: readonly (readonly string[])[];
   readonly harms: readonly WorkloadHarm[];
   readonly says: string;
-  /** In ms; null if unknown. */
+  /** When it began, in ms, or null if that is unknown. */
   readonly since: number | null;
   /** How long it must last to be worth a message: a hint or routine work often ends by itself. */
   readonly waitMs: number;
@@ -181,7 +181,7 @@ interface WorkloadHarm {
 
 /** The release with which a problem began. Restarts since then belong to it. */
 export type BlamedRelease = {
-  /** `shop/Deployment/checkout` */
+  /** The workload, such as `shop/Deployment/checkout`. */
   readonly workload: string;
   readonly revision: number;
   /** When it began, in ms. */
@@ -198,6 +198,6 @@ export const bold = (text: string): Span => ({ kind: "bold", text });
 export const code = (text: string): Span => ({ kind: "code", text });
 /** A mention that notifies the person. Use it when they must act. */
 export const person = (userId: string): Span => ({ kind: "person", userId });
-/** For records and listings: it notifies nobody. */
+/** A person's name without a notification, for records and listings. */
 export const personName = (userId: string): Span => ({ kind: "person", userId, isQuiet: true });
 export const time = (ms: number): Span => ({ kind: "time", ms });

@@ -4,14 +4,14 @@ import { dayMs, formatDuration, hourMs, minuteMs } from "../time/duration.ts";
 import { sentence } from "../verbs/command-text.ts";
 import type { Message } from "./message.ts";
 
-/** In one unit, rounded down so that it never claims more than is covered: `45s`, `12m`, `24h`, `30d`. */
+/** Formats a duration in one unit, such as `45s` or `24h`. It rounds down, so that it never claims more than is covered. */
 export function formatCovered(ms: number): string {
   if (ms >= hourMs && ms < 2 * dayMs) return `${Math.floor(ms / hourMs)}h`;
   const unit = ms >= 2 * dayMs ? dayMs : ms >= minuteMs ? minuteMs : 1_000;
   return formatDuration(Math.floor(ms / unit) * unit);
 }
 
-/** "only the last 24h of the 30d asked for" */
+/** Returns a text such as "only the last 24h of the 30d asked for". */
 export const onlyTheLast = (coveredMs: number, askedMs: number): string =>
   `only the last ${formatCovered(coveredMs)} of the ${formatDuration(askedMs)} asked for`;
 

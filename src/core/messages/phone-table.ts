@@ -9,7 +9,7 @@ export type Table = Extract<Piece, { kind: "table" }>;
 export interface TableLayout {
   /** The column that says which thing a row is about. The first one if left out. */
   readonly name?: string;
-  /** The columns that the reader came for, the most important first. Those that the table lacks are ignored. */
+  /** The columns that matter most to the reader, the most important first. Those that the table lacks are ignored. */
   readonly verdict: readonly string[];
   readonly isProblem?: (row: Row) => boolean;
   /** For names that differ at their ends: the heading of their short forms. The whole names then come last. */
@@ -20,10 +20,10 @@ export interface TableLayout {
 const phoneWidth = 39;
 const cellMargin = 3;
 /** Longer cells wrap between words, to this width. */
-const wrappedFrom = 32;
+const wrapThreshold = 32;
 const wrappedWidth = 20;
 /** The lengths for a shortened name: the suffix that Kubernetes generates, with its dash, and the total. */
-const nameEnd = 6;
+const endLength = 6;
 const shortNameWidth = 17;
 /** A list of up to this many rows needs no pages. */
 const maxPlainRows = 10;
@@ -69,11 +69,11 @@ export function phoneTable(table: Omit<Table, "kind">, layout: TableLayout): Tab
 }
 
 const withoutMiddle = (name: string): string =>
-  name.length <= shortNameWidth ? name : `${name.slice(0, shortNameWidth - nameEnd - 1)}…${name.slice(-nameEnd)}`;
+  name.length <= shortNameWidth ? name : `${name.slice(0, shortNameWidth - endLength - 1)}…${name.slice(-endLength)}`;
 
 function columnWidth(cells: readonly string[]): number {
   const longest = (texts: readonly string[]) => texts.reduce((most, text) => Math.max(most, text.length), 0);
-  const whole = longest(cells);
-  if (whole <= wrappedFrom) return whole + cellMargin;
+  const widest = longest(cells);
+  if (widest <= wrapThreshold) return widest + cellMargin;
   return Math.max(wrappedWidth, longest(cells.flatMap((cell) => cell.split(" ")))) + cellMargin;
 }

@@ -16,7 +16,7 @@ export function mapLeaves(pieces: readonly Piece[], map: (leaf: Leaf) => readonl
   );
 }
 
-/** For places that can't fold. Shows each title in bold, followed by its content. */
+/** Shows each title in bold, followed by its content, for surfaces that can't fold. */
 export function unfoldPieces(pieces: readonly Piece[]): readonly Leaf[] {
   return pieces.flatMap((piece): readonly Leaf[] => {
     if (piece.kind !== "details") return [piece];

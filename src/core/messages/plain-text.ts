@@ -1,7 +1,7 @@
 // Renders a message's text as plain text, without markup.
 import type { Text } from "./message.ts";
 
-/** For fallbacks, files and the terminal. */
+/** Drops all markup, for fallbacks, files and the terminal. */
 export function plainText(text: Text): string {
   return text
     .map((span) => {

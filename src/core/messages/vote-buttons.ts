@@ -25,7 +25,7 @@ export function mapVoteValues(message: Message, map: (value: string) => string):
   return { ...message, parts };
 }
 
-/** For a message that stays in a conversation, where anyone with the bot's token can read it. */
+/** Removes the tokens from a message that stays in a conversation, where anyone with the bot's token can read it. */
 export function withoutButtonTokens(message: Message): Message {
   return voteButtonValues(message).length === 0
     ? message

@@ -31,7 +31,7 @@ export function findGroupCycles(groups: Groups): readonly (readonly GroupName[])
   for (const { name } of groups) {
     const path = reported.has(name) ? null : findPath(groups, [name], name, new Set());
     if (path === null) continue;
-    for (const each of path) reported.add(each);
+    for (const group of path) reported.add(group);
     cycles.push(path);
   }
   return cycles;
@@ -43,13 +43,13 @@ function findPath(
   goal: GroupName,
   seen: Set<GroupName>,
 ): GroupName[] | null {
-  const here = path.at(-1);
-  for (const inner of groups.find((group) => group.name === here)?.groups ?? []) {
+  const current = path.at(-1);
+  for (const inner of groups.find((group) => group.name === current)?.groups ?? []) {
     if (inner === goal) return [...path, inner];
     if (seen.has(inner)) continue;
     seen.add(inner);
-    const further = findPath(groups, [...path, inner], goal, seen);
-    if (further !== null) return further;
+    const cycle = findPath(groups, [...path, inner], goal, seen);
+    if (cycle !== null) return cycle;
   }
   return null;
 }

@@ -16,7 +16,7 @@ function isSame(a: JsonObject[string] | undefined, b: JsonObject[string] | undef
   return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b);
 }
 
-const readAtStart = [
+const startupSections = [
   "installation",
   "clusters",
   "identity",
@@ -30,11 +30,11 @@ const readAtStart = [
 
 /** Returns the settings that the bot reads at start-up. It restarts by itself when a change to them is accepted. */
 export function pickStartupSettings(source: JsonObject): JsonObject {
-  const whole = Object.entries(source).filter(([name]) => readAtStart.includes(name));
+  const sections = Object.entries(source).filter(([name]) => startupSections.includes(name));
   const limits = Object.entries(mapAt(source, "limits")).filter(([name]) => name.startsWith("manifest"));
   // In Socket Mode the webhook may be the only reason to open a port.
   return {
-    ...Object.fromEntries(whole),
+    ...Object.fromEntries(sections),
     limits: Object.fromEntries(limits),
     ...(hasGithubWebhook(source) && { [pipelineSystem]: { webhook: true } }),
     ...(source.agents !== undefined && { agents: true }),

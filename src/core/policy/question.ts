@@ -48,11 +48,11 @@ export interface Question {
   /** The Git repository that gets a commit. Absent: the change is direct. */
   readonly repository?: string;
   readonly commit?: Commit;
-  /** By `ciKey`. A missing result restricts, and permits nothing. */
+  /** The CI results by `ciKey`. If a result is missing, restricting rules match and allowing rules do not. */
   readonly ci?: Readonly<Record<string, CiResult>>;
-  /** By dataset. A missing gate restricts, and permits nothing. */
+  /** The gates by dataset. If a gate is missing, restricting rules match and allowing rules do not. */
   readonly gates?: Readonly<Record<string, GateResult>>;
-  /** By environment: how long all images that it sets have been healthy there. A missing time restricts, and permits nothing. */
+  /** How long the plan's images have been healthy in each environment. If a time is missing, only restricting rules match. */
   readonly healthyMs?: Readonly<Record<string, number>>;
 }
 
@@ -68,7 +68,7 @@ export interface StepQuestion
     Question,
     "implied" | "typed" | "verb" | "verbKind" | "args" | "places" | "risks" | "newRisks" | "cataloguedRisks"
   > {
-  /** Its name. */
+  /** The step's name. */
   readonly step: string;
   /** The first run time of a schedule. Freezes are checked only for that time. */
   readonly at?: number;

@@ -4,12 +4,12 @@
 const systemsWithOlderGrantRules: readonly string[] = ["dataos"];
 
 /** Returns the `verbs` that a rule must list to allow this system's verbs, or null if naming the system is enough. */
-const verbsToName = (system: string): string | null =>
+const requiredVerbs = (system: string): string | null =>
   systemsWithOlderGrantRules.includes(system) ? `${system} *` : null;
 
 /** Rules written before these verbs existed list no verb that begins with the system's name and a space. `*` does not count. */
 export function namesSystemVerbs(system: string, verbs: readonly string[]): boolean {
-  return verbsToName(system) === null || verbs.some((verb) => verb.startsWith(`${system} `));
+  return requiredVerbs(system) === null || verbs.some((verb) => verb.startsWith(`${system} `));
 }
 
 /**
@@ -17,7 +17,7 @@ export function namesSystemVerbs(system: string, verbs: readonly string[]): bool
  * `schedule`.
  */
 export function formatAllowingConditions(system: string, verb = `${system} `): string {
-  const verbs = verbsToName(system);
+  const verbs = requiredVerbs(system);
   const other = verb.startsWith(`${system} `) ? "" : `, ${verb}`;
   return `system: ${system}${verbs === null ? "" : `, verbs: ["${verbs}"${other}]`}`;
 }

@@ -11,7 +11,7 @@ export interface Member {
 }
 
 export interface AccessTargets {
-  /** null when no such system is configured. */
+  /** Returns null if no such system is configured. */
   get(name: string): AccessTarget | null;
 }
 
@@ -25,7 +25,7 @@ export interface AccessTargets {
 export interface AccessTarget {
   /** The name that catalogue roles use in `on`. */
   readonly name: string;
-  /** For people: "the IdP's groups". */
+  /** The display name, such as "the IdP's groups". */
   readonly title: string;
   /**
    * Finds the person in the system by their sign-in. Refuses with `not-linked` while that is unknown. Never guesses.

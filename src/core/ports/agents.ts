@@ -29,7 +29,7 @@ export interface Proposal {
   readonly command: string;
   readonly manifest: string | null;
   readonly reason: string;
-  /** The same key gives the same plan. null: only a change that still waits is found again. */
+  /** The idempotency key: the same key gives the same plan. Without one, only a change that still waits is found again. */
   readonly key: string | null;
 }
 

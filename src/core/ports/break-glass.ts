@@ -20,7 +20,7 @@ export interface BreakGlassOffer {
 export interface BreakGlassAttempt {
   readonly id: RequestId;
   readonly by: Person;
-  /** As typed into the form. */
+  /** The values that the person typed into the form. */
   readonly typed: { readonly id: string; readonly target: string };
   readonly token: string;
   readonly reason: string;

@@ -1,4 +1,4 @@
-// The port that marks executed changes in an outside system's graphs over time.
+// The port that marks executed changes in an outside system's time-series graphs.
 import type { RequestId } from "../ids.ts";
 import type { Refusal } from "../refusal.ts";
 

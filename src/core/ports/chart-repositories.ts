@@ -15,7 +15,7 @@ export interface ChartArchive {
 }
 
 export interface ImageVersion {
-  /** With its registry. */
+  /** The repository's name, including its registry. */
   readonly repository: string;
   /** A tag or a digest. */
   readonly version: string;
@@ -36,6 +36,6 @@ export interface ChartRepository extends ChartSource {
   readonly name: string;
 }
 
-/** Names and versions become parts of addresses. */
+/** Names and versions are checked strictly, because they become parts of URLs. */
 export const isChartName = (text: string): boolean => /^[A-Za-z0-9][\w.-]{0,127}$/.test(text);
 export const isChartVersion = (text: string): boolean => /^v?\d[\w.+-]{0,127}$/.test(text);

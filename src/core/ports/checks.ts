@@ -11,6 +11,6 @@ export interface Checks {
   denies(verb: string, places: readonly (Target | SystemPlace)[], args?: TypedArgs): string | null;
   /** The facts about pods and rights that a plan would show if it created the object. */
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];
-  /** Null for a digest that never ran. It is written by `Message.remember`. */
+  /** Returns what a digest remembers, or null if it never ran. `Message.remember` writes it. */
   memory(id: string): Promise<CheckMemory | null>;
 }

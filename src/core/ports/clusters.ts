@@ -31,7 +31,7 @@ export interface ClusterInfo {
 
 export interface Clusters {
   all(): readonly ClusterInfo[];
-  /** null when no such cluster is configured. */
+  /** Returns null if no such cluster is configured. */
   get(name: string): Cluster | null;
   /**
    * Returns the same clusters with this caller's rights, whichever view it is called on. Discovery, `identity` and the
@@ -82,7 +82,7 @@ export interface Cluster {
   helmManifestIn(secret: Locator, kinds: readonly string[]): Promise<string | null | Refusal>;
   /** The cluster's Helm releases. The code for them is loaded on first use. */
   readonly helm: OpenHelm;
-  /** A subresource such as `scale`, fresh. */
+  /** Reads a subresource such as `scale`, fresh from the server. */
   readSub(object: Locator, subresource: string): Promise<KubeObject | null | Refusal>;
   /**
    * Reads an object or subresource with the caller's role, to guard an approved call or to find out whether it landed.
@@ -95,7 +95,7 @@ export interface Cluster {
    * this caller may read it too. Never for planning or writing: a caller with a role always reads fresh.
    */
   readonly shared: Pick<Cluster, "read" | "list" | "table" | "logs">;
-  /** As kubectl prints it: the server's own Table. */
+  /** Lists objects as the server's own Table, which is what kubectl prints. */
   table(query: ListQuery & { readonly name?: string }): Promise<KubeTable | Refusal>;
   logs(query: LogQuery): Promise<LogText | Refusal>;
   /** Pods' or nodes' usage; refuses with `no-metrics` where the metrics API is missing. */
@@ -298,7 +298,7 @@ export interface Overview {
   readonly eachPod?: readonly PodSummary[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
-  /** The soonest first. Absent where there is none that the caller may list. */
+  /** The certificates that expire, the soonest first. It is absent if the caller may list none. */
   readonly expiries?: readonly Expiry[];
 }
 
@@ -337,7 +337,7 @@ export interface PodSummary {
 export interface UnhealthyPod {
   readonly namespace: string;
   readonly name: string;
-  /** `Deployment/checkout`; "" without a controller. */
+  /** Its workload, such as `Deployment/checkout`, or "" if it has no controller. */
   readonly workload: string;
   /** `CrashLoopBackOff`, `ImagePullBackOff`, `Pending`, … */
   readonly reason: string;

@@ -8,7 +8,7 @@ import type { Clock } from "./clock.ts";
 import type { GoalOutcome, Progress } from "./clusters.ts";
 
 export interface Effects {
-  /** null when no such system is configured, or it takes no changes. */
+  /** Returns null if no such system is configured, or if it takes no changes. */
   get(system: string): EffectSystem | null;
 }
 

@@ -32,7 +32,7 @@ export interface FreezeTimes {
   /** A description of what is frozen. */
   readonly scope: string;
   readonly reason: string;
-  /** null for a freeze from the configuration. */
+  /** Who set it. It is null for a freeze from the configuration. */
   readonly by: { readonly userId: string; readonly name: string } | null;
   readonly inForce: boolean;
   /** No configured cluster has its name or environment any more, so it stops nothing. */

@@ -51,11 +51,11 @@ export interface TrafficQuery extends BeforeAndAfter<TimeRange> {
 /** Numbers of requests. */
 export interface Requests {
   readonly all: number;
-  /** 5xx, and the gRPC codes that stand for it. */
+  /** Responses with a 5xx status, or with an equivalent gRPC code. */
   readonly failed: number;
-  /** 4xx but 429, and the other gRPC errors. */
+  /** Responses with a 4xx status other than 429, and the other gRPC errors. */
   readonly rejected: number;
-  /** 429. */
+  /** Responses with the status 429. */
   readonly throttled: number;
 }
 
@@ -69,9 +69,9 @@ export interface Traffic extends BeforeAndAfter<readonly TrafficPoint[]> {
   readonly stepMs: number;
   /** Each point is the mean over this long before it. The scrape interval sets the length. */
   readonly spanMs: number;
-  /** Includes the scrapes just after the change, which mostly reflect the time before it. null if scrapes are frequent. */
+  /** The requests in the scrapes just after the change, which mostly reflect the time before it. null if scrapes are frequent. */
   readonly across: Requests | null;
-  /** The part of `after` that the revisions from before served. null where the metrics show no new revision. */
+  /** The part of `after` that the old revisions served. It is null if the metrics show no new revision. */
   readonly ofOldPods: readonly TrafficPoint[] | null;
   /** The 95th percentile of response times at the end of each range, in seconds. */
   readonly latency: BeforeAndAfter<number> | null;

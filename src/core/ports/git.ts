@@ -8,7 +8,7 @@ export interface ConfiguredPlace {
   /** `CLUSTER:NAMESPACE/NAME` */
   readonly workload: string;
   readonly value: "image" | "replicas";
-  /** null: any container. */
+  /** The container's name, or null for any container. */
   readonly container: string | null;
   readonly file: string;
   /** The dotted path of the scalar in the file. null: it is searched in that file. */
@@ -102,7 +102,7 @@ export interface GitRepository {
   head(branch: string): Promise<BranchHead | null | Refusal>;
   /** Gives `use` a folder with the commit's files, which it must not change. The cache keeps the folder meanwhile. */
   withTree<T>(commit: string, use: (directory: string) => Promise<T>): Promise<T | Refusal>;
-  /** null: there is no such file. Refuses one that is not UTF-8. A byte order mark and the line ends stay. */
+  /** Returns null if there is no such file. Refuses one that is not UTF-8. A byte order mark and the line ends are kept. */
   readFile(commit: string, path: string): Promise<string | null | Refusal>;
   /** Lists the commits that are in `to` but not in `from`, newest first. Empty if `from` contains `to`. */
   commitsBetween(from: string, to: string): Promise<CommitList | Refusal>;
@@ -128,6 +128,6 @@ export interface GitRepository {
 
 export interface CommitList {
   readonly commits: readonly CommitInfo[];
-  /** false: there are more than the host lists. */
+  /** It is false if there are more commits than the host lists. */
   readonly isComplete: boolean;
 }

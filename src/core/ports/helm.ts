@@ -59,7 +59,7 @@ export interface RenderedRelease extends ReleaseContent {
   readonly pin: PinnedChart | undefined;
   /** The new version has files in `crds/` that the running one lacks. */
   readonly hasOtherCrds: boolean;
-  /** Unchanged values already give another checksum annotation than the stored one. */
+  /** Whether a render with unchanged values already gives a different checksum annotation than the stored one. */
   readonly renewsChecksums: boolean;
   /** The texts of the running chart's templates, without those of its subcharts. */
   readonly templates: () => readonly string[];
@@ -86,7 +86,7 @@ export interface HelmRun {
 export interface Helm {
   /** The newest revision of each release. */
   releases(namespace: string | null): Promise<readonly RevisionHead[] | Refusal>;
-  /** Newest first. */
+  /** Lists the release's revisions, the newest first. */
   history(release: ReleaseName): Promise<readonly RevisionHead[] | Refusal>;
   summary(head: RevisionHead): Promise<RevisionSummary | Refusal>;
   content(head: RevisionHead): Promise<ReleaseContent | Refusal>;

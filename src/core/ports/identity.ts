@@ -18,9 +18,9 @@ export interface Identity {
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
   /** Returns where each of the person's groups comes from and which are weak, without waiting. */
   groupSources(person: Person): IdentityStatus;
-  /** Ends the person's own link. Recorded; twice refuses with `not-linked`. */
+  /** Ends the person's own link, and records that. A second call refuses with `not-linked`. */
   logOut(person: Person): Promise<EndedLink | Refusal>;
-  /** Ends somebody's link and tells them. Recorded; twice refuses with `not-linked`. */
+  /** Ends somebody's link, records that and notifies them. A second call refuses with `not-linked`. */
   unlink(userId: string, by: Person, reason: string | null): Promise<EndedLink | Refusal>;
 }
 

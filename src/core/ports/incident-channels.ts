@@ -39,7 +39,7 @@ export interface IncidentChannels {
     readonly isPrivate: boolean;
     readonly since: number;
   }): Promise<{ readonly channelId: string } | "taken" | Refusal>;
-  /** Plain text, cut to Slack's limit. */
+  /** Sets the topic as plain text, cut to Slack's limit. */
   setTopic(channelId: string, topic: string): Promise<Refusal | null>;
   /** Returns the people who could not be invited. The others are members. */
   invite(channelId: string, userIds: readonly string[]): Promise<readonly string[] | Refusal>;
@@ -54,7 +54,7 @@ export interface IncidentChannels {
   message(channelId: string, ts: string): Promise<ChatMessage | null | Refusal>;
   /** Creates the channel's own canvas, or replaces all its text. */
   writeCanvas(channelId: string, markdown: string): Promise<Refusal | null>;
-  /** As Markdown, with people's edits; null where the channel has none. */
+  /** Returns the canvas as Markdown, with people's edits, or null if the channel has none. */
   readCanvas(channelId: string): Promise<string | null | Refusal>;
 }
 

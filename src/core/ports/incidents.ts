@@ -16,7 +16,7 @@ export interface KnownAlert {
   readonly key: string;
   readonly incident: string;
   readonly isFiring: boolean;
-  /** Empty where an older version stored it. */
+  /** The alert's name. It is empty if an older version stored the alert. */
   readonly name: string;
   /** When it began or ended, or when a trusted one was last delivered. 0: not known. */
   readonly heardAt: number;

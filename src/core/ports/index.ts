@@ -40,10 +40,10 @@ export interface Ports {
   readonly health: Health;
   readonly systems: Systems;
   readonly prices: PriceList;
-  /** For the planner, not for verbs. Absent: no change is a commit. */
+  /** The planner uses this, not verbs. If it is absent, no change is made by a commit. */
   readonly gitOwner?: Owner;
-  /** For the planner, not for verbs. Absent: no edit is a Helm upgrade. */
+  /** The planner uses this, not verbs. If it is absent, no edit is made by a Helm upgrade. */
   readonly helmOwner?: Owner;
-  /** For automatic undos, not for verbs. Absent: no commit has one. */
+  /** Automatic undos use this, not verbs. If it is absent, no commit is undone automatically. */
   readonly commitUndos?: CommitUndos;
 }

@@ -36,8 +36,8 @@ export interface LogPattern {
 }
 
 /** A server's result, with warnings about why it may be incomplete. */
-export interface LogSearchResult<Of> {
-  readonly found: Of;
+export interface LogSearchResult<Found> {
+  readonly found: Found;
   readonly warnings: readonly string[];
   /** Describes what this server's search can miss even when it succeeds. */
   readonly notes?: readonly string[];

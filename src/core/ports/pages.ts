@@ -1,10 +1,10 @@
 // The port that builds links to an outside system's pages about a namespace or object, such as dashboards.
 
 export interface PagePlace {
-  /** null: none was named. */
+  /** It is null if no cluster was named. */
   readonly cluster: string | null;
   readonly namespace: string | null;
-  /** null: the namespace as a whole. */
+  /** It is null for the whole namespace. */
   readonly object: { readonly kind: string; readonly name: string } | null;
   readonly fromMs: number;
   readonly untilMs: number;

@@ -7,7 +7,7 @@ export interface PastChange {
   readonly invocation: Invocation;
   readonly plan: Plan;
   readonly state: RequestState;
-  /** " in inc-1 by r-4k7m2qx", to follow a verb. Empty for a private request. */
+  /** A phrase that names the request after a verb, such as " in inc-1 by r-4k7m2qx". It is empty for a private request. */
   readonly credit: string;
   /** The check after the change found that it made things worse. */
   readonly isWorse?: boolean;

@@ -15,5 +15,5 @@ export interface ResourceServer {
   lacksScope(scope: AgentScope): WebResponse;
 }
 
-/** The member id of the Slack account that is linked with a sign-in; null for none. */
+/** Returns the member id of the Slack account that is linked with a sign-in, or null if there is none. */
 export type AccountOf = (subject: Subject) => string | null;

@@ -360,7 +360,7 @@ export interface OutboxReads {
   ): Promise<void>;
   /** Gives up on a row, with the reason kept. */
   markDropped(id: number, reason: string): Promise<void>;
-  /** A row that only resends a posted message counts from its due time. */
+  /** Counts the waiting messages. The age of a row that only resends a posted message counts from its due time. */
   backlog(): Promise<{ readonly count: number; readonly oldestCreatedAt: number | null }>;
 }
 

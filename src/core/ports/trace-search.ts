@@ -3,9 +3,9 @@ import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface TraceSearchQuery {
-  /** As the system names it. */
+  /** The service's name in the tracing system. */
   readonly service: string;
-  /** null: any. */
+  /** The operation's name, or null for any operation. */
   readonly operation: string | null;
   /** Reads only spans whose `k8s.namespace.name` has this value. null reads all. An empty string is refused. */
   readonly namespace: string | null;
@@ -51,7 +51,7 @@ export interface FoundTraces {
 
 /** Each method refuses if the server does not answer or rejects the query. An empty result is not a refusal. */
 export interface TraceSearch {
-  /** With a range, at least those that have traces in it. Without one, some servers list only those of the last minutes. */
+  /** Lists at least the services that have traces in the range. Without a range, some servers list only recent ones. */
   services(range?: Pick<TraceSearchQuery, "fromMs" | "untilMs">): Promise<readonly string[] | Refusal>;
   /** Returns at most `limit` failed and `limit` slow traces. */
   find(query: TraceSearchQuery, limit: number): Promise<FoundTraces | Refusal>;

@@ -1,6 +1,6 @@
 // Types for the structure of a YAML or JSON text with the offset of each value, so that one value can be edited in place.
 
-/** In UTF-16 code units. Anchors, tags and comments are outside. */
+/** Offsets in UTF-16 code units. The range excludes anchors, tags and comments. */
 interface Range {
   readonly start: number;
   readonly end: number;

@@ -10,7 +10,7 @@ export const maxAccessReviewItems = 500;
 
 /** The approved terms of an access review. */
 export type AccessReviewTerms = {
-  /** `ar-4a7c21` */
+  /** An id such as `ar-4a7c21`. */
   readonly id: string;
   readonly cluster?: string;
   readonly namespace?: string;
@@ -32,7 +32,7 @@ export type ReviewedAccess =
     };
 
 export interface AccessReviewItem {
-  /** `ar-4a7c21-3` */
+  /** An id such as `ar-4a7c21-3`. */
   readonly id: string;
   /** Describes who holds which access. */
   readonly what: string;

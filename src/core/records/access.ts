@@ -84,7 +84,7 @@ export interface PlannedAccess {
   readonly role: string;
   readonly beneficiary: PersonRef;
   readonly credential: Credential;
-  /** "shop on production" */
+  /** Where the access applies, such as "shop on production". */
   readonly where: string;
   /** From activation to the end. */
   readonly lengthMs: number;

@@ -9,12 +9,12 @@ export interface AfterChangeConfig {
   readonly windowMs: number;
 }
 
-/** Stored with the claim, so before the first write. */
+/** The check's state. It is stored when the execution is claimed, which is before the first write. */
 export interface AfterChange {
   /** How long the check goes on after the request has ended. It also runs while the rollout does. */
   readonly windowMs: number;
   readonly workloads: readonly CheckedWorkload[];
-  /** For the undo of a commit: the workload as it will be left. A merge can come long after the claim, and renews this. */
+  /** For a commit's undo: the workload's state after the change. A merge can come long after the claim, and updates this. */
   readonly left?: WorkloadState;
   /** How many further changed workloads are not checked. */
   readonly leftOut?: number;
@@ -78,7 +78,7 @@ export interface ChangeVerdict {
   readonly hadTrouble?: true;
   /** "Errors fell from 31 % to 0.2 %." Shown only to people who may read its sources. */
   readonly says: string;
-  /** The same without figures, for everybody who may see the request. */
+  /** The same text without figures, for everybody who may see the request. */
   readonly brief: string;
   /** Whether all readers of the card may read `says`. */
   readonly isOnCard: boolean;

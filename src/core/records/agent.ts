@@ -64,7 +64,7 @@ export function identifyAgent(
 export interface AgentProposal {
   /** How often it proposed this same change. */
   readonly count: number;
-  /** The store finds the request by each of their names. */
+  /** The proposal's idempotency keys. The store finds the request by the name of each. */
   readonly keys: readonly ProposalKey[];
   /** A person cancelled it, which counts as a denial. */
   readonly isTurnedDown?: true;

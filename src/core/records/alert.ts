@@ -12,7 +12,7 @@ export interface FiredAlert {
   readonly summary: string;
   /** Set only if it adds something to the summary. */
   readonly description?: string;
-  /** The label, in lower case. */
+  /** The `severity` label, in lower case. */
   readonly severity: string;
   readonly since: number;
   /** A configured cluster; null where that is unknown. */

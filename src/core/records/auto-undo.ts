@@ -16,10 +16,10 @@ export interface PlannedUndo {
   readonly title: string;
   /** It is planned again before it runs, and runs only with this digest. */
   readonly digest: Digest;
-  /** The workload's owner makes it, as it made the change. The digest then covers its edits, objects and hooks. */
+  /** Set if the workload's owner makes the undo, as it made the change. The digest then covers its edits, objects and hooks. */
   readonly byOwner?: { readonly owner: "git" | "helm"; readonly lines: readonly string[] };
   readonly risks: readonly RiskFact[];
-  /** What the policy would be asked if it were typed. */
+  /** The questions that the policy would get if somebody typed the undo. */
   readonly questions: readonly StepQuestion[];
   /** How long after the end of the rollout it may still start. */
   readonly windowMs: number;
@@ -34,7 +34,7 @@ export interface WorkloadState {
   readonly replicas: number;
   /** A Deployment's revision, or 0 for other kinds. */
   readonly revision: number;
-  /** Its full name, where an owner makes the change. Absent: the plan has no other object. */
+  /** The workload's full name, if an owner makes the change. If it is absent, the plan has no other object. */
   readonly object?: string;
 }
 

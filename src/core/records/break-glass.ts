@@ -13,7 +13,7 @@ export interface BreakGlass {
   readonly match: Match;
   /** A plan with one of these risk facts can't use break-glass. */
   readonly exceptRisks: readonly RiskKind[];
-  /** Start within this, or the use is void. */
+  /** The request must start within this time, or the use is void. */
   readonly startWithinMs: number;
   /** The longest access that break-glass can grant. null uses the catalogue's limit. */
   readonly maxForMs: number | null;

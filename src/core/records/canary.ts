@@ -2,7 +2,7 @@
 // A canary is a temporary change that stays only if every step passes its check.
 import { formatDuration } from "../time/duration.ts";
 
-/** For each rule that splits traffic: backend → weight. */
+/** The weight of each backend, for each rule that splits traffic. */
 export type Split = readonly Readonly<Record<string, number>>[];
 
 /** Part of the plan's digest. */
@@ -35,7 +35,7 @@ export interface CanaryProgress {
 export interface CanaryReading {
   readonly at: number;
   readonly percent: number;
-  /** From 0 to 1; null without data. */
+  /** The share of failed requests, from 0 to 1, or null without data. */
   readonly errors: number | null;
 }
 

@@ -12,7 +12,7 @@ export interface LinkedCommit {
 export interface AppSync {
   readonly app: ObjectRef;
   readonly operation: JsonObject;
-  /** A digest of the app's previous operation. While that is still the latest, this sync has not started. */
+  /** A digest of the app's previous operation. As long as that operation is the latest, this sync has not started. */
   readonly after: string;
   readonly isAnswered: boolean;
 }

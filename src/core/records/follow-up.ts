@@ -1,9 +1,9 @@
 // Types for follow-ups: tasks that are left over from an incident.
 import type { PersonRef } from "../person.ts";
 
-/** `inc-12.3` */
+/** The parts of an id such as `inc-12.3`. */
 export interface FollowUpId {
-  /** Absent: the channel's incident. */
+  /** If it is absent, the channel's incident is meant. */
   readonly incident: string | undefined;
   readonly number: number;
 }
@@ -17,7 +17,7 @@ export interface FollowUp {
   readonly doneAt: number | null;
   readonly ticket: { readonly id: string; readonly url: string } | null;
   readonly remindedAt?: number | null;
-  /** Absent: no ticket is wanted. */
+  /** It is absent if no ticket is wanted. */
   readonly filing?: TicketFiling;
 }
 

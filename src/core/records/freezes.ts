@@ -61,14 +61,14 @@ export function isInWindow(
 
 /** Formats a freeze's scope for people, such as "production/payments: only apply, set image". */
 export function formatFreezeScope(scope: FreezeScope): string {
-  const wide = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
-  const where = wide.length === 0 ? ["everything"] : wide;
+  const targets = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
+  const where = targets.length === 0 ? ["everything"] : targets;
   const places = scope.namespaces.length === 0 ? where : formatPlaces(where, scope.namespaces);
-  const only = [
+  const filters = [
     ...(scope.kinds.length === 0 ? [] : [scope.kinds.join(", ")]),
     ...(scope.verbs.length === 0 ? [] : [`only ${scope.verbs.join(", ")}`]),
   ];
-  return [places.join(", "), ...only].join(": ");
+  return [places.join(", "), ...filters].join(": ");
 }
 
 function formatPlaces(where: readonly string[], namespaces: readonly string[]): readonly string[] {

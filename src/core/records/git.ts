@@ -63,7 +63,7 @@ export interface CommitChange {
   readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
-  /** What an undo is bound to. It is outside the digest, and absent in the plans of earlier versions. */
+  /** The hashes that an undo is bound to. They are outside the digest, and absent in the plans of earlier versions. */
   readonly rendered?: RenderedParts;
 }
 
@@ -87,7 +87,7 @@ export const committedObjects = ({ objects, waiting }: CommitChange): readonly P
 
 export function applySplices(text: string, splices: readonly Splice[]): string {
   return splices.reduceRight(
-    (now, edit) => now.slice(0, edit.offset) + edit.text + now.slice(edit.offset + edit.length),
+    (result, edit) => result.slice(0, edit.offset) + edit.text + result.slice(edit.offset + edit.length),
     text,
   );
 }

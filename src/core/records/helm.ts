@@ -78,7 +78,7 @@ export interface ReleaseChange extends ReleaseName {
   readonly places: readonly Place[];
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
-  /** For `--undo-if-worse`: the upgrade that would take this one back, as people may see it. */
+  /** For `--undo-if-worse`: the upgrade that would revert this one, in the form that people may see. */
   readonly inverse?: ReleaseChange;
 }
 

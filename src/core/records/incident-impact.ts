@@ -30,8 +30,8 @@ export interface MeasuredImpact {
   readonly relapses: number;
   /** null if the service is judged by its pods. */
   readonly metric: ImpactMetric | null;
-  /** null while they can't be read. With a metric, they are kept only while none is ready. */
+  /** The pods' state, or null while they can't be read. If there is a metric, it is kept only while no pod is ready. */
   readonly pods: PodsSeen | null;
-  /** Since when all pods were ready whenever they could be read. */
+  /** The time since which every successful read has shown all pods as ready. */
   readonly readySince?: number;
 }

@@ -25,7 +25,7 @@ export interface ReportVersion {
 
 export interface Report extends ReportVersion {
   readonly markdown: string;
-  /** One at most. Reports of earlier releases have up to five. */
+  /** A report has at most one plot. Reports of earlier releases have up to five. */
   readonly plots: readonly Plot[];
   /** The first sentences of a draft, for its message. Edited reports have none, because they may say something else. */
   readonly summary?: readonly { readonly label: string; readonly text: string }[];

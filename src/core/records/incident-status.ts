@@ -1,13 +1,13 @@
 // An incident's severity, state and service: all that the policy asks about it.
 
-/** The worst first. */
+/** The severities, the worst first. */
 export const severities = ["P0", "P1", "P2", "P3"] as const;
 export type Severity = (typeof severities)[number];
 
 export type IncidentState = "open" | "mitigated" | "resolved" | "merged";
 export const ongoingStates: readonly IncidentState[] = ["open", "mitigated"];
 
-/** Names only, since the cluster may be down and the workload may be created again. */
+/** A service is stored by names only, since the cluster may be down and the workload may be created again. */
 export interface Service {
   readonly cluster: string;
   readonly namespace: string | null;

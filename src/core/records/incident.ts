@@ -35,7 +35,7 @@ export type SeveritySource =
       readonly exporterNamespace?: string;
     };
 
-/** Alerts that ended and came back, each soon after the last change. One message counts them. */
+/** Alerts that keep ending and firing again within a short time. One message counts them. */
 export interface Flapping {
   readonly since: number;
   readonly changedAt: number;
@@ -60,12 +60,12 @@ export interface IncidentChannel {
 export interface ChecklistItem {
   readonly title: string;
   readonly command?: string;
-  /** A person's name. */
+  /** The name of the person who ticked it. */
   readonly tickedBy?: string;
 }
 
 export interface Incident {
-  /** `inc-12` */
+  /** An id such as `inc-12`. */
   readonly id: string;
   readonly revision: number;
   readonly title: string;
@@ -101,7 +101,7 @@ export interface Incident {
    */
   readonly people: readonly string[];
   readonly room: IncidentChannel;
-  /** Oldest first. */
+  /** Its earlier channels, the oldest first. */
   readonly formerChannels: readonly string[];
   /** The worst alert about it. */
   readonly alert: FiredAlert | null;
@@ -211,10 +211,10 @@ export interface IncidentsConfig {
   readonly alerts?: ClusterSettings & {
     readonly account: string;
     readonly tokenEnv: string;
-    /** Alert name → the severity that it sets. */
+    /** Maps an alert's name to the severity that it sets. */
     readonly trusted: Readonly<Record<string, Severity>>;
   };
-  /** Value of the label `severity` → the severity that it proposes. */
+  /** Maps a value of the label `severity` to the severity that it proposes. */
   readonly severityLabels: Readonly<Record<string, Severity>>;
 }
 

@@ -5,7 +5,7 @@ import { matchesAnyWildcard } from "../text/glob.ts";
 export type KnownCluster = {
   readonly name: string;
   readonly environment: string;
-  /** "" until the cluster has answered. */
+  /** It is "" until the cluster has answered. */
   readonly uid: string;
   /** The name is no longer configured. Its records wait for the cluster to answer under another name. */
   readonly isRemoved?: true;
@@ -31,18 +31,18 @@ export interface ClusterSelector {
 }
 
 export function selects({ clusters, environments }: ClusterSelector, { name, environment }: KnownCluster): boolean {
-  const fits = (patterns: readonly string[], value: string) =>
+  const matches = (patterns: readonly string[], value: string) =>
     patterns.length === 0 || matchesAnyWildcard(patterns, value);
-  return fits(clusters, name) && fits(environments, environment);
+  return matches(clusters, name) && matches(environments, environment);
 }
 
 /** A freeze also holds for each cluster that may turn out to be the one that it names. */
 export function withSuccessors<S extends ClusterSelector>(scope: S, all: readonly KnownCluster[]): S {
-  const more = scope.clusters.flatMap((name) => possibleSuccessors(all, name)).map(({ name }) => name);
-  return more.length === 0 ? scope : { ...scope, clusters: [...new Set([...scope.clusters, ...more])] };
+  const successors = scope.clusters.flatMap((name) => possibleSuccessors(all, name)).map(({ name }) => name);
+  return successors.length === 0 ? scope : { ...scope, clusters: [...new Set([...scope.clusters, ...successors])] };
 }
 
-/** False while no clusters are stored. */
+/** Whether the scope matches no configured cluster. It returns false while no clusters are stored. */
 export function selectsNoCluster(scope: ClusterSelector, all: readonly KnownCluster[]): boolean {
   const widened = withSuccessors(scope, all);
   return all.length > 0 && !all.some((row) => row.isRemoved !== true && selects(widened, row));

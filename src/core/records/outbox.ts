@@ -67,7 +67,7 @@ export interface OutboxListener {
   fileRefused(row: OutboxRow, file: RefusedFile): Promise<void>;
 }
 
-/** `channelId` may be a person's id. */
+/** Builds a message that is posted once. `channelId` may be a person's id. */
 export function postTo(channelId: string, key: string, message: Message): OutboxMessage {
   return { key, living: false, to: { channelId, thread: null }, message, request: null, lane: "answer" };
 }

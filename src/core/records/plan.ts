@@ -188,7 +188,7 @@ export interface Draft {
    * done.
    */
   readonly followUp: Invocation | null;
-  /** A planned start, in ms: approved earlier, it waits until then. Absent: at once. */
+  /** A planned start, in ms. A request that is approved earlier waits until then. If it is absent, it starts at once. */
   readonly notBefore?: number;
   /** Temporary access that somebody gains. The beneficiary can never approve it. Absent: none. */
   readonly access?: PlannedAccess;
@@ -237,7 +237,7 @@ export interface TypedObject {
   readonly object: ObjectRef;
   /** null where it could not be read. */
   readonly labels: Readonly<Record<string, string>> | null;
-  /** `NAME=IMAGE` */
+  /** Its images, each as `NAME=IMAGE`. */
   readonly images: readonly string[];
   /** For a Deployment that nobody typed: the full name of the changed Rollout that runs its pods. */
   readonly runBy?: string;
@@ -252,7 +252,7 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly digest: Digest;
   /** The verb that was typed, if the line was read as another command. Rules that restrict it apply too. */
   readonly typedWord?: string;
-  /** Rules about them restrict the plan. They are outside the digest. */
+  /** The objects that the command names. Rules about them restrict the plan. They are outside the digest. */
   readonly typedObjects?: readonly TypedObject[];
   /** The approvals cover this undo too, and so does the digest. */
   readonly undoIfWorse?: PlannedUndo;
@@ -268,9 +268,9 @@ export const planRemarks = ({ notRestored = [], highlights = [], notes }: Plan):
 ];
 
 /** Copies the typed command, and the revision that it meant, to a plan that was prepared again and lacks them. */
-export function withTypedAs(first: Pick<Plan, "typedAs" | "typedWord" | "restored">, again: Plan): Plan {
+export function withTypedAs(first: Pick<Plan, "typedAs" | "typedWord" | "restored">, replanned: Plan): Plan {
   const { typedAs, typedWord, restored } = first;
-  const withWord = typedWord === undefined ? again : { ...again, typedWord };
+  const withWord = typedWord === undefined ? replanned : { ...replanned, typedWord };
   return typedAs === undefined ? withWord : { ...(restored && { restored }), typedAs, ...withWord };
 }
 

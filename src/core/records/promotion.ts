@@ -1,7 +1,7 @@
 // Types for promotion: the order of environments, and a rule's condition on the health of images.
 
 export interface PromotionConfig {
-  /** Each takes its images from the one before it. */
+  /** The environments in order. Each takes its images from the one before it. */
   readonly environments: readonly string[];
   /** Each entry maps environments to their name for one namespace. */
   readonly namespaces: readonly Readonly<Record<string, string>>[];
@@ -10,7 +10,7 @@ export interface PromotionConfig {
 export const noPromotion: PromotionConfig = { environments: [], namespaces: [] };
 
 export interface HealthCondition {
-  /** An environment. */
+  /** The environment in which the images must have been healthy. */
   readonly in: string;
   readonly forMs: number;
 }

@@ -31,7 +31,7 @@ export interface QualityHistory {
   readonly id: string;
   /** When a validation was last added, in ms. */
   readonly at: number;
-  /** Newest first. */
+  /** The stored validations, the newest first. */
   readonly validations: readonly Validation[];
 }
 
@@ -39,7 +39,7 @@ export const gateResults = ["passed", "not-passed"] as const;
 export type GateResult = (typeof gateResults)[number];
 
 export interface GateCondition {
-  /** `CLUSTER:NAMESPACE/NAME` */
+  /** The dataset, as `CLUSTER:NAMESPACE/NAME`. */
   readonly dataset: string;
   /** The account whose rights read the dataset. Defaults to the requester's. */
   readonly account?: string;
@@ -54,5 +54,5 @@ export function parseDataset(text: string): Record<"cluster" | "namespace" | "na
   return { cluster, namespace, name };
 }
 
-/** On the CronJob of a dataset. Its value is the format of the results. */
+/** The label on a dataset's CronJob. Its value is the format of the results. */
 export const qualityLabel = "countersign.dev/quality";

@@ -41,11 +41,11 @@ export interface StoredFinding {
   readonly at: number;
   /** It is about the incident, and the diagnosis did not offer the requested command. */
   readonly isBackground?: true;
-  /** The most detailed comes first. A reader gets the first that they may read. */
+  /** The finding's wordings, the most detailed first. A reader gets the first that they may read. */
   readonly wordings: readonly GuardedFact[];
   /** What users notice. */
   readonly impact: GuardedFact | null;
-  /** null where some reader of the card may read none of it. */
+  /** The wording for the card. It is null if some reader of the card may read none of them. */
   readonly onCard: string | null;
 }
 

@@ -203,7 +203,7 @@ export interface Request {
   readonly postedAt: number | null;
   readonly expiresAt: number;
   readonly quorumAt: number | null;
-  /** Start no later than this. */
+  /** The request must start no later than this. */
   readonly startBy: number | null;
   readonly endedAt: number | null;
   /** Where it was requested and, below, where its card and progress messages are. */

@@ -22,8 +22,8 @@ function readFreeze(value: Json): StoredFreeze | null {
   };
   const [from, until] = [numberAt(value, Number.NaN, "from"), numberAt(value, Number.NaN, "until")];
   const name = textAt(value, "name");
-  const isWhole = name !== "" && Number.isFinite(from) && Number.isFinite(until);
-  if (!isWhole || !hasNoNull(scope)) return null;
+  const isValid = name !== "" && Number.isFinite(from) && Number.isFinite(until);
+  if (!isValid || !hasNoNull(scope)) return null;
   const by = { userId: textAt(value, "by", "userId"), name: textAt(value, "by", "name") };
   const freeze = { name, scope, from, until, reason: textAt(value, "reason"), by };
   const window = at(value, "window");

@@ -11,23 +11,23 @@ import {
 import type { Change, Goal, Plan } from "./plan.ts";
 
 /** A membership change as it appears in files, machine-readable records and digests. */
-interface NamedMembership extends HeldMembership, MembershipTransition {
+interface StoredMembership extends HeldMembership, MembershipTransition {
   readonly kind: "membership";
 }
 
 export interface StoredPlan extends Omit<Plan, "changes" | "goals"> {
-  readonly changes: readonly (Plan["changes"][number] | NamedMembership)[];
+  readonly changes: readonly (Plan["changes"][number] | StoredMembership)[];
   readonly goals: readonly (Goal | MembershipGoal)[];
 }
 
-function namedMembership(change: Change): NamedMembership | null {
+function toStoredMembership(change: Change): StoredMembership | null {
   const found = findMembership(change);
   return found === null ? null : { kind: "membership", ...found };
 }
 
 export function toStoredPlan(plan: Plan): StoredPlan {
   const goals = plan.goals.map((goal) => namedGoal(goal, plan.changes) ?? goal);
-  return { ...plan, changes: plan.changes.map((change) => namedMembership(change) ?? change), goals };
+  return { ...plan, changes: plan.changes.map((change) => toStoredMembership(change) ?? change), goals };
 }
 
 export function fromStoredPlan(plan: StoredPlan): Plan {

@@ -12,7 +12,7 @@ export type WatchTopic = (typeof watchTopics)[number];
 /** What a watch covers in one cluster. */
 export interface WatchScope {
   readonly cluster: string;
-  /** null: all of them. */
+  /** It is null for all namespaces. */
   readonly namespace: string | null;
   /** `kind` is spelled as in manifests. */
   readonly workload?: { readonly kind: string; readonly name: string };
@@ -66,7 +66,7 @@ export function parseWorkload(text: string): NonNullable<WatchScope["workload"]>
   return found === undefined ? null : { kind: found.kind, name };
 }
 
-/** Takes commas or spaces between them, singulars, and `all`. */
+/** Parses topics that are separated by commas or spaces. It accepts singulars and `all`. */
 export function readTopics(text: string): readonly WatchTopic[] | Refusal {
   const words = text
     .toLowerCase()
@@ -75,9 +75,9 @@ export function readTopics(text: string): readonly WatchTopic[] | Refusal {
     .filter(Boolean);
   const means = (word: string, topic: WatchTopic): boolean =>
     word === "all" || [topic, ...topic.split("-")].some((name) => name === word || name === `${word}s`);
-  const wrong = words.length === 0 ? text : words.find((word) => !watchTopics.some((topic) => means(word, topic)));
-  if (wrong === undefined) return watchTopics.filter((topic) => words.some((word) => means(word, topic)));
-  return refuse("bad-argument", `There is no topic “${wrong}”.`, `The topics are ${watchTopics.join(", ")}.`);
+  const unknown = words.length === 0 ? text : words.find((word) => !watchTopics.some((topic) => means(word, topic)));
+  if (unknown === undefined) return watchTopics.filter((topic) => words.some((word) => means(word, topic)));
+  return refuse("bad-argument", `There is no topic “${unknown}”.`, `The topics are ${watchTopics.join(", ")}.`);
 }
 
 /** One cause, release or event that is posted to a channel as one message. */

@@ -11,7 +11,7 @@ const defaultMaxLength = 1_000;
  */
 const plainWord = /^[A-Za-z0-9._:/@+][A-Za-z0-9._:/@+-]*$/;
 /** Includes curly quotes, because a command turns them into straight ones. */
-const neverInText = /\{\{|["“”„‟«»″\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
+const forbiddenText = /\{\{|["“”„‟«»″\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
 const decimal = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
 /**
@@ -44,7 +44,7 @@ function checkNumber({ type, minimum, maximum }: Parameter, text: string): strin
 function checkText(parameter: Parameter, text: string): string | null {
   const { pattern, minLength = 0, maxLength = defaultMaxLength } = parameter;
   const { length } = [...text];
-  if (neverInText.test(text)) return "can't hold {{, double quotes or control characters";
+  if (forbiddenText.test(text)) return "can't hold {{, double quotes or control characters";
   if (length < minLength) return `must have at least ${minLength} characters`;
   if (length > maxLength) return `must have at most ${maxLength} characters`;
   if (pattern !== undefined) return RE2JS.compile(pattern).matcher(text).find() ? null : `must match ${pattern}`;

@@ -14,7 +14,7 @@ export interface Runbook {
   readonly digest: Digest;
   /** The account, from `accounts`, that clusters see. */
   readonly account: string;
-  /** For steps that name none. */
+  /** The default cluster and namespace, for steps that name none. */
   readonly cluster: string | null;
   readonly namespace: string | null;
   readonly parameters: readonly Parameter[];
@@ -86,7 +86,7 @@ export type Pause =
   | {
       readonly kind: "metric";
       readonly query: string;
-      /** Every series must be within both. */
+      /** Every series must stay between `min` and `max`. */
       readonly min: number | null;
       readonly max: number | null;
       readonly forMs: number;

@@ -119,7 +119,7 @@ function findCredentials(kubeconfig: string): readonly string[] {
   });
 }
 
-/** A PEM file's key fits into a header without its first and last line. */
+/** Adds the form without the first and last line, in which a PEM file's key could be sent in a header. */
 const withoutArmor = (text: string): readonly string[] => [text, text.replaceAll(/-----[A-Z ]+-----|\s/g, "")];
 
 /** An unreadable file is skipped, because the bot could not send it either. */

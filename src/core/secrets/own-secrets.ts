@@ -47,9 +47,9 @@ function findOwn(secrets: readonly OwnSecret[], { value, variable, to }: Outgoin
 }
 
 /** A short value, such as the password `postgres`, may be a part of another by chance. */
-const minWhole = 8;
-const minPart = 16;
+const minExactLength = 8;
+const minPartLength = 16;
 
 function containsSecret(value: string, own: string): boolean {
-  return own.length >= minPart ? value.includes(own) : own.length >= minWhole && value === own;
+  return own.length >= minPartLength ? value.includes(own) : own.length >= minExactLength && value === own;
 }

@@ -3,7 +3,7 @@ import { isHarmless } from "./secret-names.ts";
 import { matchAt, type Span } from "./secret-spans.ts";
 
 /** Each search from these prefixes reads a bounded length, so the total time is linear. */
-const starts = /:\/\/|jdbc:oracle:[a-z]{3,4}:|@(?:tcp|unix)\(/g;
+const addressStart = /:\/\/|jdbc:oracle:[a-z]{3,4}:|@(?:tcp|unix)\(/g;
 const rest = /[^\s"'<>`]{0,600}/y;
 
 export function addressSpans(text: string): Iterable<Span> {
@@ -11,9 +11,9 @@ export function addressSpans(text: string): Iterable<Span> {
 }
 
 function* findSpans(text: string): Iterable<Span> {
-  for (const { 0: found, index } of text.matchAll(starts)) {
+  for (const { 0: found, index } of text.matchAll(addressStart)) {
     const start = index + found.length;
-    if (found.startsWith("@")) yield* beforeNetwork(text, index);
+    if (found.startsWith("@")) yield* mysqlDsnSpans(text, index);
     else {
       const address = matchAt(rest, text, start).split("://", 1)[0] ?? "";
       const isWeb = /https?$/.test(text.slice(Math.max(0, index - 5), index));
@@ -36,7 +36,7 @@ function userInfoLength(address: string, scheme: "web" | "other"): number {
 }
 
 /** Go's MySQL driver: `user:password@tcp(host)/database`. */
-function* beforeNetwork(text: string, end: number): Iterable<Span> {
+function* mysqlDsnSpans(text: string, end: number): Iterable<Span> {
   const words = text.slice(Math.max(0, end - 200), end).split(/[\s"']/);
   const last = words.at(-1) ?? "";
   const password = last.slice(last.indexOf(":") + 1);

@@ -51,13 +51,13 @@ function* findSpans(text: string, kind: TextKind): Iterable<Span> {
   for (let word = words.exec(text); word !== null; word = words.exec(text)) {
     const isInMap = word.index < mapEnd;
     if (!isInMap && !secretHint.test(word[0])) continue;
-    const found = readAssignment(text, word, kind);
-    if (found === null) continue;
-    const end = kind === "config" ? nestedMapEnd(text, found, mapEnd) : null;
+    const assignment = readAssignment(text, word, kind);
+    if (assignment === null) continue;
+    const end = kind === "config" ? nestedMapEnd(text, assignment, mapEnd) : null;
     mapEnd = end ?? mapEnd;
-    if (end !== null || !isCandidate(found, kind, isInMap ? "in-map" : "alone")) continue;
-    for (const value of findValues(text, found, kind)) {
-      if (!isSecret(text, found, { value, kind })) continue;
+    if (end !== null || !isCandidate(assignment, kind, isInMap ? "in-map" : "alone")) continue;
+    for (const value of findValues(text, assignment, kind)) {
+      if (!isSecret(text, assignment, { value, kind })) continue;
       yield value;
       words.lastIndex = value.end;
     }
@@ -124,8 +124,8 @@ function findValues(text: string, { name, form, index, start }: Assignment, kind
   return [first, second].filter((value) => value !== null);
 }
 
-function isSecret(text: string, found: Assignment, { value, kind }: { value: Extent; kind: TextKind }): boolean {
-  const { name, form, index } = found;
+function isSecret(text: string, assignment: Assignment, { value, kind }: { value: Extent; kind: TextKind }): boolean {
+  const { name, form, index } = assignment;
   const written = text.slice(value.start, value.end);
   if (isHarmless(written) || maskStart.test(written)) return false;
   if (kind === "config" && substitution.test(written.slice(0, 1_000))) return false;

@@ -44,10 +44,10 @@ function isSecret(value: string | number, { name, within }: Place): boolean {
   return within === "secrets" && !isAboutSecret(name) && !isSmallNumber && !isHarmless(text);
 }
 
-function maskMap(map: JsonObject, { name, within: above, mask }: Place): JsonObject {
+function maskMap(map: JsonObject, { name, within: outer, mask }: Place): JsonObject {
   const within = isReferenceName(name)
     ? "reference"
-    : above === "secrets" || isSecretMapName(name)
+    : outer === "secrets" || isSecretMapName(name)
       ? "secrets"
       : "plain";
   return mapValues(map, (item, key) => {

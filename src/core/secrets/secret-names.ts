@@ -25,7 +25,7 @@ const authWord = /auth(?:entication|\d)?_/;
 const secretAddress = /(?:database_?url|connection_?string|webhook_?url)_$/;
 
 /** A name that ends in one of these words describes a secret, such as where it is kept or how it is used. */
-const aboutWord = new RegExp(
+const metadataWord = new RegExp(
   `(?:^|_)(?:${[
     "name|username|namespace|workspace|ref|from|selector|file|filename|path|dir|directory|location|env|var|stdin",
     "url|uri|endpoint|host|port|server|domain|region|issuer|audience|scope|realm|role|account|signin",
@@ -57,7 +57,7 @@ export function isSecretName(name: string): boolean {
 /** Whether a value of this name stays readable among secrets, as `mountPath` does under `credentials`. */
 export function isAboutSecret(name: string): boolean {
   const words = toSnakeCase(name);
-  return !secretAddress.test(words) && (aboutWord.test(words) || isExempt(name, words));
+  return !secretAddress.test(words) && (metadataWord.test(words) || isExempt(name, words));
 }
 
 /** Whether a map of this name points to a secret that is kept elsewhere: `secretKeyRef`, `valueFrom`, `existingSecret`. */
@@ -102,7 +102,7 @@ const pointer = /^(?:(?:\?|%s)[);]*|arn:aws[a-z-]*:(?:secretsmanager|ssm|kms):[a
 /** Base64 can begin with a slash too, but rarely with a lower-case word after it. */
 const path = /^(?:file:\/\/|[.~]{0,2})\/[a-z][a-z0-9._-]{2,}\/[\w./@-]*$/;
 
-/** A boolean, a path, a variable or template that stands for the value, or a mask. */
+/** Whether the value is a boolean, a path, a variable or template that stands for the value, or a mask. */
 export function isHarmless(value: string): boolean {
   if (value.length > 300) return false;
   return [switchWord, placeholder, pointer, path, wholeMask].some((pattern) => pattern.test(value));

@@ -34,12 +34,12 @@ export function optionReader(): (word: string) => number {
     previous = word;
     // `sshpass -p X ssh -p 22` has one password.
     if (offset !== -1 || /^(?:\n|&&|\|\|?)$|;$/.test(word.slice(-3))) program = undefined;
-    else if (word.length < 100) program = programNamed(word) ?? program;
+    else if (word.length < 100) program = findProgram(word) ?? program;
     return offset;
   };
 }
 
-function programNamed(word: string): Program | undefined {
+function findProgram(word: string): Program | undefined {
   const basename = word.split(/[/"'(]/).at(-1) ?? "";
   return programs.find(({ name }) => name.test(basename));
 }

@@ -7,23 +7,23 @@ export interface Span {
 
 /** The spans come in the text's order. One that overlaps the one before is cut. */
 export function maskSpans(text: string, spans: Iterable<Span>, mask: (secret: string) => string): string {
-  let [shown, from] = ["", 0];
+  let [masked, from] = ["", 0];
   for (const { start, end } of spans) {
     const begin = Math.max(start, from);
     if (end <= begin) continue;
-    shown += text.slice(from, begin) + mask(text.slice(begin, end));
+    masked += text.slice(from, begin) + mask(text.slice(begin, end));
     from = end;
   }
-  return shown + text.slice(from);
+  return masked + text.slice(from);
 }
 
-/** What a sticky pattern matches at this position; "" if nothing. */
+/** Returns what a sticky pattern matches at this position, or "". */
 export function matchAt(pattern: RegExp, text: string, position: number): string {
   pattern.lastIndex = position;
   return pattern.exec(text)?.[0] ?? "";
 }
 
-/** Where a global pattern next matches; the text's end if nowhere. */
+/** Returns the index at which a global pattern next matches, or the text's length. */
 export function nextMatch(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.exec(text)?.index ?? text.length;

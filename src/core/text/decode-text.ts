@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 
 export interface TextDecodeProblem {
   readonly kind: "no-text";
-  /** From 1. */
+  /** The line's number, counted from 1. */
   readonly line: number;
   /** Follows “the file” or its name: `is not UTF-8: …`. */
   readonly message: string;
@@ -76,8 +76,8 @@ function findInvalidByte(bytes: Uint8Array): { readonly line: number; readonly o
   let [start, line] = [0, 1];
   for (;;) {
     const end = bytes.indexOf(0x0a, start);
-    const within = bytes.subarray(start, end === -1 ? bytes.length : end);
-    if (end === -1 || !isUtf8(within)) return { line, offset: start + invalidOffsetIn(within) };
+    const lineBytes = bytes.subarray(start, end === -1 ? bytes.length : end);
+    if (end === -1 || !isUtf8(lineBytes)) return { line, offset: start + invalidOffsetIn(lineBytes) };
     start = end + 1;
     line += 1;
   }

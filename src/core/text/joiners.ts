@@ -13,7 +13,7 @@ const conjunct = String.raw`[\u{200C}\u{200D}](?<=\p{L}\p{M}*${virama}.)|\u{200D
 
 /** Arabic letters that join to the next one. After the others, a non-joiner has no visible effect. */
 const joining = String.raw`(?![\u0621-\u0625\u0627\u0629\u062F-\u0632\u0648\u0671-\u0677\u0688-\u0699\u06C0\u06C3-\u06CB\u06CD\u06CF\u06D2\u06D3\u06D5\u06EE\u06EF])(?=\p{L})\p{Script=Arabic}`;
-const apart = String.raw`\u{200C}(?<=${joining}\p{Mn}*.)(?=\p{Mn}*(?=\p{L})\p{Script=Arabic})`;
+const nonJoiner = String.raw`\u{200C}(?<=${joining}\p{Mn}*.)(?=\p{Mn}*(?=\p{L})\p{Script=Arabic})`;
 
 /** Source of a pattern with the flag u: RFC 5892, appendix A, for joiners within words, and emoji. */
-export const neededJoiner = [emoji, flags, conjunct, apart].join("|");
+export const neededJoiner = [emoji, flags, conjunct, nonJoiner].join("|");

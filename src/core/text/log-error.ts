@@ -17,7 +17,7 @@ type ErrorCandidate = LogError & Pick<LogLine, "level" | "isEntry">;
 type SinceCandidate = "text" | "work" | "shutdown" | "its-effect";
 
 /** Only the start of a line is checked, so that a huge line costs no more than a short one. */
-const judgedLength = 1_000;
+const checkedLength = 1_000;
 
 /** `lines` must not contain colour codes. */
 export function findLogError(lines: readonly string[]): LogError | null {
@@ -25,11 +25,11 @@ export function findLogError(lines: readonly string[]): LogError | null {
   const since = new Set<SinceCandidate>();
   let [inTraceback, levelBefore]: [boolean, LogLine["level"]] = [false, null];
   for (const [at, raw] of lines.entries()) {
-    const start = raw.slice(0, judgedLength).trimEnd();
+    const start = raw.slice(0, checkedLength).trimEnd();
     if (patterns.causedTheNext.test(start)) since.add("its-effect");
-    const isOfTraceback: boolean = patterns.traceback.test(start) || (inTraceback && /^\s/.test(start));
-    inTraceback ||= isOfTraceback;
-    if (isOfTraceback || patterns.noise.test(start) || patterns.causedTheNext.test(start)) continue;
+    const isTraceLine: boolean = patterns.traceback.test(start) || (inTraceback && /^\s/.test(start));
+    inTraceback ||= isTraceLine;
+    if (isTraceLine || patterns.noise.test(start) || patterns.causedTheNext.test(start)) continue;
     const line = readLogLine(raw.trimEnd());
     const kind = classifyLine(line, { start, next: lines[at + 1], inTraceback, levelBefore, best });
     if (!line.isEntry) inTraceback = false;
@@ -58,7 +58,7 @@ function classifyLine(
   { start, next = "", inTraceback, levelBefore, best }: LineContext,
 ): LogError["kind"] | null {
   const { level, isEntry, trace } = line;
-  const text = line.text.slice(0, judgedLength);
+  const text = line.text.slice(0, checkedLength);
   if (level === "info") return next === "" && patterns.saysError(text) ? "hint" : null;
   if (patterns.ending.test(text)) return "hint";
   if (patterns.uncaught.test(start) || (inTraceback && !isEntry && /^[\w.]+(?::|$)/.test(start))) return "uncaught";
@@ -80,7 +80,7 @@ const isException = (found: ErrorCandidate | null): boolean =>
 
 /** A later line wins, unless it only continues the earlier one, follows from it, or is less informative. */
 function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySet<SinceCandidate>): boolean {
-  if (best.kind === "hint") return !patterns.ending.test(later.text.slice(0, judgedLength));
+  if (best.kind === "hint") return !patterns.ending.test(later.text.slice(0, checkedLength));
   if (later.kind === "hint") return false;
   if (later.kind === "uncaught") return !since.has("its-effect");
   if (later.level === "fatal") return true;
@@ -95,6 +95,6 @@ function replaces(later: ErrorCandidate, best: ErrorCandidate, since: ReadonlySe
 function errorText({ text, trace }: LogLine, next: string): string {
   const inTrace = trace === "" ? null : findLogError(trace.split("\n"));
   if (inTrace !== null) return inTrace.text;
-  const wraps = text.endsWith(":") && !patterns.noise.test(next.slice(0, judgedLength)) && !readLogLine(next).isEntry;
+  const wraps = text.endsWith(":") && !patterns.noise.test(next.slice(0, checkedLength)) && !readLogLine(next).isEntry;
   return wraps ? `${text} ${next.trim()}` : text;
 }

@@ -30,8 +30,8 @@ const klog = /^([IWEF])\d{4} [\d:.]{8,20} +\d+ \S{1,100}\] /;
 const beforeLevel = String.raw`(?:(?:\[[^\]]{1,80}\]|\{\S{1,80}\}|[-|]|\d+|[\w.]{1,80} -)\s{1,8}){0,4}?`;
 const levelWords = "trace|debug|info|notice|warning|warn|error|err|severe|fatal error|fatal|critical|crit|panic|emerg";
 /** A level in lower case and without punctuation just begins a sentence: “error loading the file”. */
-const marked = new RegExp(String.raw`^${beforeLevel}(?:\[(${levelWords}) ?\]:?|(${levelWords})[:\t])\s*`, "i");
-const capitals = new RegExp(String.raw`^${beforeLevel}(${levelWords.toUpperCase()})\s+(?:[-|] )?`);
+const markedLevel = new RegExp(String.raw`^${beforeLevel}(?:\[(${levelWords}) ?\]:?|(${levelWords})[:\t])\s*`, "i");
+const capitalLevel = new RegExp(String.raw`^${beforeLevel}(${levelWords.toUpperCase()})\s+(?:[-|] )?`);
 /** Spring Boot's and Logback's defaults. */
 const logger = /^(?:\d+ --- (?:\[[^\]]{0,80}\] ){1,3}\S{1,100} {1,40}: |(?:\[[^\]]{1,80}\] )?\w+\.[\w.$]{1,100} +- )/;
 
@@ -43,7 +43,7 @@ export function readLogLine(line: string): LogLine {
     return { level: parseLevel(letter), isEntry: true, text: line.slice(prefix.length), trace: "" };
   if (/^(?:time|ts|t|level|lvl)=/.test(line)) return fromFields(logfmtFields(line), line);
   const rest = line.replace(time, "");
-  const [before = "", word, other] = marked.exec(rest) ?? capitals.exec(rest) ?? [];
+  const [before = "", word, other] = markedLevel.exec(rest) ?? capitalLevel.exec(rest) ?? [];
   const text = rest.slice(before.length).replace(logger, "");
   return { level: parseLevel(word ?? other ?? ""), isEntry: rest !== line, text, trace: "" };
 }

@@ -18,12 +18,12 @@ export const exception = anyOf([
 export const uncaught =
   /^(?:Exception in thread "main"|panic: |fatal error: |thread '.*panicked at |PHP Fatal error: )/;
 
-/** Continues the exception before it. */
+/** Matches a line that continues the exception before it. */
 export const cause = /^\s*(?:: |Caused by: |\[cause\]: |---> )/;
 
 export const traceback = /Traceback \(most recent call last\):$|^ +File "/;
 
-/** Python prints the cause first. */
+/** Matches the line with which Python separates a cause from the exception that follows it. */
 export const causedTheNext = /^The above exception was the direct cause/;
 
 export const frame = /^\s+at /;
@@ -48,7 +48,7 @@ const namedErrors = /[a-z](?:Exception|Error)(?::|$)|\bE(?:CONN[A-Z]+|ACCES|NOEN
 
 export const saysError = (text: string): boolean => strongWords.test(text) || namedErrors.test(text);
 
-/** These count only if no line is more specific. */
+/** Matches weaker signs of an error, which count only if no line is more specific. */
 export const hint = new RegExp(
   asWords(
     "unable|could not|couldn't|not found|not permitted|forbidden|timed out|read-only|in use|no space|out of memory|segmentation|unknown|unrecognized|required|expired|too many",

@@ -15,13 +15,13 @@ export type YamlMistakeDetector = (text: string, above: readonly string[]) => Ya
 /** Characters that look like a space, but that YAML does not accept as one. */
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
-/** Checks the line itself, then the next, then the one before. `more` adds detectors for particular files. */
+/** Checks the line itself, then the next, then the one before. `extra` adds detectors for particular files. */
 export function causeNear(
   lines: readonly string[],
   line: number,
-  more: readonly YamlMistakeDetector[] = [],
+  extra: readonly YamlMistakeDetector[] = [],
 ): Cause | null {
-  for (const detect of [detectTabs, detectSpaces, ...more, detectIndentation, detectColons, detectReserved])
+  for (const detect of [detectTabs, detectSpaces, ...extra, detectIndentation, detectColons, detectReserved])
     for (const near of [line, line + 1, line - 1]) {
       const found = detect(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));
       if (found !== null) return { line: near, ...found };

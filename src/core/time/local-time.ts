@@ -20,6 +20,6 @@ export function timestampOnDay(zone: string, dayUtc: number, minute: number): nu
 /** Tries the offsets before and after any nearby clock change. */
 function resolveWallTime(wall: number, zone: string): { readonly shown: number | null; readonly latest: number } {
   const moments = [wall - dayMs, wall + dayMs].map((near) => wall - (wallTimeAt(near, zone) - near));
-  const right = moments.filter((moment) => wallTimeAt(moment, zone) === wall);
-  return { shown: right.length === 0 ? null : Math.min(...right), latest: Math.max(...moments) };
+  const matching = moments.filter((moment) => wallTimeAt(moment, zone) === wall);
+  return { shown: matching.length === 0 ? null : Math.min(...matching), latest: Math.max(...moments) };
 }

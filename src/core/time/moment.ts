@@ -13,14 +13,14 @@ const pattern =
 export function readMoment(text: string, here: { readonly now: number; readonly zone: string }): number | Refusal {
   const match = pattern.exec(text.trim());
   if (match === null) return refuseMoment(text);
-  const [, year, month, day, hours = "", minutes = "", seconds = "00", offset, named] = match;
+  const [, year, month, day, hours = "", minutes = "", seconds = "00", offset, typedZone] = match;
   const clock = `${hours}:${minutes}:${seconds}`;
   if (offset !== undefined) {
     if (year === undefined) return refuseMoment(text);
     const moment = Date.parse(`${year}-${month}-${day}T${clock}${offset}`);
     return isDay(`${year}-${month}-${day}`) && !Number.isNaN(moment) ? moment : noSuchMoment(text);
   }
-  const zone = named ?? here.zone;
+  const zone = typedZone ?? here.zone;
   const format = zoneFormatter(zone);
   if (format === null)
     return refuse("bad-argument", `Unknown time zone “${zone}”.`, "Write it like Europe/Berlin or UTC.");

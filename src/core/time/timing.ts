@@ -1,7 +1,7 @@
 // The type for a schedule's timing: cron expression, time zone and undo time.
 
 export interface Timing {
-  /** Five fields. */
+  /** A cron expression of five fields. */
   readonly cron: string;
   /** IANA zone. */
   readonly zone: string;

@@ -62,7 +62,7 @@ export function checkZoneMeaning(name: string): string | null {
   const fix = "Write a place, such as Europe/London or America/New_York.";
   const [, sign, hours] = /^Etc\/GMT([+-])([1-9]\d?)$/i.exec(name) ?? [];
   if (sign !== undefined) return `“${name}” is UTC${sign === "+" ? "-" : "+"}${hours}: its sign is reversed. ${fix}`;
-  // These mean what people expect.
+  // The abbreviations in this list mean what people expect.
   if (!/^[A-Z]{2}T$/i.test(name) || /^(GMT|CET|EET|WET|MET|PST|JST|HST)$/i.test(name)) return null;
   const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions();
   return `“${name}” is an abbreviation, and is read as ${timeZone}. ${fix}`;

@@ -47,7 +47,7 @@ export function lastMomentAt(wall: number, zone: string): number {
   return wall - after > at ? wall - after : Math.min(at, wall - before);
 }
 
-interface Change {
+interface ClockChange {
   /** Local time minus UTC, in ms. */
   readonly before: number;
   readonly after: number;
@@ -55,10 +55,10 @@ interface Change {
 }
 
 /** Caches one lookup per day, because every policy decision checks hours. */
-const changes = new BoundedMap<string, Change>(20_000, "clear");
+const changes = new BoundedMap<string, ClockChange>(20_000, "clear");
 
 /** Returns the clock change near that day. Without one, both offsets are the same. */
-function changeNear(wall: number, zone: string): Change {
+function changeNear(wall: number, zone: string): ClockChange {
   const day = Math.floor(wall / dayMs) * dayMs;
   const key = `${zone} ${day}`;
   const cached = changes.get(key);
@@ -68,19 +68,19 @@ function changeNear(wall: number, zone: string): Change {
   return found;
 }
 
-function findChange(zone: string, from: number, until: number): Change {
+function findChange(zone: string, from: number, until: number): ClockChange {
   const offset = (ms: number): number => wallTimeAt(ms, zone) - ms;
   const [before, after] = [offset(from), offset(until)];
-  let [still, changed] = [from, until];
-  while (before !== after && changed - still > minuteMs) {
-    const middle = still + Math.floor((changed - still) / 2 / minuteMs) * minuteMs;
-    if (offset(middle) === before) still = middle;
+  let [unchanged, changed] = [from, until];
+  while (before !== after && changed - unchanged > minuteMs) {
+    const middle = unchanged + Math.floor((changed - unchanged) / 2 / minuteMs) * minuteMs;
+    if (offset(middle) === before) unchanged = middle;
     else changed = middle;
   }
   return { before, after, at: changed };
 }
 
-/** `2026-12-24 00:00`, by the zone's clocks. */
+/** Formats the zone's local time, such as `2026-12-24 00:00`. */
 export function momentText(ms: number, zone: string): string {
   return new Date(wallTimeAt(ms, zone)).toISOString().slice(0, 16).replace("T", " ");
 }

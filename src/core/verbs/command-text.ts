@@ -17,7 +17,7 @@ export function orCommands(commands: readonly string[]): string {
   return commands.map((command) => `\`/ops ${command}\``).join(" or ");
 }
 
-/** In backticks, or the whole text of a code span. */
+/** Matches `/ops ` after a backtick, or at the start of a code span's text. */
 const commandPrefixPattern = /(^|`)\/ops (?=[a-z])/gu;
 
 /** Replaces `/ops` with the prefix that people type there: `/deploy restart …`, or `!restart …` in a thread. */

@@ -10,7 +10,7 @@ interface RevisionDescription {
   /** 0 if unknown. */
   readonly createdAt: number;
   readonly isCurrent: boolean;
-  /** Follows "It": "was rolled back". */
+  /** A phrase that follows "It", such as "was rolled back". */
   readonly problem?: string | null | undefined;
 }
 

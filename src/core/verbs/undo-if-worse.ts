@@ -16,14 +16,14 @@ export function knownBadUndo(object: ObjectRef, why: string): Refusal {
   return refuse("no-exact-undo", message, withoutFlag, [{ label: `Diagnose ${object.name}`.slice(0, 70), command }]);
 }
 
-/** For a verb without the flag. */
+/** Refuses `--undo-if-worse` for a verb that does not have the flag. */
 export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly intent?: string }): Refusal {
   if (intent === "rollback") {
     const refusal = noExactUndo("The undo would restore a revision that was rolled back, which counts as bad.");
     return { ...refusal, hint: `${withoutFlag} If things get worse, its card says so and offers Undo.` };
   }
-  const back = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
-  const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${back}\``;
+  const rollback = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
+  const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${rollback}\``;
   return { ...noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`), hint };
 }
 

@@ -27,7 +27,7 @@ const isWorkload = ({ kind }: ObjectRef): boolean => workloadKinds.includes(`${k
 const maxWorkloads = 20;
 /** The longest that a change waits for data that only its check needs. */
 const timeoutMs = 1_000;
-/** Without the pods from before, no crash counts as harm, and an approved undo would never run. */
+/** This wait is longer, because without the pods' earlier state no crash counts as harm, and an approved undo would never run. */
 const timeoutWithUndoMs = 10_000;
 
 interface Reader {
@@ -36,7 +36,7 @@ interface Reader {
   readonly reads: ReadsOnce;
 }
 
-/** `plan` is the one that was just made again. */
+/** Records the workloads' state before the change. `plan` is the plan that was just made again. */
 export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: Reader): Promise<AfterChange | null> {
   const { enabled, windowMs } = deps.config.afterChange;
   // A step of a run has no card, and the fault of a drill is meant to do harm.
@@ -44,10 +44,11 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: R
   const changes = allObjectChanges(plan.changes);
   const direct = changes.filter(affectsPods).map(({ object }) => object);
   // The pods of a changed Deployment may be those of a Rollout, which only the goals name.
-  const awaited = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));
-  const runners = awaited.filter(({ kind }) => kind.kind === "Rollout").filter(isWorkload);
-  const deployed = plan.verb === "suspend" ? [] : await Promise.all(changes.map((change) => deployedBy(deps, change)));
-  const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((ref) => [fullName(ref), ref])).values()];
+  const goalObjects = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));
+  const rollouts = goalObjects.filter(({ kind }) => kind.kind === "Rollout").filter(isWorkload);
+  const deployed =
+    plan.verb === "suspend" ? [] : await Promise.all(changes.map((change) => findDeployedWorkloads(deps, change)));
+  const all = [...new Map([...direct, ...rollouts, ...deployed.flat()].map((ref) => [fullName(ref), ref])).values()];
   if (all.length === 0) return null;
   const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noteWorkload(deps, plan, object, as)));
   const left = findCommit(plan.changes) && plan.undoIfWorse?.left;
@@ -68,7 +69,10 @@ function affectsPods({ object, before, after, statusFields }: PreviewedChange): 
   return differs("replicas") || specDigestOf(before) !== specDigestOf(after);
 }
 
-async function deployedBy(deps: Deps, { object, deploys = [] }: PreviewedChange): Promise<readonly ObjectRef[]> {
+async function findDeployedWorkloads(
+  deps: Deps,
+  { object, deploys = [] }: PreviewedChange,
+): Promise<readonly ObjectRef[]> {
   const cluster = deps.clusters.get(object.cluster);
   const resolveRefs = async ({ namespace, kind: word, name, isRemote }: Deployed): Promise<readonly ObjectRef[]> => {
     if (cluster === null || isRemote || namespace === null) return [];

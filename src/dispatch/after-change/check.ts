@@ -48,24 +48,25 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
     ...found,
     at: now,
   });
-  const changed = (): CheckUpdate => ({
+  const closeAsChanged = (): CheckUpdate => ({
     closedAt: now,
     verdict: { ...toVerdict(verdictAfterLaterChange(shown)), isChangedSince: true },
   });
   // The card already says that a later request, or a person, stopped the watching.
-  if (state === "superseded") return shown && request.says.startsWith("superseded") ? changed() : { closedAt: now };
-  const unread = (why: string): CheckUpdate => {
+  if (state === "superseded")
+    return shown && request.says.startsWith("superseded") ? closeAsChanged() : { closedAt: now };
+  const unreadUpdate = (why: string): CheckUpdate => {
     const next = nextVerdict(shown, { ...unknownFinding(why), isUnread: true }, moment);
     return { ...closing, ...(next && { verdict: toVerdict(next) }) };
   };
-  if (now > end + maxLateMs) return unread("the bot was not running at the end of the window");
+  if (now > end + maxLateMs) return unreadUpdate("the bot was not running at the end of the window");
   const person = await lookUpRequester(deps, request);
   if (isRefusal(person) || checkSamePerson(request.requester, person) !== null)
-    return unread("the requester's rights could not be checked");
+    return unreadUpdate("the requester's rights could not be checked");
   const written = afterChange.workloads.filter(({ object }) => wasWritten(request, object));
   const options = { person, moment, isScale: request.plan.verb === "scale" };
   const reads = await Promise.all(written.map((workload) => readWorkload(deps, workload, options)));
-  if (reads.some(({ isChanged }) => isChanged === true)) return changed();
+  if (reads.some(({ isChanged }) => isChanged === true)) return closeAsChanged();
   const existing = reads.filter(({ live }) => live !== null);
   const readings = existing.map(({ reading }) => reading);
   const hasOtherCause = shown?.hasOtherCause === true;
@@ -75,15 +76,15 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
   const isLeftToUndo = isOwnFailure && found.kind === "mixed" && mayStillUndo(request);
   const next = isLeftToUndo ? null : nextVerdict(shown, found, { ...moment, mayStillUndo: mayStillUndo(request) });
   const failure = isOwnFailure && afterChange.ownFailureAt === undefined ? { ownFailureAt: now } : {};
-  const kept = { ...closing, ...failure, ...newFingerprints(request, reads) };
-  if (next === null || (next.says === shown?.says && next.hasOtherCause === shown.hasOtherCause)) return kept;
+  const baseUpdate = { ...closing, ...failure, ...newFingerprints(request, reads) };
+  if (next === null || (next.says === shown?.says && next.hasOtherCause === shown.hasOtherCause)) return baseUpdate;
   const servers = of?.metrics.kind === "read" ? [of.metrics.server] : [];
   const isOnCard = next.says === next.brief || (await mayShowOnCard(deps, request, servers));
   const verdict = { ...toVerdict(next), servers, isOnCard };
   const object = existing.find(({ reading }) => reading === of)?.workload.object;
   const isPlotted = isOnCard && next.says !== next.brief && object !== undefined;
   const plot = isPlotted ? await buildPlot(deps, object, { verdict, person, moment, id: request.id }) : null;
-  return { ...kept, verdict, ...(plot && { plot }) };
+  return { ...baseUpdate, verdict, ...(plot && { plot }) };
 }
 
 /** A plan that stopped halfway did not reach all of its workloads. */

@@ -21,25 +21,25 @@ const maxTickMs = 5_000;
 const minTickMs = 100;
 /** The cluster and the metrics are asked at every sixth tick, and at once when the cache shows trouble. */
 const ticksPerCheck = 6;
-/** Further changes get their verdict at the end of their window. */
+/** Changes beyond this number get their verdict only at the end of their window. */
 const maxChecks = 500;
 
 export interface RunningChecks extends ChangeChecks {
   job(job: Job, signal: AbortSignal): Promise<undefined | { readonly againAt: number }>;
   /** Resumes the checks whose windows are open. Never rejects. */
   resume(): Promise<void>;
-  /** Waits for no read. Never rejects. */
+  /** Stops all checks without waiting for their reads. It never rejects. */
   stop(): Promise<void>;
 }
 
-interface Running {
+interface RunningCheck {
   readonly abort: AbortController;
   /** The request as it was last read or stored. */
   request: Request;
 }
 
 export function makeChangeChecks(deps: Deps): RunningChecks {
-  const running = new Map<RequestId, Running>();
+  const running = new Map<RequestId, RunningCheck>();
   let isStopped = false;
   const start = (request: Request, until?: AbortSignal): void => {
     running.get(request.id)?.abort.abort("replaced");
@@ -48,7 +48,7 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
     for (const earlier of running.values()) if (isOvertaken(earlier.request, request)) earlier.abort.abort("overtaken");
     if (running.size >= maxChecks) return;
     const abort = new AbortController();
-    const entry: Running = { abort, request };
+    const entry: RunningCheck = { abort, request };
     running.set(request.id, entry);
     const signal = until === undefined ? abort.signal : AbortSignal.any([abort.signal, until]);
     void keepChecking(deps, entry, signal).finally(() => {
@@ -81,7 +81,7 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
       const ids = [...running.keys()];
       for (const { abort } of running.values()) abort.abort("stopped");
       if (deps.store.exclusive || ids.length === 0) return;
-      // Another replica continues them.
+      // The jobs are made due at once, so that another replica continues the checks.
       await deps.store
         .transact(async (tx) => {
           for (const id of ids) await tx.jobs.put(checkJob(id, deps.clock.now()));
@@ -109,17 +109,17 @@ async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal)
 }
 
 /** Stops before the window ends, because the job gives the final verdict. */
-async function keepChecking(deps: Deps, entry: Running, signal: AbortSignal): Promise<void> {
+async function keepChecking(deps: Deps, entry: RunningCheck, signal: AbortSignal): Promise<void> {
   let request: Request | null = entry.request;
   for (let tick = 1; isBeingChecked(request); tick += 1) {
     const { windowMs, workloads, verdict } = request.afterChange;
     await deps.clock.wait(Math.max(minTickMs, Math.min(maxTickMs, windowMs / 60)), signal);
     if (signal.aborted || deps.clock.now() >= (checkWindowEnd(request) ?? Number.POSITIVE_INFINITY)) return;
     const hasTrouble = workloads.some(({ object, before, replicas }) => {
-      const now = cachedPods(deps, object);
-      if (now === null || before === null) return false;
-      const isOutage = now.ready === 0 && before.ready > 0 && replicas !== 0 && verdict?.isOutage !== true;
-      return isOutage || now.restarting > before.restarting || now.stuck > before.stuck;
+      const currentPods = cachedPods(deps, object);
+      if (currentPods === null || before === null) return false;
+      const isOutage = currentPods.ready === 0 && before.ready > 0 && replicas !== 0 && verdict?.isOutage !== true;
+      return isOutage || currentPods.restarting > before.restarting || currentPods.stuck > before.stuck;
     });
     const isReported = verdict?.kind === "worse" || (verdict?.kind === "mixed" && request.autoUndo?.state !== "armed");
     if (tick % ticksPerCheck !== 0 && (!hasTrouble || isReported)) continue;
@@ -136,8 +136,8 @@ async function keepChecking(deps: Deps, entry: Running, signal: AbortSignal): Pr
 /** A read that hangs must not delay the shutdown. */
 async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
-  const leave = (): void => resolve(null);
-  if (signal.aborted) leave();
-  signal.addEventListener("abort", leave, { once: true });
-  return Promise.race([work, promise]).finally(() => signal.removeEventListener("abort", leave));
+  const onAbort = (): void => resolve(null);
+  if (signal.aborted) onAbort();
+  signal.addEventListener("abort", onAbort, { once: true });
+  return Promise.race([work, promise]).finally(() => signal.removeEventListener("abort", onAbort));
 }

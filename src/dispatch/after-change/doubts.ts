@@ -14,7 +14,7 @@ export const otherCauses = {
   seenEarlier: "something else may be the cause",
 } as const;
 
-/** The next check may settle these. */
+/** The next check may resolve these doubts. */
 export const openDoubts = {
   highBefore: "they were as high shortly before the change",
   hadItBefore: "pods had the same trouble before the change",

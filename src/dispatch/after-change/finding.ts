@@ -12,9 +12,9 @@ export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage"
 /** The timing of a check. */
 export interface Moment {
   readonly now: number;
-  /** Before the first write. */
+  /** When the change began, before its first write. */
   readonly startedAt: number;
-  /** null while it rolls out. */
+  /** When the request ended, or null while the change rolls out. */
   readonly endedAt: number | null;
   readonly state: RequestState;
   readonly windowMs: number;
@@ -42,9 +42,14 @@ export interface Observed {
 
 /** `doubt` is the evidence against the change as the cause. */
 export function mixedFinding({ message, brief }: Observed, doubt: Doubt | null = null): Finding {
-  const but = doubt === null ? "" : `, but ${doubt}`;
+  const doubtClause = doubt === null ? "" : `, but ${doubt}`;
   const cause = isOtherCause(doubt) ? ({ hasOtherCause: true } as const) : {};
-  return { kind: "mixed", ...cause, says: `Needs a look: ${message}${but}.`, brief: `Needs a look: ${brief}${but}.` };
+  return {
+    kind: "mixed",
+    ...cause,
+    says: `Needs a look: ${message}${doubtClause}.`,
+    brief: `Needs a look: ${brief}${doubtClause}.`,
+  };
 }
 
 export const withNote = (found: Finding, note: string): Finding => ({

@@ -10,7 +10,7 @@ import { scaled } from "./finding.ts";
 import type { Sign, Signs } from "./signs.ts";
 
 export interface Harm {
-  /** "pods restart" */
+  /** A short phrase, such as "pods restart". */
   readonly message: string;
   readonly signs: readonly Sign[];
 }
@@ -23,27 +23,30 @@ const outageMs = 3 * minuteMs;
 export const shortRunMs = minuteMs / 2;
 
 /** Pass `patience` 0 for a rollout that has already failed, to skip the grace periods. */
-export function findHarm(all: Signs, patience: 0 | 1 = 1): Harm | null {
-  const own = all.signs.filter(({ isOfChange }) => isOfChange);
-  const crashing = own.filter((sign) => keepsExiting(sign, all, patience));
+export function findHarm(evidence: Signs, patience: 0 | 1 = 1): Harm | null {
+  const changeSigns = evidence.signs.filter(({ isOfChange }) => isOfChange);
+  const crashing = changeSigns.filter((sign) => keepsExiting(sign, evidence, patience));
   if (crashing.length > 0) {
     const isMemory = crashing.every(({ kind }) => kind === "out-of-memory");
     return { message: isMemory ? "pods restart, killed for memory" : "pods restart", signs: crashing };
   }
-  const waitedMs = patience * Math.min(graceMs.cannotStart, all.moment.windowMs / 10);
-  const stuck = own.filter(({ trouble, lastedMs }) => trouble === "start" && lastedMs >= waitedMs);
+  const waitedMs = patience * Math.min(graceMs.cannotStart, evidence.moment.windowMs / 10);
+  const stuck = changeSigns.filter(({ trouble, lastedMs }) => trouble === "start" && lastedMs >= waitedMs);
   if (stuck.length > 0) {
     const isImage = stuck.every(({ reason }) => reason.includes("Image"));
     return { message: isImage ? "pods can't pull their image" : "pods can't start", signs: stuck };
   }
-  const evicted = own.filter((sign) => isOverDiskLimit(sign, all));
+  const evicted = changeSigns.filter((sign) => isOverDiskLimit(sign, evidence));
   // Pods that are evicted together may have hit one large request, so wait to see if their replacements are evicted too.
   const times = evicted.map(({ lastAt }) => lastAt);
-  if (Math.max(...times) - Math.min(...times) >= scaled(minuteMs, all.moment) && evicted.length > all.health.desired)
+  if (
+    Math.max(...times) - Math.min(...times) >= scaled(minuteMs, evidence.moment) &&
+    evicted.length > evidence.health.desired
+  )
     return { message: "pods are evicted for their disk limit", signs: evicted };
-  const unready = own.filter((sign) => staysUnready(sign, all, patience));
+  const unready = changeSigns.filter((sign) => staysUnready(sign, evidence, patience));
   if (unready.length === 0) return null;
-  return { message: all.health.ready === 0 ? "no pod is ready" : "pods are not ready", signs: unready };
+  return { message: evidence.health.ready === 0 ? "no pod is ready" : "pods are not ready", signs: unready };
 }
 
 /** Many programs exit a few times while their dependencies start. The fourth exit comes after half a minute. */

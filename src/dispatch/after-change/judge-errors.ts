@@ -4,23 +4,23 @@ import type { ServedRequests } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import type { Finding } from "./finding.ts";
 
-/** With fewer requests, even a large share of errors could be missed. */
+/** The minimum for a comparison. With fewer requests, even a large share of errors could be missed. */
 export const minRequests = 50;
 const minFailures = 5;
-/** This few requests can still show an outage. */
+/** The minimum if the shares differ by half or more, because so few requests can still show an outage. */
 export const minFewRequests = 2 * minFailures;
-/** In standard errors. The check is repeated, so a result by chance must be very unlikely. */
+/** The smallest significant difference, in standard errors. The check is repeated, so chance results must be very unlikely. */
 const minDistance = 3;
 
-/** null where there are too few requests to tell. */
+/** Returns null if there are too few requests to tell. */
 export function judgeErrors(before: ServedRequests, after: ServedRequests): Finding | null {
   const [from, to] = [shareText(before), shareText(after)];
   const [low, high] = before.errors < after.errors ? [before, after] : [after, before];
   const gap = high.errors - low.errors;
-  const matters = gap >= 0.1 || (gap >= 0.01 && high.errors >= 2 * low.errors);
+  const isLargeGap = gap >= 0.1 || (gap >= 0.01 && high.errors >= 2 * low.errors);
   const fewest = Math.min(low.count, high.count);
   if (fewest < minRequests && (gap < 0.5 || fewest < minFewRequests)) return null;
-  if (!matters)
+  if (!isLargeGap)
     return { kind: "same", says: `No change: ${to} of requests fail, ${from} before.`, brief: "No change." };
   if (!isBeyondChance(low, high)) return null;
   return high === after

@@ -36,44 +36,48 @@ const signTexts: Readonly<Record<Sign["kind"], string>> = {
 export const readyText = ({ health, changed, unchanged }: Signs): string =>
   `${health.ready} of ${counted(Math.max(health.desired, changed.length + unchanged.length), "pod")} ready`;
 
-export function judgePods(all: Signs): Finding {
-  const { before, health, moment } = all;
-  const ready = readyText(all);
+export function judgePods(evidence: Signs): Finding {
+  const { before, health, moment } = evidence;
+  const ready = readyText(evidence);
   const observe = (brief: string): Observed => ({ message: `${brief} (${ready})`, brief });
   if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
-  const had = troublesBefore(before);
-  const harm = findHarm(all);
-  const doubt = harm && (doubtAboutHarm(all, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
+  const earlierTroubles = troublesBefore(before);
+  const harm = findHarm(evidence);
+  const doubt = harm && (doubtAboutHarm(evidence, harm) ?? (moment.hasOtherCause ? otherCauses.seenEarlier : null));
   if (harm !== null && doubt === null)
     return { kind: "worse", says: `Worse: ${harm.message} (${ready}).`, brief: `Worse: ${harm.message}.` };
-  if (isOutage(all)) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
-  const signs = all.signs.filter((sign) => counts(sign, all));
+  if (isOutage(evidence)) return { ...mixedFinding(observe("no pod is ready"), doubt), isOutage: true };
+  const signs = evidence.signs.filter((sign) => isNoteworthy(sign, evidence));
   const wasDown = before.total > 0 && before.ready === 0;
-  const fresh = signs.filter(({ trouble }) => !had.includes(trouble) && !(wasDown && health.ready === 0));
-  if (harm?.signs.some((sign) => fresh.includes(sign))) return mixedFinding(observe(harm.message), doubt);
-  const worthReporting = fresh.filter((sign) => isReportable(sign, all));
+  const newSigns = signs.filter(
+    ({ trouble }) => !earlierTroubles.includes(trouble) && !(wasDown && health.ready === 0),
+  );
+  if (harm?.signs.some((sign) => newSigns.includes(sign))) return mixedFinding(observe(harm.message), doubt);
+  const worthReporting = newSigns.filter((sign) => isReportable(sign, evidence));
   const [worst] = Object.entries(signTexts).filter(([kind]) => worthReporting.some((sign) => sign.kind === kind));
   if (worst !== undefined) return mixedFinding(observe(worst[1]));
   if (moment.isFinal && health.ready < Math.min(before.ready, health.desired))
     return mixedFinding(observe("fewer pods are ready"));
-  const lasting = signs.find((sign) => sign.level !== "noted" && !fresh.includes(sign));
+  const lasting = signs.find((sign) => sign.level !== "noted" && !newSigns.includes(sign));
   if (lasting !== undefined) {
     const brief = `Not better: ${troubleTexts[lasting.trouble].still}`;
     return { kind: "same", says: `${brief} (${ready}).`, brief: `${brief}.` };
   }
   if (signs.length > 0 || health.state === "failing" || health.state === "unsettled")
     return unknownFinding("its pods have not settled", ` Now: ${ready}.`);
-  const [over] = had.map((trouble) => troubleTexts[trouble].over);
+  const [recoveryText] = earlierTroubles.map((trouble) => troubleTexts[trouble].over);
   // If the old pods were ready between failures, new pods look healthy at first even when nothing is fixed.
-  if (over !== undefined && before.ready === before.total && !moment.isFinal) return unknownFinding("it is too early");
-  if (over !== undefined) return { kind: "better", says: `Better: ${over} (${ready}).`, brief: `Better: ${over}.` };
+  if (recoveryText !== undefined && before.ready === before.total && !moment.isFinal)
+    return unknownFinding("it is too early");
+  if (recoveryText !== undefined)
+    return { kind: "better", says: `Better: ${recoveryText} (${ready}).`, brief: `Better: ${recoveryText}.` };
   return { kind: "same", says: `No change: ${ready}.`, brief: "No change." };
 }
 
 /** Whether the rollout failed because of the change's own pods, and not, for example, for lack of a node. */
-export function isOwnFailure(all: Signs): boolean {
-  const harm = findHarm(all, 0);
-  return harm !== null && doubtAboutHarm(all, harm) === null;
+export function isOwnFailure(evidence: Signs): boolean {
+  const harm = findHarm(evidence, 0);
+  return harm !== null && doubtAboutHarm(evidence, harm) === null;
 }
 
 /** Ignores the first seconds, to allow for a quick start under `Recreate`, and the start of pods that an autoscaler woke. */
@@ -86,7 +90,7 @@ function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
 }
 
 /** A node's restart, restarts at a start, and one restart or lapse of readiness some time ago are everyday events. */
-function counts(sign: Sign, { moment, signs }: Signs): boolean {
+function isNoteworthy(sign: Sign, { moment, signs }: Signs): boolean {
   const { kind, level, isPresent, count, lastAt, usualRestarts } = sign;
   if (isPresent || level !== "noted") return true;
   if (kind === "not-ready") return moment.now - lastAt < scaled(2 * minuteMs, moment);

@@ -32,7 +32,7 @@ export interface TrafficReading {
 /** Returns a string that says why the metrics are inconclusive so far, or null if there are too few requests. */
 export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, moment: Moment): Finding | string | null {
   const { stepMs, spanMs, before } = traffic;
-  const fromMs = countsFrom(moment) + spanMs;
+  const fromMs = measurementStart(moment) + spanMs;
   const untilMs = windowEnd(moment);
   if (untilMs < fromMs) return "it is too early for metrics";
   const steps = Math.ceil(scaled(holdMs, moment) / stepMs);
@@ -44,7 +44,7 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
     const message = "its requests are missing from the metrics since the change";
     return isGone ? mixedFinding({ message, brief: message }) : "there are no metrics of its requests since the change";
   }
-  const riseBy = (measure: Measure): Rise => {
+  const measureRise = (measure: Measure): Rise => {
     const present = currentPoints(points, steps, measure);
     const { count, errors } = requestShare(present, measure);
     // The first point covers its whole span, which matters in a window of seconds.
@@ -60,17 +60,17 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
       ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before." }
       : mixedFinding(observed, why);
   };
-  const [errors, refusals] = [riseBy(failed), riseBy(failedOrRejected)];
-  if (isLasting(errors)) return blame(errors, { message: `errors rose ${fromTo(errors)}`, brief: "errors rose" });
-  const fall = findTrafficDrop(traffic, lastPoints(points, steps, 0));
+  const [errors, refusals] = [measureRise(failed), measureRise(failedOrRejected)];
+  if (isLasting(errors)) return blame(errors, { message: `errors rose ${formatRise(errors)}`, brief: "errors rose" });
+  const drop = findTrafficDrop(traffic, lastPoints(points, steps, 0));
   // A change may be meant to reject some requests, but not nearly all.
-  if (fall !== null && isLasting(refusals) && refusals.after.errors >= 0.9 && refusals.before.errors < 0.5)
-    return blame(refusals, { message: `errors, 4xx included, rose ${fromTo(refusals)}`, brief: "errors rose" });
-  const observed = fall ?? findSlowdown(traffic);
+  if (drop !== null && isLasting(refusals) && refusals.after.errors >= 0.9 && refusals.before.errors < 0.5)
+    return blame(refusals, { message: `errors, 4xx included, rose ${formatRise(refusals)}`, brief: "errors rose" });
+  const observed = drop ?? findSlowdown(traffic);
   if (observed !== null)
     return isHeld || moment.isFinal ? mixedFinding(observed) : unknownFinding("its requests have not settled");
-  const passing = passingRise(points, errors);
-  const rise = passing ?? lesserRise(errors);
+  const passing = findTransientRise(points, errors);
+  const rise = passing ?? findMinorRise(errors);
   if (rise === null) return judgeErrors(errors.before, errors.after);
   return moment.isFinal ? mixedFinding(rise) : unknownFinding("its errors have not settled");
 }
@@ -78,27 +78,30 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
 export const windowEnd = ({ now, endedAt, windowMs }: Moment): number => Math.min(now, (endedAt ?? now) + windowMs);
 
 /** Old pods drop requests while they terminate, so that time counts only if the rollout takes long. */
-const countsFrom = (moment: Moment): number =>
+const measurementStart = (moment: Moment): number =>
   moment.state === "done" && moment.endedAt !== null
     ? moment.endedAt + Math.min(30_000, moment.windowMs / 10)
     : moment.startedAt + scaled(2 * minuteMs, moment);
 
-const fromTo = ({ before, after }: Pick<Rise, "before" | "after">): string =>
+const formatRise = ({ before, after }: Pick<Rise, "before" | "after">): string =>
   `from ${shareText(before)} to ${shareText(after)}`;
 
 /** Detects a sharp drop in successful responses: the requests are gone, or are answered with 4xx. */
 function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Observed | null {
-  // Use the lower one, so that the end of a short peak does not count as a drop.
-  const was = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
-  const is = perStep(present);
+  // The lower rate is used, so that the end of a short peak does not count as a drop.
+  const goodBefore = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
+  const current = perStep(present);
   const shares = { before: levelBefore(before, notGood), after: requestShare(present, notGood) };
   const rejected = shares.after.errors - requestShare(present, failed).errors;
   const wereRejected = shares.before.errors - levelBefore(before, failed).errors;
-  if (isHigher(shares.before, shares.after) && rejected - wereRejected >= 0.1 && is.good <= 0.9 * was)
-    return { message: `errors, 4xx included, rose ${fromTo(shares)}`, brief: "more requests are answered with 4xx" };
-  const hasFallen = is.all <= was / 2 && was * present.length >= minRequests;
+  if (isHigher(shares.before, shares.after) && rejected - wereRejected >= 0.1 && current.good <= 0.9 * goodBefore)
+    return {
+      message: `errors, 4xx included, rose ${formatRise(shares)}`,
+      brief: "more requests are answered with 4xx",
+    };
+  const hasFallen = current.all <= goodBefore / 2 && goodBefore * present.length >= minRequests;
   const rate = (count: number): string => valueText(Number(((count * 1_000) / stepMs).toPrecision(2)), "");
-  const message = `good answers fell from ${rate(was)} to ${rate(is.good)} a second`;
+  const message = `good answers fell from ${rate(goodBefore)} to ${rate(current.good)} a second`;
   return hasFallen ? { message, brief: "it gets far fewer requests" } : null;
 }
 
@@ -111,15 +114,16 @@ function findSlowdown({ latency, after }: Traffic): Observed | null {
 }
 
 /** Finds a rise that is too small, or has too few requests, to justify an undo, but is too large for "No change". */
-function lesserRise({ before, after }: Rise): Observed | null {
+function findMinorRise({ before, after }: Rise): Observed | null {
   if (after.errors - before.errors < 0.05 || !isBeyondChance(before, after)) return null;
-  return { message: `errors rose ${fromTo({ before, after })}`, brief: "errors rose" };
+  return { message: `errors rose ${formatRise({ before, after })}`, brief: "errors rose" };
 }
 
-/** Errors that came and went, or have only just begun. */
-function passingRise(points: readonly TrafficPoint[], { before, after }: Rise): Observed | null {
+/** Finds errors that came and went, or that have only just begun. */
+function findTransientRise(points: readonly TrafficPoint[], { before, after }: Rise): Observed | null {
   const [whole, last] = [requestShare(points, failed), requestShare(lastPoints(points, 1, minRequests), failed)];
   const high = [whole, after, last].find((share) => isHigher(before, share));
-  const message = high && `errors rose at times, ${fromTo({ before, after: high })}, and are at ${shareText(last)} now`;
+  const message =
+    high && `errors rose at times, ${formatRise({ before, after: high })}, and are at ${shareText(last)} now`;
   return message === undefined ? null : { message, brief: "errors rose at times" };
 }

@@ -31,34 +31,36 @@ export interface Reading {
 const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
 
 export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment): Finding {
-  // Without the pods nobody knows what else may have caused errors.
+  // Without the pods, the bot can't tell what else may have caused errors.
   if (typeof pods === "string") return { ...unknownFinding(pods), isUnread: true };
   const signs = findSigns(before ?? unknownBefore, pods, moment);
-  const now = judgePods(signs);
-  if (pods.health.state === "scaled-to-zero") return now;
-  const byPods = before === null ? withoutBefore(now, signs) : now;
-  const read = metrics.kind === "read" ? judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment) : null;
-  if (read !== null && typeof read !== "string") {
+  const podFinding = judgePods(signs);
+  if (pods.health.state === "scaled-to-zero") return podFinding;
+  const byPods = before === null ? withoutBaseline(podFinding, signs) : podFinding;
+  const byTraffic =
+    metrics.kind === "read" ? judgeTraffic({ ...metrics, doubt: doubtAboutErrors(signs) }, moment) : null;
+  if (byTraffic !== null && typeof byTraffic !== "string") {
     // Pods that are down report no errors, so the pods come first.
-    const first = [byPods, read].toSorted((a, b) => findingRank(a) - findingRank(b))[0] ?? byPods;
-    const doubted = [byPods, read].find(({ hasOtherCause }) => hasOtherCause);
+    const first = [byPods, byTraffic].toSorted((a, b) => findingRank(a) - findingRank(b))[0] ?? byPods;
+    const doubted = [byPods, byTraffic].find(({ hasOtherCause }) => hasOtherCause);
     if (doubted !== undefined) return first.isOutage ? { ...first, hasOtherCause: true } : doubted;
     if (first.kind === "worse" || first.kind === "mixed") return first;
-    const isHealthy = now.kind === "better" || (now.kind === "same" && pods.health.state !== "failing");
-    if (!isHealthy) return read.kind === "better" ? { ...byPods, says: `${byPods.says} ${read.says}` } : byPods;
-    return read.kind === "same" && byPods.kind !== "same" ? byPods : read;
+    const isHealthy = podFinding.kind === "better" || (podFinding.kind === "same" && pods.health.state !== "failing");
+    if (!isHealthy)
+      return byTraffic.kind === "better" ? { ...byPods, says: `${byPods.says} ${byTraffic.says}` } : byPods;
+    return byTraffic.kind === "same" && byPods.kind !== "same" ? byPods : byTraffic;
   }
-  const why = metrics.kind === "read" ? (read ?? "there are too few requests") : metrics.why;
+  const why = metrics.kind === "read" ? (byTraffic ?? "there are too few requests") : metrics.why;
   if (byPods.kind === "unknown" || byPods.kind === "mixed") return byPods;
   if (metrics.kind === "none" && metrics.manyFail && byPods.kind !== "worse")
     return mixedFinding({ message: "many of its requests fail", brief: "many of its requests fail" });
   // Metrics that are missing now may still come.
   const isPremature = byPods.kind === "same" || (byPods.kind === "better" && !moment.isFinal);
-  if (isPremature && (metrics.kind === "missing" || read !== null)) return unknownFinding(why);
+  if (isPremature && (metrics.kind === "missing" || byTraffic !== null)) return unknownFinding(why);
   return withNote(byPods, `Judged by the pods, since ${why}.`);
 }
 
-function withoutBefore(found: Finding, signs: Signs): Finding {
+function withoutBaseline(found: Finding, signs: Signs): Finding {
   const why = openDoubts.beforeUnread;
   if (found.kind === "mixed") return found;
   const ready = readyText(signs);
@@ -66,7 +68,7 @@ function withoutBefore(found: Finding, signs: Signs): Finding {
   return unknownFinding(why, ` Now: ${ready}.`);
 }
 
-/** An improvement of one workload does not hide that nothing is known of another. */
+/** `unknown` ranks before `better`, so that one workload's improvement does not hide that nothing is known of another. */
 const order: readonly Finding["kind"][] = ["worse", "mixed", "unknown", "better", "same"];
 const findingRank = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (isOutage === true ? 0.5 : 0);
 
@@ -78,12 +80,12 @@ export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut =
   const [first] = judged.toSorted((a, b) => findingRank(a) - findingRank(b));
   if (first === undefined) return unknownFinding("none of its workloads was found");
   if (judged.length === 1 && leftOut === 0) return first;
-  const alike = judged.filter(({ kind }) => kind === first.kind).length - 1;
-  const more = alike === 0 ? "" : `, and likewise for ${counted(alike, "more workload")}`;
+  const sameKindCount = judged.filter(({ kind }) => kind === first.kind).length - 1;
+  const othersNote = sameKindCount === 0 ? "" : `, and likewise for ${counted(sameKindCount, "more workload")}`;
   const unchecked = leftOut === 0 ? "" : ` Not checked: ${counted(leftOut, "more workload")}.`;
   return {
     ...first,
-    says: `${first.says} This is for ${first.of.name}${more}.${unchecked}`,
+    says: `${first.says} This is for ${first.of.name}${othersNote}.${unchecked}`,
     brief: first.brief + unchecked,
   };
 }

@@ -40,7 +40,7 @@ export function checkMayReadMetrics(
 export const mayReadErrors = (deps: Deps, server: GaugeServer, person: Person): boolean =>
   checkMayReadMetrics(deps, server, { person, query: "errors" }) === null;
 
-/** null where the server has no data on the workload's requests in that time. */
+/** Returns null if the server has no data on the workload's requests in that time. */
 export async function readServed(
   deps: Deps,
   server: GaugeServer,

@@ -23,14 +23,14 @@ export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, mo
 }
 
 /** A failure just before the change has an earlier cause, and may reach the changed workload later. */
-const shortlyMs = 60_000;
+const leadTimeMs = 60_000;
 
 /** Whether it was ready until about the change. A pod that is being released, or has crashed for days, is no evidence. */
 function hasBegunToFail(pod: KubeObject, { startedAt, now }: Moment): boolean {
   const createdAt = momentAt(pod, "metadata", "creationTimestamp") ?? now;
   const since = changedAt(pod, "Ready") ?? 0;
-  const isSettled = createdAt < startedAt - 2 * shortlyMs;
-  if (createdAt >= startedAt || since <= Math.max(createdAt, startedAt - (isSettled ? shortlyMs : 0))) return false;
+  const isSettled = createdAt < startedAt - 2 * leadTimeMs;
+  if (createdAt >= startedAt || since <= Math.max(createdAt, startedAt - (isSettled ? leadTimeMs : 0))) return false;
   const possibleRestarts = 5 + (now - since) / 30_000;
   if (containersOf(pod).some(({ restarts }) => restarts > possibleRestarts)) return false;
   const { symptoms } = judgeHealth({ workload: { ...pod, kind: "Pod" }, pods: [pod], events: [], now });

@@ -43,11 +43,11 @@ const troubleNote = "There was trouble for a while.";
 
 /** Rewords "No change", which would not be true of the whole window. */
 function afterTrouble(found: Finding, note: string): Finding {
-  const again = (text: string): string => text.replace(/^No change/, "As before again");
-  return { ...withNote({ ...found, says: again(found.says), brief: again(found.brief) }, note), hadTrouble: true };
+  const reword = (text: string): string => text.replace(/^No change/, "As before again");
+  return { ...withNote({ ...found, says: reword(found.says), brief: reword(found.brief) }, note), hadTrouble: true };
 }
 
-/** Observations from before somebody else's change remain true of this one. */
+/** Keeps the verdict after somebody else's change, because what was observed before it is still true. */
 export function verdictAfterLaterChange(shown: ChangeVerdict | undefined): Finding {
   return shown === undefined
     ? unknownFinding("it was changed again meanwhile")

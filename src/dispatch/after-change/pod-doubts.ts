@@ -14,13 +14,14 @@ const registryDown =
   /i\/o timeout|handshake timeout|deadline exceeded|connection (?:refused|reset)|toomanyrequests|Too Many Requests|\b50[0234] [A-Z]|QPS exceeded/;
 
 /** Returns null if there is no evidence against the change as the cause. */
-export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
-  const { signs, before, health, isScale } = all;
+export function doubtAboutHarm(evidence: Signs, harm: Harm): Doubt | null {
+  const { signs, before, health, isScale } = evidence;
   const isAtStart = harm.signs.every(({ trouble }) => trouble === "start");
-  if (hadItBefore(all, harm)) return openDoubts.hadItBefore;
+  if (hadItBefore(evidence, harm)) return openDoubts.hadItBefore;
   if (isAtStart && harm.signs.some(({ status }) => registryDown.test(status?.waitsBecause ?? "")))
     return otherCauses.registry;
-  if (oldPodsFail(all, isAtStart ? ["start"] : ["restarts", "readiness", "evictions"])) return otherCauses.oldPodsFail;
+  if (oldPodsFail(evidence, isAtStart ? ["start"] : ["restarts", "readiness", "evictions"]))
+    return otherCauses.oldPodsFail;
   if (isScale && health.ready > before.ready) return openDoubts.morePods;
   if (isScale && health.desired > before.total) {
     // More pods don't make each of them need more memory.
@@ -32,29 +33,33 @@ export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
   }
   if (!isScale) {
     const troubles = new Set(harm.signs.map(({ trouble }) => trouble));
-    const alike = new Set(signs.filter((sign) => sign.isOfChange && troubles.has(sign.trouble)).map(({ pod }) => pod));
-    const [hit, spared] = [true, false].map((isHit) => all.changed.filter((pod) => alike.has(podName(pod)) === isHit));
-    const healthy = (spared ?? []).filter((pod) => isTrue(pod, "Ready"));
+    const affectedNames = new Set(
+      signs.filter((sign) => sign.isOfChange && troubles.has(sign.trouble)).map(({ pod }) => pod),
+    );
+    const [affected, unaffected] = [true, false].map((isHit) =>
+      evidence.changed.filter((pod) => affectedNames.has(podName(pod)) === isHit),
+    );
+    const healthy = (unaffected ?? []).filter((pod) => isTrue(pod, "Ready"));
     // A crash loop counts more than other trouble. Replacements of evicted pods are ready until they are evicted too.
-    if (!troubles.has("evictions") && healthy.length >= (troubles.has("restarts") ? 3 : 1) * alike.size)
+    if (!troubles.has("evictions") && healthy.length >= (troubles.has("restarts") ? 3 : 1) * affectedNames.size)
       return openDoubts.othersWell;
-    if (isOnOneNode(hit ?? [], healthy)) return openDoubts.oneNode;
+    if (isOnOneNode(affected ?? [], healthy)) return openDoubts.oneNode;
   }
-  return isAtStart ? null : doubtByNeighbours(all);
+  return isAtStart ? null : doubtByNeighbours(evidence);
 }
 
 /** Returns another explanation of the errors, independent of the metrics. */
-export function doubtAboutErrors(all: Signs): Doubt | null {
-  const { signs, health, before, moment } = all;
+export function doubtAboutErrors(evidence: Signs): Doubt | null {
+  const { signs, health, before, moment } = evidence;
   const isNodeTrouble = (sign: Sign): boolean =>
     sign.kind === "node-restart" ? moment.now - sign.lastAt < 3 * minuteMs : isUnreadyAsWhole(sign);
   if (signs.some(isNodeTrouble)) return otherCauses.nodeLost;
   if (signs.some(({ kind }) => kind === "no-node") && health.ready < Math.min(before.ready, health.desired))
     return openDoubts.noNode;
-  if (oldPodsFail(all, ["restarts", "readiness"])) return otherCauses.oldPodsFail;
+  if (oldPodsFail(evidence, ["restarts", "readiness"])) return otherCauses.oldPodsFail;
   // Pods that are down count no errors, so the last metrics are of an earlier time, and an undo would restore the outage.
   if (before.total > 0 && before.ready === 0) return openDoubts.wasDown;
-  return doubtByNeighbours(all);
+  return doubtByNeighbours(evidence);
 }
 
 /** The pod is not ready, but no single container is the cause, as on a dead node. */
@@ -68,8 +73,8 @@ function doubtByNeighbours({ neighboursFail }: Signs): Doubt | null {
 /** Trouble that was there before counts only if it costs ready pods, or keeps new pods from running at all. */
 function hadItBefore({ before, health }: Signs, harm: Harm): boolean {
   if (before.total > 0 && before.ready === 0) return true;
-  const had = troublesBefore(before);
-  if (!harm.signs.every(({ trouble }) => had.includes(trouble))) return false;
+  const earlierTroubles = troublesBefore(before);
+  if (!harm.signs.every(({ trouble }) => earlierTroubles.includes(trouble))) return false;
   const exitsAtOnce = ({ trouble, status }: Sign): boolean =>
     trouble === "restarts" && status?.lastEnd != null && runLengthMs(status.lastEnd) < minuteMs / 2;
   if (before.ready === before.total) return !harm.signs.every(exitsAtOnce);
@@ -86,8 +91,10 @@ function oldPodsFail({ signs, unchanged }: Signs, troubles: readonly Sign["troub
   return count > 0 && 2 * count >= unchanged.length;
 }
 
-function isOnOneNode(hit: readonly KubeObject[], healthy: readonly KubeObject[]): boolean {
+function isOnOneNode(affected: readonly KubeObject[], healthy: readonly KubeObject[]): boolean {
   const nodeOf = (pod: KubeObject): string => textAt(pod, "spec", "nodeName");
-  const nodes = new Set(hit.map(nodeOf));
-  return hit.length > 1 && nodes.size === 1 && healthy.length > 0 && !healthy.some((pod) => nodes.has(nodeOf(pod)));
+  const nodes = new Set(affected.map(nodeOf));
+  return (
+    affected.length > 1 && nodes.size === 1 && healthy.length > 0 && !healthy.some((pod) => nodes.has(nodeOf(pod)))
+  );
 }

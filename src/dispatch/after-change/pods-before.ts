@@ -18,13 +18,13 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
   const pods = all.filter(isWanted);
   const containers = pods.flatMap(containersOf);
   const byName = new Map(pods.map((pod) => [podName(pod), containersOf(pod)]));
-  const isOfStart = ({ isPresent, pod, container }: Symptom): boolean =>
+  const isStartupSymptom = ({ isPresent, pod, container }: Symptom): boolean =>
     !isPresent && (byName.get(pod) ?? []).some((item) => item.name === container && endedAtStart(item));
-  const troubled = health.symptoms.filter((symptom) => symptom.level !== "noted" && !isOfStart(symptom));
+  const troubled = health.symptoms.filter((symptom) => symptom.level !== "noted" && !isStartupSymptom(symptom));
   const count = (trouble: PodTrouble): number =>
     new Set(troubled.filter((item) => findTrouble(item) === trouble).map(({ pod }) => pod)).size;
   const [revision = "", ...others] = new Set(pods.map(revisionOfPod));
-  const most = (numbers: readonly number[]): number => Math.max(0, ...numbers);
+  const maxOf = (numbers: readonly number[]): number => Math.max(0, ...numbers);
   return {
     total: pods.length,
     ready: health.ready,
@@ -32,9 +32,9 @@ export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
     stuck: count("start"),
     troubles: [...new Set(troubled.map(findTrouble))],
     ...(revision !== "" && others.length === 0 && { revision }),
-    startRestarts: most(containers.map(restartsAtStart)),
-    mostRestarts: most(containers.map(({ restarts }) => restarts)),
-    startMs: most(pods.map(startTimeOf)),
+    startRestarts: maxOf(containers.map(restartsAtStart)),
+    mostRestarts: maxOf(containers.map(({ restarts }) => restarts)),
+    startMs: maxOf(pods.map(startupDurationMs)),
   };
 }
 
@@ -55,8 +55,8 @@ function restartsAtStart(container: Container): number {
   return hasFinished || (container.isReady && endedAtStart(container)) ? Math.min(restarts, maxStartRestarts) : 0;
 }
 
-/** 0 if it is not known: a pod that became ready much later had lost its readiness. */
-function startTimeOf(pod: KubeObject): number {
+/** Returns how long the pod took to become ready, or 0 if unknown: a pod that became ready much later had lost its readiness. */
+function startupDurationMs(pod: KubeObject): number {
   const tookMs = (changedAt(pod, "Ready") ?? 0) - (podStartTime(pod) ?? 0);
   return isTrue(pod, "Ready") && tookMs <= slowStartMs ? tookMs : 0;
 }

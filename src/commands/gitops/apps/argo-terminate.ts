@@ -15,7 +15,7 @@ import { isRunning, nextStopStep } from "../../../kubernetes/gitops/stop-operati
 import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
 import { type App, appPatch, asApply, formatApp } from "./app-change.ts";
 
-export function checkTerminable({ object, ref }: App, more: { to: unknown; for: unknown }): Refusal | null {
+export function checkTerminable({ object, ref }: App, args: { to: unknown; for: unknown }): Refusal | null {
   const name = fullName(ref);
   if (!isArgo(object))
     return refuse(
@@ -23,7 +23,7 @@ export function checkTerminable({ object, ref }: App, more: { to: unknown; for: 
       `A sync of ${appTitle(object)} can't be terminated.`,
       `Its state: \`/ops apps ${name}\``,
     );
-  if (more.to === undefined && more.for === undefined) return null;
+  if (args.to === undefined && args.for === undefined) return null;
   const message = "--terminate only ends the running sync, so it takes no revision or duration.";
   return refuse("bad-argument", message, `First type \`/ops sync ${name} --terminate\``);
 }
@@ -46,7 +46,7 @@ export function terminationDraft(
   const operation = mapAt(object.operation ?? state.operation);
   const revision = safeLine(shortRevision(formatRevision(operation.sync)));
   const hooks = listAt(state, "syncResult", "resources").filter(isRunningHook);
-  const named = safeLine(hooks.map((hook) => `${textAt(hook, "kind")} ${textAt(hook, "name")}`).join(", "));
+  const hookNames = safeLine(hooks.map((hook) => `${textAt(hook, "kind")} ${textAt(hook, "name")}`).join(", "));
   return draft({
     title: `Terminate the sync of ${formatApp(app)}${revision && ` to ${revision}`}`,
     // The approval is for this sync, and not for one that starts while the request waits.
@@ -60,7 +60,7 @@ export function terminationDraft(
     undo: { kind: "none", because: "sync it again." },
     highlights: [
       formatStart(operation, state),
-      `Its running hooks are deleted${named && `: ${named}`}. What it has applied stays, and the rest is not applied.`,
+      `Its running hooks are deleted${hookNames && `: ${hookNames}`}. What it has applied stays, and the rest is not applied.`,
     ],
     alsoDecidedAs: [asApply(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
   });
@@ -75,11 +75,11 @@ function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs
   const singular = textAt(hook, "kind").toLowerCase();
   const kind = { ...ref.kind, group: textAt(hook, "group"), singular, resource: `${singular}s` };
   const deleted = { ...ref, kind, namespace: textAt(hook, "namespace") || null, name: textAt(hook, "name") };
-  const where = isRemote(object) ? { cluster: "", environment: "" } : { environment };
+  const placeOverrides = isRemote(object) ? { cluster: "", environment: "" } : { environment };
   return {
     verb: "delete",
     args: { target: exactName(deleted) },
-    places: [{ ...objectPlace(deleted), ...where, operation: "delete", labels: {}, labelsKnown: false }],
+    places: [{ ...objectPlace(deleted), ...placeOverrides, operation: "delete", labels: {}, labelsKnown: false }],
   };
 }
 

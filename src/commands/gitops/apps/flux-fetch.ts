@@ -54,7 +54,7 @@ export async function planFetch(cluster: Cluster, app: Live, token: string): Pro
     const preview = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
     if (isRefusal(preview)) return preview;
   }
-  const others = await readOthers(cluster, app, sources);
+  const others = await readAffectedApps(cluster, app, sources);
   if (isRefusal(others)) return others;
   const deploys = [...placesOfApps(others.apps), ...deployedThrough(others)];
   const unreadSyncs = others.unread.length > 0 ? [{ verb: "sync", args: {} }] : [];
@@ -89,15 +89,16 @@ const cannotFetch = (why: string): Refusal => refuse("unsupported-strategy", why
 
 async function readSources(cluster: Cluster, app: JsonObject): Promise<readonly Live[] | Refusal> {
   const sources: Live[] = [];
-  let holder = app;
+  let sourceUser = app;
   // A HelmChart has a source of its own.
-  while (sources.length === 0 || (sources.length === 1 && holder.kind === "HelmChart")) {
-    const named = sourceName(holder);
-    if (named === null) return cannotFetch(`${formatFluxName(toFluxName(holder))} names no source.`);
-    const source = (await readSource(cluster, named)) ?? cannotFetch(`${formatFluxName(named)} does not exist.`);
+  while (sources.length === 0 || (sources.length === 1 && sourceUser.kind === "HelmChart")) {
+    const sourceRef = sourceName(sourceUser);
+    if (sourceRef === null) return cannotFetch(`${formatFluxName(toFluxName(sourceUser))} names no source.`);
+    const source =
+      (await readSource(cluster, sourceRef)) ?? cannotFetch(`${formatFluxName(sourceRef)} does not exist.`);
     if (isRefusal(source)) return source;
     sources.unshift(source);
-    holder = source.object;
+    sourceUser = source.object;
   }
   const generated = generatedChartName(app);
   const chart = generated === null ? null : await readSource(cluster, generated);
@@ -108,12 +109,13 @@ async function readSources(cluster: Cluster, app: JsonObject): Promise<readonly 
   return all.length > 0 ? all : cannotFetch("Flux has not made its HelmChart yet.");
 }
 
-async function readSource(cluster: Cluster, named: FluxName): Promise<Live | null | Refusal> {
-  const { namespace, name } = named;
-  if (!Object.hasOwn(fetchedKinds, named.kind)) return cannotFetch(`${formatFluxName(named)} takes no such request.`);
+async function readSource(cluster: Cluster, sourceRef: FluxName): Promise<Live | null | Refusal> {
+  const { namespace, name } = sourceRef;
+  if (!Object.hasOwn(fetchedKinds, sourceRef.kind))
+    return cannotFetch(`${formatFluxName(sourceRef)} takes no such request.`);
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
-  const kind = kinds.find((candidate) => candidate.group === sourceGroup && candidate.kind === named.kind);
+  const kind = kinds.find((candidate) => candidate.group === sourceGroup && candidate.kind === sourceRef.kind);
   if (kind === undefined || !isName(name) || !isName(namespace ?? "")) return null;
   const locator = { cluster: cluster.info.name, kind, namespace, name };
   const object = await cluster.read(locator);
@@ -122,7 +124,7 @@ async function readSource(cluster: Cluster, named: FluxName): Promise<Live | nul
 }
 
 /** An app in any namespace may use the source. Apps that the person can't list count as deploying anywhere. */
-async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
+async function readAffectedApps(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
   const list = await createLister(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
   if (isRefusal(list)) return list;
   const objects = sources.map(({ object }) => object);

@@ -90,12 +90,12 @@ function formatFetch(fetch: FluxFetch): string {
   if ("skipped" in fetch)
     return `The source is not fetched, so Flux applies the revision that it has last fetched. ${fetch.skipped}`;
   const names = fetch.changes.map(({ object }) => formatFluxName({ ...object, kind: object.kind.kind }));
-  const others = formatOthers(fetch.others);
+  const others = formatAffectedApps(fetch.others);
   const hint = others.length > 0 ? ["To sync only this app, add --no-fetch."] : [];
   return [`Flux first fetches ${names.join(", then ")}.`, ...others, ...hint].join(" ");
 }
 
-function formatOthers({ apps, unread }: Children): readonly string[] {
+function formatAffectedApps({ apps, unread }: Children): readonly string[] {
   const places = deployedThrough({ apps, unread: [] }).flatMap(({ namespace, kind, isRemote }) => {
     if (isRemote) return ["another cluster"];
     return namespace === null && kind !== "" ? [] : [namespace ?? "the whole cluster"];

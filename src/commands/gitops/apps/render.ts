@@ -70,8 +70,8 @@ export function listMessage(lists: readonly AppList[]): Message {
 function formatDriftHandling(app: JsonObject): string {
   if (isSuspended(app)) return "stay while it is suspended";
   if (isArgo(app)) return healsItself(app) ? "are reverted by self-heal" : "stay until the next sync";
-  const corrects = app.kind !== "HelmRelease" || textAt(app, "spec", "driftDetection", "mode") === "enabled";
-  return corrects ? `are reverted every ${textAt(app, "spec", "interval")}` : "stay until the next upgrade";
+  const correctsDrift = app.kind !== "HelmRelease" || textAt(app, "spec", "driftDetection", "mode") === "enabled";
+  return correctsDrift ? `are reverted every ${textAt(app, "spec", "interval")}` : "stay until the next upgrade";
 }
 
 export interface AppDetails {
@@ -115,11 +115,11 @@ function renderButtons({ app: { object, ref }, toSuspend, windows }: AppDetails)
   const isEnding = textAt(object, "status", "operationState", "phase") === "Terminating";
   const isUnread = isArgo(object) && !["Synced", "OutOfSync"].includes(textAt(object, "status", "sync", "status"));
   const maySync = !isSuspended(object) && !isBusy && !isUnread && windows?.allows !== "none";
-  const other = toSuspend?.ref.uid === ref.uid ? "" : ` its owner ${toSuspend?.ref.name.slice(0, 40)}`;
+  const ownerSuffix = toSuspend?.ref.uid === ref.uid ? "" : ` its owner ${toSuspend?.ref.name.slice(0, 40)}`;
   return [
     ...(isSuspended(object) ? [button("Unsuspend", `unsuspend ${name}`)] : []),
     ...(maySync ? [button("Sync", `sync ${name}`)] : []),
     ...(isBusy && !isEnding ? [button("Terminate the sync", `sync ${name} --terminate`)] : []),
-    ...(toSuspend === null ? [] : [button(`Suspend${other} for 1h`, suspendCommand(toSuspend, hourMs))]),
+    ...(toSuspend === null ? [] : [button(`Suspend${ownerSuffix} for 1h`, suspendCommand(toSuspend, hourMs))]),
   ];
 }

@@ -53,10 +53,10 @@ export const removesAutomated = ({ field }: Suspension): boolean => field.join()
 
 /** An app whose `automated` was removed looks as if it never had it. For display, this sets `enabled: false` instead. */
 export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live {
-  const own = findSuspension(app, held);
-  if (own === undefined || !removesAutomated(own)) return app;
+  const botSuspension = findSuspension(app, held);
+  if (botSuspension === undefined || !removesAutomated(botSuspension)) return app;
   const spec = mapAt(app.object, "spec");
-  const syncPolicy = { ...mapAt(spec, "syncPolicy"), automated: { ...mapAt(own.before), enabled: false } };
+  const syncPolicy = { ...mapAt(spec, "syncPolicy"), automated: { ...mapAt(botSuspension.before), enabled: false } };
   return { ...app, object: { ...app.object, spec: { ...spec, syncPolicy } } };
 }
 
@@ -71,29 +71,30 @@ export function planSuspension(
   if (first === null || owner?.kind !== "read" || isAhead)
     return { ...how, afterMs, before: at(app.object, ...how.field) ?? null };
   const command = suspendCommand(first, afterMs);
-  const above = first.ref.uid === owner.live.ref.uid ? "" : ` That one is in turn below ${appTitle(first.object)}.`;
+  const topOwnerNote =
+    first.ref.uid === owner.live.ref.uid ? "" : ` That one is in turn below ${appTitle(first.object)}.`;
   const ignoreField = isApplicationSet(owner.live.object) ? "ignoreApplicationDifferences" : "ignoreDifferences";
   return refuse(
     "owner-reverts",
-    `${appTitle(owner.live.object)} manages ${app.ref.name} and would end its suspension within seconds.${above}`,
+    `${appTitle(owner.live.object)} manages ${app.ref.name} and would end its suspension within seconds.${topOwnerNote}`,
     `Type \`/ops ${command}\` and then repeat your command. To spare that step, add /${how.field.slice(0, 2).join("/")} to the ${ignoreField} of ${owner.live.ref.name}.`,
     [{ label: `Suspend ${first.ref.name} for ${formatDuration(afterMs)}`.slice(0, 70), command }],
   );
 }
 
 function checkHasSomethingToSuspend({ object, ref }: Live): Refusal | null {
-  const untilWhen = "If the bot did that, `/ops temp` shows until when.";
+  const endTimeHint = "If the bot did that, `/ops temp` shows until when.";
   if (isApplicationSet(object))
     return setIgnores(object, null, withoutAutomated.field)
-      ? refuse("already-so", `${appTitle(object)} already leaves the sync policy of its apps alone.`, untilWhen)
+      ? refuse("already-so", `${appTitle(object)} already leaves the sync policy of its apps alone.`, endTimeHint)
       : null;
-  if (isSuspended(object)) return refuse("already-so", `${appTitle(object)} is already suspended.`, untilWhen);
+  if (isSuspended(object)) return refuse("already-so", `${appTitle(object)} is already suspended.`, endTimeHint);
   if (syncsByItself(object)) return null;
   const hint = `Its state: \`/ops apps ${fullName(ref)}\``;
   return refuse("already-so", `${appTitle(object)} has no automatic sync to suspend.`, hint);
 }
 
-/** For the card: what happens at the end, and what may end it sooner. */
+/** Returns the card's lines on what happens when the suspension ends, and on what may end it sooner. */
 export function suspensionLines(object: JsonObject, { afterMs }: PlannedEnd, facts: Suspendable): readonly string[] {
   const length = formatDuration(afterMs);
   const end = isApplicationSet(object)

@@ -16,16 +16,16 @@ export async function findProblem(found: Release, head: RevisionHead, past: Past
   if (head.status === "failed") return "failed";
   const next = found.history.find(({ revision }) => revision === head.revision + 1);
   if (next === undefined) return null;
-  const wentTo = await originalRevision(found, next);
-  const isRolledBack = wentTo < head.revision && wentTo < (await originalRevision(found, head));
+  const rollbackTarget = await originalRevision(found, next);
+  const isRolledBack = rollbackTarget < head.revision && rollbackTarget < (await originalRevision(found, head));
   return isRolledBack ? `was rolled back${await past.creditFor(next.request)}` : null;
 }
 
 /** The revision that first had this content. Source: helm pkg/action/rollback.go. */
 async function originalRevision(found: Release, head: RevisionHead, steps = maxSteps): Promise<number> {
   const summary = await found.helm.summary(head);
-  const copied = Number(isRefusal(summary) ? 0 : (/^Rollback to (\d+)$/.exec(summary.description)?.[1] ?? 0));
-  if (copied === 0) return head.revision;
-  const earlier = found.history.find(({ revision }) => revision === copied);
-  return earlier === undefined || steps === 1 ? copied : originalRevision(found, earlier, steps - 1);
+  const copiedRevision = Number(isRefusal(summary) ? 0 : (/^Rollback to (\d+)$/.exec(summary.description)?.[1] ?? 0));
+  if (copiedRevision === 0) return head.revision;
+  const earlier = found.history.find(({ revision }) => revision === copiedRevision);
+  return earlier === undefined || steps === 1 ? copiedRevision : originalRevision(found, earlier, steps - 1);
 }

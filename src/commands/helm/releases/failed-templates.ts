@@ -12,7 +12,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 /** This is how many revisions Helm keeps by default. */
 const maxRevisions = 10;
 
-interface Declared {
+interface DeclaredTemplate {
   readonly head: RevisionHead;
   readonly template: JsonObject;
 }
@@ -29,7 +29,7 @@ export async function markFailedInHelm(
   const history = await helm.history(release);
   const heads = isRefusal(history) ? [] : history.slice(0, maxRevisions);
   if (!heads.some(isFailed)) return revisions;
-  const declared = await declaredTemplates(helm, heads, live);
+  const declared = await readDeclaredTemplates(helm, heads, live);
   return revisions.map((revision) => {
     const origin = originalRevision(revision, declared);
     if (origin === undefined || !isFailed(origin)) return revision;
@@ -42,12 +42,12 @@ export async function markFailedInHelm(
 
 const isFailed = ({ status }: RevisionHead): boolean => status === "failed";
 
-async function declaredTemplates(
+async function readDeclaredTemplates(
   helm: Helm,
   heads: readonly RevisionHead[],
   { ref }: Live,
-): Promise<readonly Declared[]> {
-  const declared: Declared[] = [];
+): Promise<readonly DeclaredTemplate[]> {
+  const declared: DeclaredTemplate[] = [];
   for (const head of heads) {
     const content = await helm.content(head);
     const workload = (isRefusal(content) ? [] : content.objects).find(
@@ -59,12 +59,12 @@ async function declaredTemplates(
 }
 
 /** Picks the closest template, since the server adds defaults to all. On a tie, a revision that worked wins. */
-function originalRevision({ template }: Revision, declared: readonly Declared[]): RevisionHead | undefined {
+function originalRevision({ template }: Revision, declared: readonly DeclaredTemplate[]): RevisionHead | undefined {
   return declared
-    .filter((each) => templateImages(each.template).join() === templateImages(template).join())
-    .map((each) => ({
-      head: each.head,
-      distance: fieldDifferences(template, each.template).length,
+    .filter((entry) => templateImages(entry.template).join() === templateImages(template).join())
+    .map((entry) => ({
+      head: entry.head,
+      distance: fieldDifferences(template, entry.template).length,
     }))
     .toSorted((a, b) => a.distance - b.distance || Number(isFailed(a.head)) - Number(isFailed(b.head)))[0]?.head;
 }

@@ -20,10 +20,10 @@ export const readNeeds = ["clusters", "manifests", "checks"] as const;
 type ReadPorts = HelmPorts & Pick<Ports, "checks">;
 
 export function checkSecretAccess({ checks }: ReadPorts, cluster: Cluster, namespace: string | null): Refusal | null {
-  return deniedBy(checks.denies("get", [scopeIn(cluster, namespace)], { kind: "secrets" }));
+  return toPolicyRefusal(checks.denies("get", [scopeIn(cluster, namespace)], { kind: "secrets" }));
 }
 
-function deniedBy(why: string | null): Refusal | null {
+function toPolicyRefusal(why: string | null): Refusal | null {
   return why === null
     ? null
     : refuse("denied-by-policy", `Helm releases are read from Secrets. ${why}`, "What you may do: `/ops whoami`");
@@ -37,13 +37,13 @@ async function chooseNamespace(ports: ReadPorts, args: ReleaseArgs): Promise<str
   if (ports.checks.denies("helm list", [scopeIn(cluster, null)]) !== null) return undefined;
   const all = await (await cluster.helm(ports.manifests)).releases(null);
   if (isRefusal(all)) return all.code === "cluster-forbids" ? undefined : all;
-  const places = all.filter(({ name }) => name === args.release).map(({ namespace }) => namespace);
-  if (places.includes("default")) return "default";
-  if (places.length <= 1) return places[0];
+  const namespaces = all.filter(({ name }) => name === args.release).map(({ namespace }) => namespace);
+  if (namespaces.includes("default")) return "default";
+  if (namespaces.length <= 1) return namespaces[0];
   return refuse(
     "ambiguous-target",
-    `${places.length} namespaces of ${cluster.info.name} have a Helm release ${args.release}: ${places.slice(0, 10).join(", ")}.`,
-    `Add one of them with -n, as in \`/ops helm status ${args.release} -n ${places[0]} --cluster ${cluster.info.name}\``,
+    `${namespaces.length} namespaces of ${cluster.info.name} have a Helm release ${args.release}: ${namespaces.slice(0, 10).join(", ")}.`,
+    `Add one of them with -n, as in \`/ops helm status ${args.release} -n ${namespaces[0]} --cluster ${cluster.info.name}\``,
   );
 }
 
@@ -65,7 +65,7 @@ export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise
   if (isRefusal(found)) return found;
   const object = await releaseSecretRef(found.cluster, found.newest);
   if (isRefusal(object)) return object;
-  const denied = deniedBy(ports.checks.denies("describe", [{ kind: "object", object }]));
+  const denied = toPolicyRefusal(ports.checks.denies("describe", [{ kind: "object", object }]));
   return denied ?? checkSecretAccess(ports, found.cluster, object.namespace) ?? found;
 }
 
@@ -77,10 +77,10 @@ export function readSummaries(helm: Helm, heads: readonly RevisionHead[]) {
   });
 }
 
-const charactersShown = 2_500;
+const maxInlineLength = 2_500;
 
 export function textMessage(title: string, name: string, text: string): Message {
   const heading: Part = { kind: "heading", icon: "info", text: title };
-  if (text.length <= charactersShown) return message(title, [heading, { kind: "code", text }]);
+  if (text.length <= maxInlineLength) return message(title, [heading, { kind: "code", text }]);
   return message(title, [heading, { kind: "text", text: ["It is in the attached file."] }], [{ name, title, text }]);
 }

@@ -13,8 +13,8 @@ import { counted } from "../../../core/text/plural.ts";
 export type LoadOrReason = Load | string;
 
 export function runsOn({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {
-  const isThere = cluster === object.cluster && workers.namespace === object.namespace;
-  return isThere && workers.name === object.name && workers.resource === resourceName(object);
+  const isSameNamespace = cluster === object.cluster && workers.namespace === object.namespace;
+  return isSameNamespace && workers.name === object.name && workers.resource === resourceName(object);
 }
 
 /** The engine is queried only for people who may use `queries` there. */

@@ -91,9 +91,9 @@ function describeVerdict(verdict: Verdict, target: string, { wanted, ready }: Si
         advice: "Queries wait, and none runs. Check its resource groups.",
       };
     case "workers-missing": {
-      const unseen = verdict.working < ready ? { advice: `The coordinator sees only ${verdict.working}.` } : {};
+      const missingAdvice = verdict.working < ready ? { advice: `The coordinator sees only ${verdict.working}.` } : {};
       const is = `lacks ${wanted - verdict.working} of its ${counted(wanted, "worker")}`;
-      return { icon: "warn", is, ...unseen, button: button("Diagnose", `diagnose ${target}`) };
+      return { icon: "warn", is, ...missingAdvice, button: button("Diagnose", `diagnose ${target}`) };
     }
     case "too-small":
       return {
@@ -129,12 +129,12 @@ export function judgeLoad({ wanted, ready }: Size, load: Load, acceptableWaitMs:
   if (working < wanted) return { kind: "workers-missing", working };
   if (queued === 0 || load.longestWaitMs <= acceptableWaitMs) return { kind: "keeps-up" };
   if (running === 0) return { kind: "held-back" };
-  const enough = Math.ceil((wanted * (running + queued)) / running);
-  const to = Math.min(enough, wanted * maxGrowthFactor);
-  const limit = to < enough ? ` (the bot suggests at most ${maxGrowthFactor} times the size)` : "";
+  const neededWorkers = Math.ceil((wanted * (running + queued)) / running);
+  const to = Math.min(neededWorkers, wanted * maxGrowthFactor);
+  const limit = to < neededWorkers ? ` (the bot suggests at most ${maxGrowthFactor} times the size)` : "";
   return {
     kind: "too-small",
     to,
-    why: `${wanted} × (${running} running + ${queued} queued) / ${running} ${enough * running === wanted * (running + queued) ? "=" : "≈"} ${enough}${limit}`,
+    why: `${wanted} × (${running} running + ${queued} queued) / ${running} ${neededWorkers * running === wanted * (running + queued) ? "=" : "≈"} ${neededWorkers}${limit}`,
   };
 }

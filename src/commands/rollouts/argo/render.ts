@@ -25,7 +25,7 @@ const icons = {
   progressing: "run",
   healthy: "ok",
 } as const;
-const order = Object.keys(icons);
+const stateOrder = Object.keys(icons);
 const maxRows = 20;
 
 /** Drops the pod template and managed fields, which make up most of a long list. */
@@ -38,7 +38,7 @@ export function withoutLargeFields(object: KubeObject): KubeObject {
 export function render({ items, gaps }: Found): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
-    .sort((a, b) => order.indexOf(stateLabel(a.state)) - order.indexOf(stateLabel(b.state)));
+    .sort((a, b) => stateOrder.indexOf(stateLabel(a.state)) - stateOrder.indexOf(stateLabel(b.state)));
   const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(
     ([word, members]) => `${members.length} ${word}`,
   );

@@ -37,11 +37,11 @@ async function readRolloutNote(
 ): Promise<string | null> {
   if (target?.kind !== "object") return null;
   const { object } = target;
-  const ended = new AbortController();
-  const timeout = clock.wait(timeoutMs, ended.signal).then(() => []);
+  const timerControl = new AbortController();
+  const timeout = clock.wait(timeoutMs, timerControl.signal).then(() => []);
   const rollouts = await Promise.race([rolloutsRunning(clusters.get(object.cluster), object), timeout]);
-  ended.abort();
-  const other = rollouts.find(({ ref }) => ref.name !== object.name);
-  if (other === undefined) return null;
-  return `The pods of ${object.name} are run by Rollout ${other.ref.name}, and have its name. To see them, ask about ${typedName(other.ref)}.`;
+  timerControl.abort();
+  const rollout = rollouts.find(({ ref }) => ref.name !== object.name);
+  if (rollout === undefined) return null;
+  return `The pods of ${object.name} are run by Rollout ${rollout.ref.name}, and have its name. To see them, ask about ${typedName(rollout.ref)}.`;
 }

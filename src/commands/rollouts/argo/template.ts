@@ -19,7 +19,7 @@ export function findTemplateHolder(live: WorkloadWithRollouts): Live | Refusal {
   );
 }
 
-/** An owner reverts the object that is written. An autoscaler applies to the object that runs the pods. */
+/** Takes the ownership risks from the object that is written, and the other facts from the object that runs the pods. */
 export function holderFacts(live: WorkloadWithRollouts, holder: Live): Pick<Draft, "risks" | "observations" | "notes"> {
   return { ...templateFacts(live), risks: templateFacts({ ...holder, neighbours: live.neighbours }).risks };
 }

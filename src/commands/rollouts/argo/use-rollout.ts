@@ -28,11 +28,11 @@ export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest
 /** Refuses if the Rollout has not finished rolling out the template. With the code `already-so`, a runbook would continue. */
 export function checkRolledOut(live: WorkloadWithRollouts): Refusal | null {
   const { ref, rollouts } = live;
-  const behind = (isRollout(ref) ? [live] : rollouts).find(({ object }) => !rolloutState(object).isStable);
-  if (behind === undefined) return null;
+  const unfinished = (isRollout(ref) ? [live] : rollouts).find(({ object }) => !rolloutState(object).isStable);
+  if (unfinished === undefined) return null;
   return refuse(
     "not-confirmed",
-    `${typedName(ref)} has this template already, but Rollout ${behind.ref.name} has not rolled it out. ${formatRolloutState(rolloutState(behind.object))}`,
-    `To promote or retry it: \`/ops rollouts ${typedName(behind.ref)}\``,
+    `${typedName(ref)} has this template already, but Rollout ${unfinished.ref.name} has not rolled it out. ${formatRolloutState(rolloutState(unfinished.object))}`,
+    `To promote or retry it: \`/ops rollouts ${typedName(unfinished.ref)}\``,
   );
 }

@@ -29,19 +29,19 @@ export async function dryRunSchedule(
 ): Promise<RunbookDryRun | Refusal> {
   const { command, before } = args;
   const now = commandContext.requestedAt;
-  const here = { zone: before?.timing.zone ?? commandContext.person.zone, now };
-  const timing = readTiming(args.when, here);
+  const zoneAndTime = { zone: before?.timing.zone ?? commandContext.person.zone, now };
+  const timing = readTiming(args.when, zoneAndTime);
   if (isRefusal(timing)) {
     const corrected = withNearestZones(args.when);
-    const next = isRefusal(readTiming(corrected, here))
+    const suggestion = isRefusal(readTiming(corrected, zoneAndTime))
       ? `${formatScheduleCommand({ ...args, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
       : formatScheduleCommand({ ...args, when: corrected });
-    return refuse(timing.code, timing.message, `${timing.hint} Type ${next}`);
+    return refuse(timing.code, timing.message, `${timing.hint} Type ${suggestion}`);
   }
-  const longest = formatScheduleCommand({ ...args, ends: `${maxDays}d` });
+  const longestCommand = formatScheduleCommand({ ...args, ends: `${maxDays}d` });
   const endsAt =
     args.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(args.ends, timing.zone, now);
-  if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longest}`);
+  if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longestCommand}`);
   const except = args.except ?? before?.except ?? null;
   const names = runbookService.calendars().map(({ name }) => name);
   if (except !== null && !names.includes(except))
@@ -55,7 +55,7 @@ export async function dryRunSchedule(
     return refuse(
       "bad-argument",
       `“${timing.words}” does not come before the schedule ends, ${momentText(endsAt, timing.zone)}.`,
-      `Choose another time, or a later end: ${longest}`,
+      `Choose another time, or a later end: ${longestCommand}`,
     );
   const missed = args.missed ?? before?.missed ?? "skip";
   const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };

@@ -33,15 +33,15 @@ export function withScheduledSuggestions(refusal: Refusal, args: ScheduleArgs): 
   const [verb = ""] = args.command.toLowerCase().split(" ");
   // If the verb is misspelled, each guess replaces it.
   const isGuess = (command: string): boolean => refusal.code === "no-such-verb" && !/^help\b/.test(command);
-  const isSame = (command: string): boolean =>
+  const shouldWrap = (command: string): boolean =>
     isGuess(command) || command.startsWith(`${verb === "resize" ? "scale" : verb} `);
   const asSchedule = (command: string): string => formatScheduleCommand({ ...args, command, before: undefined });
   const hint = refusal.hint.replace(/`\/ops ([^`\n]+)`/gu, (all, command) =>
-    isSame(command) ? asSchedule(command) : all,
+    shouldWrap(command) ? asSchedule(command) : all,
   );
   const choices = refusal.choices?.map(({ label, command }) => ({
     label,
-    command: isSame(command) ? asSchedule(command).slice("`/ops ".length, -1) : command,
+    command: shouldWrap(command) ? asSchedule(command).slice("`/ops ".length, -1) : command,
   }));
   return { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices), instead: [] };
 }

@@ -45,9 +45,9 @@ export async function readCertificates(listing: ListingContext): Promise<Survey<
     const secret = `${ref.namespace}/${textAt(object, "spec", "secretName")}`;
     return { ref, secret, managed: object, content: contents.get(secret) };
   });
-  const taken = new Set(managed.map(({ secret }) => secret));
+  const managedSecrets = new Set(managed.map(({ secret }) => secret));
   return {
-    items: [...managed, ...plain.filter(({ secret }) => !taken.has(secret))],
+    items: [...managed, ...plain.filter(({ secret }) => !managedSecrets.has(secret))],
     gaps: [...certificates.gaps, ...secrets.gaps],
   };
 }
@@ -85,22 +85,22 @@ function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
 
 export function findProblem(certificate: ClusterCertificate, now: number): Problem | null {
   const { ref, managed, content } = certificate;
-  const found = (how: string, message: string): Problem => {
+  const problem = (how: string, message: string): Problem => {
     const isFailing = how !== "ends-soon" && how !== "not-renewed";
     return { how, message: `${formatTitle(ref)} ${message}`, isFailing, fix: certificateFix(certificate) };
   };
-  if (content === null) return found("unreadable", "has no readable certificate in tls.crt");
-  if (at(content, "isChainBroken") === true) return found("unreadable", "has an unreadable certificate in its chain");
+  if (content === null) return problem("unreadable", "has no readable certificate in tls.crt");
+  if (at(content, "isChainBroken") === true) return problem("unreadable", "has an unreadable certificate in its chain");
   const endsAt = expiryTime(certificate);
-  const isOfChain = at(content, "chainEndsAt") !== undefined;
-  const ends = `${isOfChain ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
+  const hasChainExpiry = at(content, "chainEndsAt") !== undefined;
+  const expiryText = `${hasChainExpiry ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
   const failure = formatRenewalTrouble(managed, now);
-  if (endsAt !== null && endsAt <= now) return found("expired", ends + failure);
-  if (numberAt(content, 0, "notBefore") > now) return found("early", "is not valid yet");
+  if (endsAt !== null && endsAt <= now) return problem("expired", expiryText + failure);
+  if (numberAt(content, 0, "notBefore") > now) return problem("early", "is not valid yet");
   if (endsAt === null || (managed !== null && !isTrue(managed, "Ready")))
-    return found("not-ready", `is not ready: ${formatCondition(managed, "Ready")}${failure}`);
-  if (failure !== "") return found("not-renewed", ends + failure);
+    return problem("not-ready", `is not ready: ${formatCondition(managed, "Ready")}${failure}`);
+  if (failure !== "") return problem("not-renewed", expiryText + failure);
   // cert-manager's renewal time counts only if it knows the same expiry date.
-  const planned = endsAt === statusTime(managed, "notAfter") ? managed : null;
-  return now >= warnFrom(endsAt, planned) ? found("ends-soon", ends) : null;
+  const renewalSource = endsAt === statusTime(managed, "notAfter") ? managed : null;
+  return now >= warnFrom(endsAt, renewalSource) ? problem("ends-soon", expiryText) : null;
 }

@@ -70,12 +70,12 @@ export function checkRotated({ ref, external }: SecretInfo, users: Survey<Secret
 }
 
 export function renderSecret(
-  stored: SecretInfo,
+  secret: SecretInfo,
   users: Survey<SecretUser>,
   { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
 ): Message {
-  const { ref, written, external } = stored;
-  const title = `${formatTitle(ref)}: ${isFailing(stored) ? "not synced from its store" : formatUsers(users)}`;
+  const { ref, written, external } = secret;
+  const title = `${formatTitle(ref)}: ${isFailing(secret) ? "not synced from its store" : formatUsers(users)}`;
   const old = ["old", "stopping"].flatMap((state) => users.items.filter(({ use }) => use === state));
   const rows = old.slice(0, maxRows).map(({ pod, use, owner }): readonly Piece[] => {
     const state =
@@ -87,7 +87,7 @@ export function renderSecret(
     return [{ kind: "text", text: [code(pod.name), ` (${owner || "no controller"}) ${state}`] }];
   });
   return message(title, [
-    { kind: "heading", icon: checkRotated(stored, users) === null ? "ok" : "warn", text: title },
+    { kind: "heading", icon: checkRotated(secret, users) === null ? "ok" : "warn", text: title },
     {
       kind: "fields",
       fields: [

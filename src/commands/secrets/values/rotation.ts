@@ -31,42 +31,45 @@ export function planRotation(secret: ObjectRef, objects: readonly Live[]): Rotat
   const holders = new Map(
     objects.filter(({ ref }) => isRollout(ref)).map((live) => [live, findTemplateHolder(live, objects)]),
   );
-  const uses = (live: Live) => usesSecret(at((holders.get(live) ?? live).object, "spec", "template", "spec"), name);
+  const isSecretUser = (live: Live) =>
+    usesSecret(at((holders.get(live) ?? live).object, "spec", "template", "spec"), name);
   // A restart of the Deployment that holds a Rollout's template would start a release.
   const referenced = new Set(holders.values());
-  const users = objects.filter((live) => uses(live) && !referenced.has(live));
+  const users = objects.filter((live) => isSecretUser(live) && !referenced.has(live));
   const blocked = users.filter(
     ({ object }) => at(object, "spec", "paused") === true || rolloutBlocker(object) !== null,
   );
-  const sources = [...externals.map(stepOn("refresh")), ...certificates.map(stepOn("renew"))];
+  const sources = [...externals.map(stepBuilder("refresh")), ...certificates.map(stepBuilder("renew"))];
   const restarted = users.filter((user) => !blocked.includes(user));
-  const restarts = restarted.map(stepOn("restart"));
-  const show = `secrets ${typedName(secret)}`;
+  const restarts = restarted.map(stepBuilder("restart"));
+  const showCommand = `secrets ${typedName(secret)}`;
   if (sources.length + restarts.length === 0)
     return refuse(
       "bad-argument",
       `${fullName(secret)} has no ExternalSecret, no Certificate and no workload that the bot can restart.`,
-      `To see who uses it: \`/ops ${show}\``,
+      `To see who uses it: \`/ops ${showCommand}\``,
     );
   if (restarts.length > maxRestarts)
     return refuse(
       "over-limit",
       `${restarts.length} workloads use ${fullName(secret)}, and a rotation restarts at most ${maxRestarts}.`,
-      `Write a runbook for them. To see who uses it: \`/ops ${show}\``,
+      `Write a runbook for them. To see who uses it: \`/ops ${showCommand}\``,
     );
   return {
     steps: [
       ...sources,
       ...restarts,
-      { name: "verify", role: "step", command: `${show} --verify`, cluster, timeoutMs: rolloutWithinMs },
-      { name: "report", role: "finally", command: show, cluster, timeoutMs: rolloutWithinMs },
+      { name: "verify", role: "step", command: `${showCommand} --verify`, cluster, timeoutMs: rolloutWithinMs },
+      { name: "report", role: "finally", command: showCommand, cluster, timeoutMs: rolloutWithinMs },
     ],
     notes: [
       ...(sources.length === 0 ? ["No ExternalSecret or Certificate fills this Secret. Change its value first."] : []),
       ...(externals.length > 0 ? ["Change the value in the store first. The bot does not check that it is new."] : []),
       ...blocked.map(({ ref }) => `${ref.kind.kind} ${ref.name} is left out: a restart would not replace its pods.`),
       ...objects
-        .filter((live) => referenced.has(live) && uses(live) && numberAt(live.object, 0, "status", "replicas") > 0)
+        .filter(
+          (live) => referenced.has(live) && isSecretUser(live) && numberAt(live.object, 0, "status", "replicas") > 0,
+        )
         .map(({ ref }) => `${ref.kind.kind} ${ref.name} has pods beside its Rollout's. They keep the old value.`),
       ...restarted
         .filter(({ ref, object }) => isRollout(ref) && numberAt(object, 1, "spec", "replicas") === 1)
@@ -84,7 +87,7 @@ function findTemplateHolder({ object }: Live, objects: readonly Live[]): Live | 
   );
 }
 
-const stepOn =
+const stepBuilder =
   (verb: string) =>
   ({ ref }: Live): TypedStep => ({
     name: `${verb} ${ref.name}`,

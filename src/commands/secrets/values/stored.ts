@@ -30,10 +30,10 @@ export interface SecretInfo {
 }
 
 /** Reads one Secret by name, or all except Helm's release records. */
-export async function readSecretInfos(listing: ListingContext, only: string | null): Promise<Survey<SecretInfo>> {
+export async function readSecretInfos(listing: ListingContext, onlyName: string | null): Promise<Survey<SecretInfo>> {
   const [secrets, externals] = await Promise.all([
     listReadable(listing, "secrets", {
-      fieldSelector: only === null ? "type!=helm.sh/release.v1" : `metadata.name=${only}`,
+      fieldSelector: onlyName === null ? "type!=helm.sh/release.v1" : `metadata.name=${onlyName}`,
       outline: "names",
       keep: (secret) => ({ created: createdAt(secret) * 1_000, written: writtenAt(secret) }),
     }),
@@ -52,7 +52,7 @@ export async function readSecretInfos(listing: ListingContext, only: string | nu
       name: fillsSecret(external.object) ? name : formatTarget(external.object),
     });
     const existing = all.get(key);
-    if (existing === undefined ? only !== null : isFailing(existing)) continue;
+    if (existing === undefined ? onlyName !== null : isFailing(existing)) continue;
     all.set(key, { ref: external.ref, name, created: null, written: null, ...existing, external });
   }
   return { items: [...all.values()], gaps: [...secrets.gaps, ...externals.gaps] };
@@ -62,7 +62,7 @@ export const isFailing = ({ external }: SecretInfo): boolean => external !== nul
 
 export function formatSyncState({ object }: Live, now: number): string {
   const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
-  const other = fillsSecret(object) ? "" : `${formatTarget(object)} is `;
-  if (!isSynced(object)) return `${other}not synced from ${store}: ${syncProblem(object)}`;
-  return `${other}synced from ${store} ${formatKubectlAge(now - (statusTime(object, "refreshTime") ?? now))} ago`;
+  const targetPrefix = fillsSecret(object) ? "" : `${formatTarget(object)} is `;
+  if (!isSynced(object)) return `${targetPrefix}not synced from ${store}: ${syncProblem(object)}`;
+  return `${targetPrefix}synced from ${store} ${formatKubectlAge(now - (statusTime(object, "refreshTime") ?? now))} ago`;
 }

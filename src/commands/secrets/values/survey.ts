@@ -17,8 +17,8 @@ export async function survey<T>(
   target: Target,
   read: (listing: ListingContext) => Promise<Survey<T>>,
 ): Promise<Survey<T>> {
-  const only = targetCluster(target);
-  const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
+  const onlyCluster = targetCluster(target);
+  const names = onlyCluster === null ? ports.clusters.all().map(({ name }) => name) : [onlyCluster];
   const namespace =
     target.kind === "object" ? target.object.namespace : target.kind === "namespace" ? target.namespace : null;
   const all = await Promise.all(
@@ -31,7 +31,7 @@ export async function survey<T>(
   return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
 }
 
-export function headline(title: string, { items, gaps }: Survey<unknown>, troubled: number): string {
-  const trouble = troubled === 0 ? "" : `, ${troubled} ${troubled === 1 ? "needs" : "need"} attention`;
+export function headline(title: string, { items, gaps }: Survey<unknown>, problemCount: number): string {
+  const trouble = problemCount === 0 ? "" : `, ${problemCount} ${problemCount === 1 ? "needs" : "need"} attention`;
   return `${title}${gaps.length > 0 ? " (incomplete)" : ""}: ${items.length || "none"} found${trouble}`;
 }

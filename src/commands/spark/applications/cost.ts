@@ -19,9 +19,9 @@ function requestedResources({ driver, executor }: RunSize, count: number): Reque
 /** Formats a cost such as `0.30 EUR`. With dynamic allocation it is a range, because executor lifetimes are not recorded. */
 export function formatRunCost(size: RunSize, prices: Prices, hours = 1): string {
   const { min, max } = size.executors;
-  const at = (count: number) => formatMoney(costPerHour(requestedResources(size, count), prices) * hours, prices);
-  if (max === null) return `at least ${at(min)}`;
-  return at(min) === at(max) ? at(min) : `${at(min)} to ${at(max)}`;
+  const costOf = (count: number) => formatMoney(costPerHour(requestedResources(size, count), prices) * hours, prices);
+  if (max === null) return `at least ${costOf(min)}`;
+  return costOf(min) === costOf(max) ? costOf(min) : `${costOf(min)} to ${costOf(max)}`;
 }
 
 /** Formats the hourly cost as a whole sentence. */

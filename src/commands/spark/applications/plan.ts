@@ -47,7 +47,7 @@ export const workIsLost = "The current run is stopped. Its work is lost, and wha
 export const notAcknowledged = "The operator does not acknowledge this. The bot confirms only that it is stored.";
 
 /** The part of the spec whose change makes the operator restart the application. Source: its event_filter.go. */
-function restartingPart(object: JsonObject): string {
+function restartTriggerSpec(object: JsonObject): string {
   const { suspend: _suspend, timeToLiveSeconds: _time, ...others } = mapAt(object, "spec");
   return canonicalJson(others);
 }
@@ -60,17 +60,17 @@ export function appliedGoal(
 ): Pick<Draft, "goals" | "notes"> {
   const { misread } = runSize(runSpecOf(after));
   const withGoal = (goal: Goal, ...notes: readonly string[]) => ({ goals: [goal], notes: [...misread, ...notes] });
-  const stored: Goal = { kind: "present", object: ref };
+  const presentGoal: Goal = { kind: "present", object: ref };
   if (isSchedule(after))
     return live === null && !isSuspended(after)
       ? withGoal(runGoal(ref, { until: "scheduled" }))
-      : withGoal(stored, notAcknowledged);
-  const isRestarted = live === null || restartingPart(live) !== restartingPart(after);
-  if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return withGoal(stored);
-  const lost = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
-  if (isSuspended(after)) return withGoal(runGoal(ref, { until: "suspended", isRestarted }), ...lost);
+      : withGoal(presentGoal, notAcknowledged);
+  const isRestarted = live === null || restartTriggerSpec(live) !== restartTriggerSpec(after);
+  if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return withGoal(presentGoal);
+  const lostWorkNotes = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
+  if (isSuspended(after)) return withGoal(runGoal(ref, { until: "suspended", isRestarted }), ...lostWorkNotes);
   // The operator never saw the suspension, so it has nothing to start.
-  if (!isRestarted && !appState(live).startsWith("SUSPEND")) return withGoal(stored);
+  if (!isRestarted && !appState(live).startsWith("SUSPEND")) return withGoal(presentGoal);
   const from = live === null ? "" : submissionId(live);
-  return withGoal(runGoal(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
+  return withGoal(runGoal(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lostWorkNotes);
 }

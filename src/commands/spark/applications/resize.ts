@@ -65,8 +65,8 @@ export function resizePatch(spec: JsonObject, args: Resize): JsonObject {
   const patch = [...roles.map((role) => rolePatch(role, args)), countPatch(spec, args)].reduce(mergePatch);
   const size = runSize(mergePatch(spec, patch));
   // Kubernetes refuses a pod whose limit is under its request.
-  const limits = roles.filter((role) => size[role].limit < size[role].request);
-  return limits
+  const rolesOverLimit = roles.filter((role) => size[role].limit < size[role].request);
+  return rolesOverLimit
     .map((role): JsonObject => ({ [role]: { memoryLimit: sparkAmount(size[role].request) } }))
     .reduce(mergePatch, patch);
 }
@@ -82,12 +82,12 @@ function countPatch(spec: JsonObject, { executors }: Resize): JsonObject {
   const { isDynamic, min } = runSize(spec).executors;
   if (!isDynamic) return { executor: { instances: executors } };
   // Spark refuses to start if any of these settings asks for more executors than the maximum.
-  const first = Math.min(Math.max(min, 1), executors);
-  const bounds = { minExecutors: Math.min(min, executors), initialExecutors: first, maxExecutors: executors };
-  const isByField = at(spec, "dynamicAllocation", "enabled") === true;
+  const initialCount = Math.min(Math.max(min, 1), executors);
+  const bounds = { minExecutors: Math.min(min, executors), initialExecutors: initialCount, maxExecutors: executors };
+  const usesSpecField = at(spec, "dynamicAllocation", "enabled") === true;
   const keys = Object.entries(bounds).map(([key, value]) => [`spark.dynamicAllocation.${key}`, String(value)]);
   return {
-    executor: { instances: first },
-    ...(isByField ? { dynamicAllocation: bounds } : { sparkConf: Object.fromEntries(keys) }),
+    executor: { instances: initialCount },
+    ...(usesSpecField ? { dynamicAllocation: bounds } : { sparkConf: Object.fromEntries(keys) }),
   };
 }

@@ -9,8 +9,8 @@ import { selectorText } from "../../../kubernetes/selectors/text.ts";
 export const rootNamespace = "istio-system";
 
 const tlsMode = (mtls: Json | undefined): string => textAt(mtls, "mode").replace("UNSET", "");
-const selects = ({ object }: Live): string => selectorText(at(object, "spec", "selector"));
-const created = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
+const podSelector = ({ object }: Live): string => selectorText(at(object, "spec", "selector"));
+const creationTime = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
 
 export function mutualTls(namespace: string, policies: Listed, destinations: Listed): string {
   const isInNamespace = ({ ref }: Live) => ref.namespace === namespace;
@@ -25,8 +25,8 @@ function namespaceMode(namespace: string, { items, whole }: Listed): string {
   for (const place of [namespace, rootNamespace]) {
     if (!whole.includes(null) && !whole.includes(place)) return `unknown, since the policies in ${place} can't be read`;
     const [policy] = items
-      .filter((item) => item.ref.namespace === place && selects(item) === "")
-      .toSorted((a, b) => created(a).localeCompare(created(b)));
+      .filter((item) => item.ref.namespace === place && podSelector(item) === "")
+      .toSorted((a, b) => creationTime(a).localeCompare(creationTime(b)));
     const mode = tlsMode(at(policy?.object, "spec", "mtls"));
     if (mode !== "") return `${mode}, set by ${place}/${policy?.ref.name}`;
   }
@@ -38,7 +38,9 @@ function workloadLines(policy: Live): readonly string[] {
     ([port, mtls]) => tlsMode(mtls) && `${tlsMode(mtls)} on port ${port}`,
   );
   const modes = [tlsMode(at(policy.object, "spec", "mtls")), ...ports].filter(Boolean);
-  return selects(policy) === "" || modes.length === 0 ? [] : [`Pods with ${selects(policy)}: ${modes.join(", ")}.`];
+  return podSelector(policy) === "" || modes.length === 0
+    ? []
+    : [`Pods with ${podSelector(policy)}: ${modes.join(", ")}.`];
 }
 
 function clientLines({ object, ref }: Live): readonly string[] {

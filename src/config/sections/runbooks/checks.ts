@@ -42,25 +42,25 @@ function clusterProblems(path: Path, cluster: string | null, { clusters }: Confi
 
 function stepProblems(runbook: Runbook, context: RunbookCheckContext): readonly Problem[] {
   const all = [...runbook.steps, ...runbook.finally];
-  const earlier = new Map<string, Task>();
+  const earlierTasks = new Map<string, Task>();
   const undoOfProblems = (name: string): readonly Problem[] => {
-    const undone = earlier.get(name);
-    if (undone !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undone, context));
+    const undoneTask = earlierTasks.get(name);
+    if (undoneTask !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undoneTask, context));
     if (!all.some((other) => other.name === name))
-      return [unknownNameProblem(["undoOf"], "step", name, [...earlier.keys()])];
+      return [unknownNameProblem(["undoOf"], "step", name, [...earlierTasks.keys()])];
     return problemAt("undoOf", `Step “${name}” has not run at this point. Name an earlier step.`);
   };
   return all.flatMap((step, index) => {
     const { name, task, undo } = step;
     const isFinal = index >= runbook.steps.length;
     const problems = [
-      ...problemAt("name", earlier.has(name) ? `There are two steps named “${name}”; rename one.` : null),
+      ...problemAt("name", earlierTasks.has(name) ? `There are two steps named “${name}”; rename one.` : null),
       ...(task.kind === "undo-of" ? undoOfProblems(task.step) : taskProblems(task, context)),
       ...(isFinal && undo !== null
         ? problemAt("undo", "Steps of “finally” are never undone; remove “undo”.")
         : undoProblems(step, context)),
     ];
-    earlier.set(name, task);
+    earlierTasks.set(name, task);
     return prefixProblemPaths(isFinal ? ["finally", index - runbook.steps.length] : ["steps", index], problems);
   });
 }

@@ -57,13 +57,13 @@ function nameProblems(name: string): readonly s.Problem[] {
 function schemaProblems(spec: Parameter): readonly s.Problem[] {
   const why = spec.pattern === undefined ? null : checkPatternSyntax(spec.pattern);
   if (why !== null) return [{ path: ["pattern"], message: `This is not a pattern in RE2 syntax: ${why}.` }];
-  const foreign = [
+  const inapplicableKeys = [
     ...(spec.type === "string" ? [] : ["pattern", "minLength", "maxLength"]),
     ...(spec.type === "integer" || spec.type === "number" ? [] : ["minimum", "maximum"]),
   ].filter((key) => Object.hasOwn(spec, key));
   const isEmpty = (spec.minimum ?? spec.minLength ?? -Infinity) > (spec.maximum ?? spec.maxLength ?? Infinity);
   return [
-    ...foreign.map((key) => ({
+    ...inapplicableKeys.map((key) => ({
       path: [key],
       message: `“${key}” does not apply to the type ${spec.type}; remove it.`,
     })),
@@ -75,8 +75,8 @@ function schemaProblems(spec: Parameter): readonly s.Problem[] {
 
 function valueProblems(spec: Parameter, written: ParameterValue): readonly s.Problem[] {
   const type: string = typeof written;
-  const isOfType = type === (spec.type === "integer" ? "number" : spec.type);
-  const why = isOfType
+  const hasRightType = type === (spec.type === "integer" ? "number" : spec.type);
+  const why = hasRightType
     ? checkParameterValue(spec, String(written))
     : `must be of the type ${spec.type}; only strings take quotes`;
   const actual = formatConfigValue(written);

@@ -14,7 +14,7 @@ import { number } from "./parameters.ts";
 
 const anyMap = s.kind<JsonObject>({ type: "object" });
 
-const upToADay = (fromSeconds: number) =>
+const checkUpToADay = (fromSeconds: number) =>
   unlessText((text) => {
     const ms = Number(readDuration(text));
     return ms >= fromSeconds * 1_000 && ms <= 24 * hourMs;
@@ -51,7 +51,7 @@ const undo = s.kind(
     else: { enum: ["auto"] },
     additionalProperties: false,
     properties: changes,
-    check: (written) => (isJsonObject(written) ? oneTask("An undo", changeKeys)(written) : []),
+    check: (written) => (isJsonObject(written) ? checkOneTask("An undo", changeKeys)(written) : []),
   },
   (written) => (isJsonObject(written) ? toTask(s.readSetting(change, written)) : ("auto" as const)),
 );
@@ -63,7 +63,7 @@ const metric = s.object(
     query: s.text("PromQL.", { maxLength: 2_000 }),
     min: number("The lowest value that passes."),
     max: number("The highest value that passes."),
-    for: s.duration("How long it must hold.", { default: "0s", check: upToADay(0) }),
+    for: s.duration("How long it must hold.", { default: "0s", check: checkUpToADay(0) }),
     instance: name("Which Prometheus, where there are several."),
   },
   { check: boundProblems },
@@ -80,7 +80,7 @@ export const step = s.object(
   {
     name: name("No other step of the runbook has it.", { examples: ["stop"] }),
     ...changes,
-    wait: s.duration("A time to wait, at most 24h.", { check: upToADay(0) }),
+    wait: s.duration("A time to wait, at most 24h.", { check: checkUpToADay(0) }),
     metric,
     confirm: s.text("A question that a person must answer with yes."),
     approval: s.object("A further approval at this point.", ["from"], {
@@ -96,7 +96,7 @@ export const step = s.object(
       },
     ),
     undo: undo("What takes it back after a failure: `auto`, or one of `command`, `job`, `create` and `http`."),
-    timeout: s.duration("From 1s to 24h. Default: 15m; for `confirm` and `approval` 1h.", { check: upToADay(1) }),
+    timeout: s.duration("From 1s to 24h. Default: 15m; for `confirm` and `approval` 1h.", { check: checkUpToADay(1) }),
     onFailure: s.choice(["undo", "stop", "continue"])("What the run does when this step fails.", { default: "undo" }),
     permit: s.list("Risks that it may have at its turn, beside those that were approved.", risk("A kind of risk."), {
       default: [],
@@ -106,13 +106,13 @@ export const step = s.object(
 );
 
 function stepProblems(written: Json): readonly s.Problem[] {
-  const others = ["wait", "metric", "confirm", "approval", "undoOf"];
-  const oneOfAll = oneTask("Step", [...changeKeys, ...others]);
-  if (at(written, "gate") === undefined) return oneOfAll(written);
-  const [other] = listKeys(written, others);
+  const otherKeys = ["wait", "metric", "confirm", "approval", "undoOf"];
+  const checkTask = checkOneTask("Step", [...changeKeys, ...otherKeys]);
+  if (at(written, "gate") === undefined) return checkTask(written);
+  const [other] = listKeys(written, otherKeys);
   if (other !== undefined)
     return [{ path: ["gate"], message: `A gate can't stand beside “${other}”; give it a step of its own.` }];
-  return listKeys(written, [...changeKeys, "manifest"]).length === 0 ? [] : oneOfAll(written);
+  return listKeys(written, [...changeKeys, "manifest"]).length === 0 ? [] : checkTask(written);
 }
 
 export function toStep(read: s.ValueOf<typeof step>): RunbookStep {
@@ -144,7 +144,7 @@ function otherTask(read: s.ValueOf<typeof step>): Task {
   return { kind: "wait", forMs: read.waitMs ?? 0 };
 }
 
-function oneTask(subject: string, keys: readonly string[]): s.Check {
+function checkOneTask(subject: string, keys: readonly string[]): s.Check {
   return (written) =>
     at(written, "manifest") !== undefined && at(written, "command") === undefined
       ? [{ path: ["manifest"], message: "A manifest belongs to a command; write “command: apply” beside it." }]

@@ -5,12 +5,12 @@ import type { Path, Problem } from "../../problem.ts";
 import { unlessKnown } from "../../suggestion.ts";
 
 export function placeholderProblems(runbook: Json): readonly Problem[] {
-  const known = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
+  const knownNames = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
   const visit = (value: Json | undefined, path: Path): readonly Problem[] => {
     if (findPlaceholders(String(path.at(-1))).length > 0)
       return [{ path, message: "Placeholders are filled in values only; write this key out." }];
     if (typeof value !== "string") return childEntries(value).flatMap(([key, part]) => visit(part, [...path, key]));
-    return findPlaceholders(value).flatMap((name) => unlessKnown(path, "parameter", name, known));
+    return findPlaceholders(value).flatMap((name) => unlessKnown(path, "parameter", name, knownNames));
   };
   return ["cluster", "namespace", "steps", "finally"].flatMap((key) => visit(at(runbook, key), [key]));
 }
