@@ -10,6 +10,7 @@ import type { PreviewedChange, Shown } from "../../core/records/object-change.ts
 import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { editsBetween, valueAt } from "../../kubernetes/edits.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 
@@ -62,5 +63,7 @@ export function onlyReverts(undo: Shown, forward: Shown): boolean {
     ({ path, before, after }) =>
       isSame(valueAt(forward.after, path), before) && isSame(valueAt(forward.before, path), after),
   );
-  return edits.length > 0 && isReverted;
+  // Edits ignore the order of named items, which matters in `env` and `initContainers`.
+  const isReordered = fieldDifferences(forward.before, undo.after).some(({ path }) => path.endsWith(" (order)"));
+  return edits.length > 0 && isReverted && !isReordered;
 }

@@ -129,6 +129,13 @@ test("the undo of the first item of a list or a map may leave it out or leave it
   assert.ok(!reverts({}, { env: [{ name: "MODE", value: "safe" }] }));
 });
 
+test("an undo that puts a removed variable back in another place is not exact", () => {
+  const pod = (...names: string[]): JsonObject => ({ env: names.map((name) => ({ name, value: "1" })) });
+  const removal = { before: pod("A", "B", "C"), after: pod("A", "C") };
+  assert.ok(onlyReverts({ before: removal.after, after: pod("A", "B", "C") }, removal));
+  assert.ok(!onlyReverts({ before: removal.after, after: pod("A", "C", "B") }, removal));
+});
+
 test("the undo is planned with the changed workload as it will be, and with others as they are", async () => {
   const replicas: number[] = [];
   await outcomeOf({
