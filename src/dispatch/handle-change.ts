@@ -111,7 +111,7 @@ export async function handleChange(
     return dryRun(commandDeps, resolved, { plan, decision, frozen });
   if (decision.kind === "deny") {
     const denial = deniedCommand(commandDeps, resolved, decision, parsed.dryRun ? undefined : plan.title);
-    const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun };
+    const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun, reason: parsed.reason };
     return recordedRefusal(commandDeps, parsed, sender, await withPatchOffer(commandDeps, denial, denied), question);
   }
   // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.

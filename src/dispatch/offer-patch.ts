@@ -3,9 +3,11 @@
 import { releaseIn } from "../core/records/helm.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
 import { viaParam } from "../core/verbs/via.ts";
 import { assessPlan } from "./decide/prospect.ts";
 import type { ExecutionDeps } from "./handling.ts";
+import { offeredCommand } from "./offer-request.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import { type PlanInput, preparePlan } from "./plan/prepare.ts";
@@ -14,12 +16,13 @@ interface DeniedEdit extends Pick<PlanInput, "commandContext" | "digestKey"> {
   readonly invoked: Invoked;
   readonly plan: Plan;
   readonly dryRun: boolean;
+  readonly reason: string | null;
 }
 
 export async function withPatchOffer(
   { deps, portsFor }: Pick<ExecutionDeps, "deps" | "portsFor">,
   denial: Refusal,
-  { invoked: { action, ...typed }, plan: denied, dryRun, ...context }: DeniedEdit,
+  { invoked: { action, ...typed }, plan: denied, dryRun, reason, ...context }: DeniedEdit,
 ): Promise<Refusal> {
   if (!(viaParam in action.params) || releaseIn(denied.changes) === undefined) return denial;
   const args = { ...(typed.args as object), [viaParam]: "cluster" };
@@ -28,10 +31,12 @@ export async function withPatchOffer(
   const plan = await preparePlan(deps, ports, { ...context, action, args, invocation });
   if (isRefusal(await assessPlan(deps, { invoked: { action, invocation }, plan }, context.commandContext)))
     return denial;
-  const command = commandText(action, invocation.args, { dryRun });
+  const command =
+    offeredCommand(deps.verbs, { action, invocation }, { ...context, reason, dryRun }) ??
+    commandText(action, invocation.args, { dryRun });
   return {
     ...denial,
     hint: `${denial.hint}\nTo change only the cluster: \`/ops ${command}\``,
-    choices: [...(denial.choices ?? []), { label: "Change only the cluster", command }],
+    choices: [...(denial.choices ?? []), { label: "Change only the cluster", command: escapedText(command) }],
   };
 }

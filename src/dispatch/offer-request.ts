@@ -1,4 +1,4 @@
-// Formats the command that requests what a dry run has shown.
+// Formats the command that requests what a dry run has shown, and other commands that are offered with their reason.
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../core/records/plan.ts";
@@ -7,7 +7,7 @@ import { escapedText } from "../core/verbs/command-text.ts";
 import type { ResolvedCommand } from "./handling.ts";
 import { commandText } from "./parse/command-text.ts";
 import { parse } from "./parse/parse.ts";
-import type { Verbs } from "./parse/parsed.ts";
+import type { Parsed, Verbs } from "./parse/parsed.ts";
 
 /** Well within what the value of a button holds. */
 const maxLength = 1_000;
@@ -18,13 +18,21 @@ export function commandToRequest(verbs: Verbs, resolved: ResolvedCommand, plan: 
   if (input.isFromPerson !== true || person.agent !== undefined || input.document !== null || plan.sensitive)
     return null;
   if (plan.changes.some((change) => change.kind === "effect" && change.unshown !== undefined)) return null;
+  return offeredCommand(verbs, invoked, { reason: parsed.reason, commandContext, dryRun: false });
+}
+
+/** Formats a command with its reason. Returns null if the text is too long or does not parse back exactly. */
+export function offeredCommand(
+  verbs: Verbs,
+  { action, invocation: { args } }: Pick<ResolvedCommand["invoked"], "action" | "invocation">,
+  typed: Pick<Parsed, "reason" | "dryRun"> & Pick<ResolvedCommand, "commandContext">,
+): string | null {
   // Whoever presses a shared button must not get the reason of somebody else.
-  const reason = commandContext.isShared ? null : parsed.reason;
-  const { args } = invoked.invocation;
-  const command = commandText(invoked.action, args, { reason });
+  const reason = typed.commandContext.isShared ? null : typed.reason;
+  const command = commandText(action, args, { reason, dryRun: typed.dryRun });
   const sent = escapedText(command);
   if (sent.length > maxLength || /[`\n]/.test(command)) return null;
   const reparsed = parse(sent, verbs);
-  if (isRefusal(reparsed) || reparsed.action.name !== invoked.action.name || reparsed.reason !== reason) return null;
-  return isDeepStrictEqual({ ...reparsed.typed }, { ...args }) ? command : null;
+  if (isRefusal(reparsed) || reparsed.action.name !== action.name || reparsed.reason !== reason) return null;
+  return reparsed.dryRun === typed.dryRun && isDeepStrictEqual({ ...reparsed.typed }, { ...args }) ? command : null;
 }

@@ -8,10 +8,13 @@ import { undoIfWorseParam } from "../../src/core/verbs/undo-if-worse.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { handleChange } from "../../src/dispatch/handle-change.ts";
 import type { CommandDeps, ResolvedCommand } from "../../src/dispatch/handling.ts";
+import { commandToRequest } from "../../src/dispatch/offer-request.ts";
+import { dryRunMessage } from "../../src/dispatch/render/plan.ts";
 import { asker, both, stranger } from "../approvals/fixtures.ts";
 import { makePlan, makePolicy, makeRule, start } from "../approvals/make.ts";
 import { sampleIncident } from "../store/incident-samples.ts";
 import { clusters, newChange } from "./execute/approved-request.ts";
+import { fakeHandling, resolve } from "./fake-handling.ts";
 import { depsOn, nextId, sharedStore } from "./on-store.ts";
 
 const store = await sharedStore();
@@ -99,4 +102,28 @@ test("a request is called one's own only for its requester, not for another pers
   assert.match(await textOf({ action, person: stranger }), /^asker already asked for this/);
   const agent = { ...asker, agent: { client: "editor" } } as Person;
   assert.match(await textOf({ action, person: agent }), /^already-so: asker already asked for this/);
+});
+
+test("a dry run offers its command only to a person, never for a manifest, and without the reason if shared", async () => {
+  const handling = fakeHandling();
+  const typed = await resolve(handling, "restart shop/checkout --dry-run because it leaks");
+  const offered = (other: object) => commandToRequest(handling.deps.verbs, { ...typed, ...other }, makePlan("Restart"));
+  assert.match(offered({}) ?? "", /^restart \S+checkout because it leaks$/);
+  assert.match(offered({ commandContext: { isShared: true } }) ?? "", /^restart \S+checkout$/);
+  assert.equal(offered({ input: { ...typed.input, document: "kind: Pod" } }), null);
+  assert.equal(offered({ person: { ...typed.person, agent: { client: "editor" } } }), null);
+  assert.equal(offered({ parsed: { ...typed.parsed, reason: "of the leak" } }), null);
+});
+
+test("a dry run has a button only if approvals are needed and nothing blocks the change", () => {
+  const shown = (kind: string, other: object = {}) => {
+    const facts = { missing: "1 approval", frozen: null, halted: null, command: "restart cart", ...other };
+    const decision = { kind, rules: ["all"], rule: "all", reason: "No." };
+    return JSON.stringify(dryRunMessage(makePlan("Restart"), decision as never, facts));
+  };
+  assert.match(shown("approvals"), /"Request it","value":"restart cart"/);
+  assert.match(shown("allow"), /^(?!.*Request it).*To run it, type .*\/ops restart cart/);
+  const frozen = { name: "sale", reason: "It is the sale." };
+  for (const text of [shown("deny"), shown("approvals", { frozen }), shown("approvals", { halted: "Halted." })])
+    assert.doesNotMatch(text, /Request it|restart cart/);
 });

@@ -144,6 +144,7 @@ test("edits of what Helm owns", async (t) => {
 
   await t.test("a rule on helm upgrade holds, and the patch stays possible", async () => {
     assert.match(await ask("scale pinned 3 --via helm"), /Not by Helm.*--via cluster/s);
+    assert.match(await ask("scale pinned 3 --via helm because it is the sale"), /--via cluster because it is the sale/);
     assert.match(await ask("scale worded 3 --via helm"), /No upgrade is typed/);
     assert.match(await ask("scale pinned 3 --dry-run"), /from 2 to 3 replicas/);
   });
@@ -193,7 +194,12 @@ test("with helm.upgradeByDefault", async (t) => {
     { name: "by-hand", when: { verbs: "promotion", names: "duo-worker" }, deny: "It is never promoted." },
     {
       name: "staging-first",
-      when: { verbs: "promotion", environments: "production", names: "pair*", notHealthy: { in: "staging", for: "30m" } },
+      when: {
+        verbs: "promotion",
+        environments: "production",
+        names: "pair*",
+        notHealthy: { in: "staging", for: "30m" },
+      },
       deny: "It must run in staging first.",
     },
   ];
