@@ -133,7 +133,7 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
   const commandContext = await buildCommandContext(deps, input, { parsed, person, channel });
   if (isRefusal(commandContext)) return recordedRefusal(commandDeps, parsed, where, commandContext);
   const hidden = await findHidden(deps, parsed, commandContext);
-  // Anybody may stop something, even if it is private. A change is refused, because its card would name it.
+  // A verb that stops something skips only this privacy check. A change is refused, because its card would name it.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(commandDeps, parsed, where, privateRefusal(hidden));
   const scope = await findDefaultScope(deps, origin, {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
+import { logs } from "../../src/commands/cluster/logs.ts";
 import { status } from "../../src/commands/cluster/status.ts";
 import { help } from "../../src/commands/help/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
@@ -138,6 +139,16 @@ for (const [text, says, never] of reads) {
     if (never !== undefined) assert.doesNotMatch(answer, never);
   });
 }
+
+test("logs advises a longer --since only if the log reaches further back", () => {
+  const hintAt = (ageMs: number) => {
+    const facts = { pod: "cart-0", log: { text: "", container: "", more: false }, startedAt: startMs - ageMs };
+    const answer = logs.answer(facts as never, { since: 60_000 } as never, { requestedAt: startMs } as never);
+    return isRefusal(answer) ? answer.hint : "";
+  };
+  assert.match(hintAt(120_000), /^Try a longer --since, another --grep/);
+  assert.match(hintAt(30_000), /^Try another --grep/);
+});
 
 test("an object is described without its managers, its last-applied text, and the values of secret-looking variables", async () => {
   const env = [

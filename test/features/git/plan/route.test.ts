@@ -58,6 +58,7 @@ async function route({ app = application("shop"), repositories = [unreachable()]
     digestKey: "key",
   };
   const deps = {
+    verbs: new Map(),
     systems: { repositories: () => repositories },
     store: { temporaryChanges: { all: async () => of.temporaryChanges ?? [] } },
     renderer: { render: async () => [deployment(3)] },
