@@ -63,15 +63,22 @@ test("the commit of rollback --now can be tried again from its failed card", asy
       ?.metadata.name;
   const failed = env.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
   assert.ok(JSON.stringify(failed).includes(`--to ${revisionWith("v1")} because`));
+  // Like Flux without `status.history`, the app now lists no commit that had these values.
+  const app = env.app("urgent");
+  env.cluster.objects.put({ ...app, status: { ...Object(app.status), history: [] } }, "kubectl");
+  assert.deepEqual(Object(env.app("urgent").status).history, []);
   await pressLabel(env, ana, card, "Try the commit again");
   const again = await env.card((one) => one.ts !== card.ts && /urgent.*by commit waits to be approved/.test(one.text));
+  assert.doesNotMatch(lineOf(again), /not known to have had/);
   await env.idle();
   await approve(env, ben, again);
   const done = await waitForCardText(env, again, /is done and verified/);
   assert.match(done, /is in main\. The app is suspended, and the cluster has the values/);
   assert.deepEqual([env.image("urgent"), inGit("urgent")], [imageOf("urgent", "v1"), manifestOf("urgent", "v1")]);
   assert.doesNotMatch(done, /Try the commit again/);
-  assert.match(await sendCommand(env, ana, `rollback marketing/urgent --to ${revisionWith("v2")}`), /does not run/);
+  const byName = () => sendCommand(env, ana, `rollback marketing/urgent --to ${revisionWith("v2")}`);
+  const refused = await waitForEphemeral(env, ana, /does not run/, byName);
+  assert.match(JSON.stringify(refused.blocks), /"value":"rollback \S+urgent --to 2"/);
 });
 
 test("a rollback commits a variable that the revision had, and removes a limit that it lacked", async () => {
@@ -80,4 +87,18 @@ test("a rollback commits a variable that the revision had, and removes a limit t
   await env.settled("fields");
   assert.match(await requestAndComplete(env, ana, "rollback marketing/fields"), /by commit/);
   assert.equal(inGit("fields"), withVariable);
+});
+
+test("a dry run is requested by its button, and a hot fix is kept by the button of its card", async () => {
+  await requestAndComplete(env, ana, "suspend fields for 1h");
+  const ask = () => sendCommand(env, ana, "scale marketing/fields 3 --dry-run because it is the sale");
+  await pressLabel(env, ana, await waitForEphemeral(env, ana, /Dry run/, ask), "Request it");
+  const card = await env.card(({ text }) => /fields.*to 3 replicas waits to be approved/.test(text));
+  assert.match(lineOf(card), /it is the sale/);
+  await env.idle();
+  await approve(env, ben, card);
+  await waitForCardText(env, card, /is done and verified/);
+  await pressLabel(env, ana, card, "Keep it: plan a commit");
+  const commit = await env.card(({ text }) => /fields.*3 replicas, by commit waits to be approved/.test(text));
+  assert.match(lineOf(commit), /2 in Git and 3 in the cluster/);
 });

@@ -156,9 +156,16 @@ export const rollback = defineChange({
 
 /** A new request may name only the revision that runs, so that a name can't bypass a rule about a number. */
 function findNamed({ live, revisions }: Facts, name: string, { approved }: CommandContext): number | Refusal {
-  const found = revisions.slice(approved === undefined ? -1 : 0).find((entry) => entry.name === name);
-  const hint = `Choose a revision by its number: \`/ops history ${fullName(live.ref)}\``;
-  return found?.revision ?? refuse("no-such-revision", `${fullName(live.ref)} does not run revision ${name}.`, hint);
+  const found = revisions.find((entry) => entry.name === name);
+  if (found !== undefined && (approved !== undefined || found === revisions.at(-1))) return found.revision;
+  const workload = fullName(live.ref);
+  const message = `${workload} does not run revision ${name}.`;
+  if (found === undefined)
+    return refuse("no-such-revision", message, `Choose a revision by its number: \`/ops history ${workload}\``);
+  const command = `rollback ${workload} --to ${found.revision}`;
+  return refuse("no-such-revision", message, `To return to it, type \`/ops ${command}\``, [
+    { label: `Roll back to ${found.revision}`, command },
+  ]);
 }
 
 /** Drafts a rollback that changes only the owner. `left` is the owner's revision, if that ever ran. */

@@ -62,7 +62,7 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   const replicasInGit = findThirdCount(edits, live);
   const sameAs = [
     ...equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters),
-    ...(await commandsForNewValues(input, git, { edits, objects: change.objects })),
+    ...(await commandsForNewValues(deps, input, git, { edits, objects: change.objects })),
   ];
   const counted = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
   return {

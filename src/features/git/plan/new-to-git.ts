@@ -10,10 +10,12 @@ import { type Edit, podSpecPath } from "../../../core/records/edit.ts";
 import { type CommitChange, findCommit } from "../../../core/records/git.ts";
 import type { SameAs } from "../../../core/records/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
 import { isApplied } from "../../../kubernetes/edits.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { Checkout } from "./checkout.ts";
 import type { Deployed } from "./find-app.ts";
+import { wasRolledBackTo } from "./rolled-back.ts";
 
 type Input = OwnerInput & Deployed & { readonly decided: DryRunDraft };
 
@@ -23,11 +25,12 @@ const sideEffect = "The commit gives Git values that it is not known to have had
 const maxCommits = 5;
 
 export async function commandsForNewValues(
+  deps: Deps,
   input: Input,
   git: Checkout,
   { edits, objects }: Pick<CommitChange, "objects"> & { readonly edits: readonly Edit[] },
 ): Promise<readonly (SameAs & Pick<StepQuestion, "typed" | "sideEffect">)[]> {
-  if (input.decided.draft.restores === undefined || !(await isNewToGit(input, git, edits))) return [];
+  if (input.decided.draft.restores === undefined || !(await isNewToGit(deps, input, git, edits))) return [];
   const intent = edits.every(isImage) ? "set image" : "apply";
   return objects.flatMap((change) => {
     const places = placesOfChange(change, input.clusters.get(change.object.cluster)?.info.environment ?? "");
@@ -42,11 +45,13 @@ const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((command
 export const formatNewValues = (change: CommitChange): readonly string[] =>
   hasNewValues(change) ? [`${sideEffect}. They may have been set by hand.`] : [];
 
-async function isNewToGit(input: Input, git: Checkout, edits: readonly Edit[]): Promise<boolean> {
+async function isNewToGit(deps: Deps, input: Input, git: Checkout, edits: readonly Edit[]): Promise<boolean> {
   // A request commits the same values however often it is planned, while the cluster and the app's history move on.
   const approved = findCommit(input.commandContext.approved ?? []);
   if (approved !== undefined) return hasNewValues(approved);
   if (!edits.some((edit) => isApplied(input.live.object, edit))) return false;
+  const incident = input.commandContext.incident?.id;
+  if (await wasRolledBackTo(deps, { object: input.live.ref, edits, incident })) return false;
   const { repository, commit: head } = git.branch;
   const earlier = deployedCommits(input.source).filter((commit) => commit !== head);
   for (const commit of earlier.slice(0, maxCommits)) {
