@@ -5,7 +5,7 @@ import { flagName } from "../../dispatch/parse/command-text.ts";
 import { sampleCommand } from "../../dispatch/parse/whole-command.ts";
 import type { Question } from "./questions.ts";
 
-const byPlaceholder: ReadonlyMap<string, string> = new Map([
+const labelsByPlaceholder: ReadonlyMap<string, string> = new Map([
   ["DURATION", "For how long"],
   ["PERSON", "Who"],
   ["@PERSON", "Who"],
@@ -23,7 +23,7 @@ const byPlaceholder: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Labels by verb and parameter. The first word of a verb stands for its whole family. */
-const byParam: ReadonlyMap<string, string> = new Map([
+const labelsByParam: ReadonlyMap<string, string> = new Map([
   ["run.target", "Runbook or CronJob"],
   ["incident checklist.name", "Checklist"],
   ["unfreeze.name", "Freeze"],
@@ -48,11 +48,13 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 
 export function fieldLabel({ name }: AnyAction, { key, param }: Question): string {
   const [family] = name.split(" ");
-  const own = byParam.get(`${name}.${key}`) ?? byParam.get(`${family}.${key}`);
+  const customLabel = labelsByParam.get(`${name}.${key}`) ?? labelsByParam.get(`${family}.${key}`);
   if (param.target !== undefined && param.target.scope !== "object") return "Where";
-  if (own !== undefined) return own;
+  if (customLabel !== undefined) return customLabel;
   if (param.target === undefined && param.usage !== "TARGET")
-    return (param.usage === "DURATION" && key !== "for" ? undefined : byPlaceholder.get(param.usage)) ?? formatKey(key);
+    return (
+      (param.usage === "DURATION" && key !== "for" ? undefined : labelsByPlaceholder.get(param.usage)) ?? formatKey(key)
+    );
   // Matches a summary such as "the workload or Rollout".
   const kinds = /^(?:the|an?) ([^,;]{1,40})(?:,|$)/.exec(param.summary)?.[1];
   return key === "target" && kinds !== undefined ? capitalize(kinds.replace(/ or an? /, " or ")) : formatKey(key);
@@ -67,8 +69,9 @@ export function fieldHint(action: AnyAction, question: Question): string {
   const { key, param, picker, isRequired } = question;
   if (["person", "role", "choice", "request", "grant"].includes(picker.kind)) return "";
   if ((picker.kind === "name" && isRequired) || param.target?.endsText !== undefined) return "";
-  const repeats = param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
-  const summary = repeats || param.summary === "why" ? "" : param.summary.replace(typingAdvice, "");
+  const repeatsLabel =
+    param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
+  const summary = repeatsLabel || param.summary === "why" ? "" : param.summary.replace(typingAdvice, "");
   const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !/such as|:/.test(summary);
   const sample = needsSample && key !== "reason" ? sampleCommand(action, key) : undefined;
   return [summary && `${capitalize(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");

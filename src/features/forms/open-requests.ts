@@ -26,14 +26,14 @@ export async function requestOptions(
   const { deps } = commandDeps;
   const { userId } = person.account;
   const filter = { states: ["planned", "pending", "approved"], limit } as const;
-  const own = await deps.store.requests.list({ ...filter, requesterUserId: userId });
+  const ownRequests = await deps.store.requests.list({ ...filter, requesterUserId: userId });
   const all =
     name !== "remind" && (await mayListAll(commandDeps, person)) ? await deps.store.requests.list(filter) : [];
   const others = all.filter(({ requester }) => requester.userId !== userId);
-  const inIncidents = others.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
+  const incidentRequestIds = others.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
   const visibility = new Visibility(deps, { person, channelId: "", isShared: false });
-  const hidden = inIncidents.length === 0 ? null : await visibility.hidden(inIncidents);
-  return [...own, ...others.filter(({ id }) => hidden?.has(id) !== true)].map(requestOption);
+  const hidden = incidentRequestIds.length === 0 ? null : await visibility.hidden(incidentRequestIds);
+  return [...ownRequests, ...others.filter(({ id }) => hidden?.has(id) !== true)].map(requestOption);
 }
 
 const requestOption = ({ id, plan, requester }: Request): FieldOption => ({

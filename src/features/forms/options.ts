@@ -47,8 +47,8 @@ export async function searchOptions(
   const names = (await knownNames(commandDeps, person, picker.names))
     .filter(({ object }) => !object || picker.resources.length === 0 || picker.resources.includes(resourceName(object)))
     .toSorted((a, b) => Number(b.kind === "runbook") - Number(a.kind === "runbook") || a.name.localeCompare(b.name));
-  const optionOf = (name: KnownName): FieldOption => nameOption(name, picker.names.length > 1);
-  return [...matchNames(names, query).map(optionOf), ...filterOptions(names.map(optionOf), query)];
+  const toOption = (name: KnownName): FieldOption => nameOption(name, picker.names.length > 1);
+  return [...matchNames(names, query).map(toOption), ...filterOptions(names.map(toOption), query)];
 }
 
 function filterOptions(options: readonly FieldOption[], query: string): readonly FieldOption[] {
@@ -151,9 +151,9 @@ export async function revisionOptions(
   const { deps } = commandDeps;
   const { action } = history;
   if (checkEverAllowed(deps, action, person) !== null) return [];
-  const all = commandDeps.portsFor(person, action);
-  const ports = pickPorts(all, action.needs);
-  const invoked = await invoke(all.clusters, history, context);
+  const allPorts = commandDeps.portsFor(person, action);
+  const ports = pickPorts(allPorts, action.needs);
+  const invoked = await invoke(allPorts.clusters, history, context);
   if (isRefusal(invoked)) return [];
   const readTargets = (await action.looksAt?.(ports, invoked.args)) ?? null;
   if (isRefusal(readTargets)) return [];

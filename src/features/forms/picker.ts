@@ -23,7 +23,7 @@ export type Picker =
 const namePicker = (...kinds: readonly NameKind[]): Picker => ({ kind: "name", names: kinds, resources: [] });
 const choicePicker = (...choices: readonly string[]): Picker => ({ kind: "choice", choices });
 
-const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
+const pickersByPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   ["DURATION", { kind: "duration" }],
   ["PERSON", { kind: "person" }],
   ["@PERSON", { kind: "person" }],
@@ -40,7 +40,7 @@ const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
 ]);
 
 /** Pickers by verb and parameter, for parameters whose placeholder is not specific enough. */
-const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
+const pickersByParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   [`${runRunbookVerb}.runbook`, namePicker("runbook")],
   ["run.target", namePicker("runbook", "cronjob")],
   // The request picker lists only waiting requests, and these verbs take requests that have already started.
@@ -58,11 +58,11 @@ const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
 ]);
 
 export function choosePicker({ name }: AnyAction, key: string, { target, usage }: Param<unknown>): Picker {
-  const own = byParam.get(`${name}.${key}`);
-  if (own !== undefined) return own;
+  const customPicker = pickersByParam.get(`${name}.${key}`);
+  if (customPicker !== undefined) return customPicker;
   if (target !== undefined) return targetPicker(target);
   if (/^[a-z-]+(\|[a-z-]+)+$/.test(usage)) return choicePicker(...usage.split("|"));
-  return byPlaceholder.get(usage) ?? { kind: "text" };
+  return pickersByPlaceholder.get(usage) ?? { kind: "text" };
 }
 
 const resourcesByNameKind: readonly (readonly [NameKind, readonly string[]])[] = [

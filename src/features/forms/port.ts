@@ -31,11 +31,12 @@ export function makeForms(commandDeps: CommandDeps): Forms {
       const person = (await rate.take(userId)) ?? (await deps.people.person(userId));
       return isRefusal(person) ? person : work(person);
     });
-  const orNone = <T>(found: readonly T[] | Refusal): readonly T[] => (isRefusal(found) ? [] : found);
+  const orEmpty = <T>(found: readonly T[] | Refusal): readonly T[] => (isRefusal(found) ? [] : found);
   return {
-    verbs: async ({ account }) => orNone(await asPerson(account.userId, async (person) => verbsFor(deps, person))),
+    verbs: async ({ account }) =>
+      orEmpty(await asPerson(account.userId, async (person) => usableVerbGroups(deps, person))),
     suggest: async ({ account }, suggestion) =>
-      orNone(await asPerson(account.userId, (person) => suggest(commandDeps, person, suggestion))),
+      orEmpty(await asPerson(account.userId, (person) => suggest(commandDeps, person, suggestion))),
     async open(input) {
       const reply = await asPerson(input.origin.account.userId, (person) => openForm(commandDeps, person, input));
       return isRefusal(reply) ? refusal(reply) : reply;
@@ -43,7 +44,7 @@ export function makeForms(commandDeps: CommandDeps): Forms {
   };
 }
 
-function verbsFor(deps: Deps, person: Person): readonly OptionGroup[] {
+function usableVerbGroups(deps: Deps, person: Person): readonly OptionGroup[] {
   const usable = [...deps.verbs.values()]
     .filter(({ system }) => system === undefined || deps.systems.instances(system).length > 0)
     .filter((action) => mayUse(deps.policy(), action, person));
@@ -80,10 +81,10 @@ export async function openForm(commandDeps: CommandDeps, person: Person, input: 
   if (hasOwnForm(parsed.action) && input.text === parsed.action.name) return handle(commandDeps, input, parsed);
   const channel = checkEverAllowed(deps, parsed.action, person) ?? (await deps.people.channel(origin.channelId));
   if (isRefusal(channel)) return refusal(channel);
-  const here = await buildCommandContext(deps, input, { parsed, person, channel });
-  if (isRefusal(here)) return refusal(here);
+  const commandContext = await buildCommandContext(deps, input, { parsed, person, channel });
+  if (isRefusal(commandContext)) return refusal(commandContext);
   // Anybody can name a channel in a form, so a private incident's service is not filled in.
-  const service = here.incident?.isPrivate === false ? here.incident.service : null;
+  const service = commandContext.incident?.isPrivate === false ? commandContext.incident.service : null;
   const context = await findDefaultScope(deps, origin, { channelName: channel.name, service });
   const values = input.values === undefined ? toFormValues(parsed) : cleanValues(parsed, input.values);
   return { kind: "form", form: await buildForm(commandDeps, { input, person, parsed, context }, values) };

@@ -15,7 +15,7 @@ export interface Question {
 }
 
 /** The parser treats these parameters as optional, but the verb refuses a command that has none of them. */
-const alsoNeeded: ReadonlyMap<string, readonly string[]> = new Map([
+const neededOptionalParams: ReadonlyMap<string, readonly string[]> = new Map([
   ["grant", ["on"]],
   ["note", ["text"]],
   ["watch", ["target", "topics", "selector"]],
@@ -23,7 +23,8 @@ const alsoNeeded: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Whether the verb itself may find that an argument is missing. */
-export const checksItsOwn = ({ name }: AnyAction): boolean => alsoNeeded.has(name) || findCompound(name) !== null;
+export const checksItsOwn = ({ name }: AnyAction): boolean =>
+  neededOptionalParams.has(name) || findCompound(name) !== null;
 
 /** Parameters that a form leaves in the text of its command. */
 export const staysInText = (key: string, { place }: Param<unknown>): boolean =>
@@ -49,7 +50,7 @@ export function allQuestions(action: AnyAction): readonly Question[] {
 export function formQuestions(action: AnyAction, values: FormValues): readonly Question[] {
   return allQuestions(action).filter(({ key, param, picker }) => {
     if (param.place === "field") return false;
-    if (Object.hasOwn(values, key) || alsoNeeded.get(action.name)?.includes(key)) return true;
+    if (Object.hasOwn(values, key) || neededOptionalParams.get(action.name)?.includes(key)) return true;
     // The verb's own form asks for these one by one.
     if (param.optional && param.usage === "KEY=VALUE…") return false;
     return param.place !== "flag" || param.after !== undefined || picker.kind === "revision";

@@ -19,37 +19,40 @@ import { checkValues, cleanValues, withValues } from "./values.ts";
 export async function handleForm(commandDeps: CommandDeps, input: CommandInput): Promise<Reply> {
   const { deps } = commandDeps;
   const { origin, values: submitted = {} } = input;
-  const bare = parse(input.text, deps.verbs);
-  if (isRefusal(bare)) return { kind: "refusal", refusal: bare };
-  const values = cleanValues(bare, submitted);
+  const baseCommand = parse(input.text, deps.verbs);
+  if (isRefusal(baseCommand)) return { kind: "refusal", refusal: baseCommand };
+  const values = cleanValues(baseCommand, submitted);
   for (const [key, value] of Object.entries(values)) {
     const leak = credentialRefusal("form", credentialKinds(value));
     if (leak === null) continue;
-    const limited = await commandDeps.commandRate.take(origin.account.userId);
-    if (limited === null) await reportCredential(deps, origin, { command: bare.action.name, refusal: leak });
-    return refusalAt(bare, new Map([[key, leak]]), leak);
+    const rateRefusal = await commandDeps.commandRate.take(origin.account.userId);
+    if (rateRefusal === null) await reportCredential(deps, origin, { command: baseCommand.action.name, refusal: leak });
+    return fieldRefusalReply(baseCommand, new Map([[key, leak]]), leak);
   }
-  const errors = checkValues(bare, values);
+  const errors = checkValues(baseCommand, values);
   const [first] = errors.values();
-  if (first !== undefined) return refusalAt(bare, errors, first);
-  const parsed = asRunbook(withValues(bare, withMe(bare, values, origin.account.userId)), deps.verbs);
-  const reply = await handle(commandDeps, input, withOwnTarget(parsed));
+  if (first !== undefined) return fieldRefusalReply(baseCommand, errors, first);
+  const parsed = asRunbook(
+    withValues(baseCommand, replaceOwnIdWithMe(baseCommand, values, origin.account.userId)),
+    deps.verbs,
+  );
+  const reply = await handle(commandDeps, input, withSeparateTarget(parsed));
   if (reply.kind !== "refusal") return reply;
-  const field = findField(bare, { submitted, values }, reply.refusal);
-  return field === undefined ? reply : refusalAt(bare, new Map([[field, reply.refusal]]), reply.refusal);
+  const field = findField(baseCommand, { submitted, values }, reply.refusal);
+  return field === undefined ? reply : fieldRefusalReply(baseCommand, new Map([[field, reply.refusal]]), reply.refusal);
 }
 
 /** Replaces the person's own id with `me`: rules may match `person: me`, and a picker returns only ids. */
-function withMe({ action }: Parsed, values: FormValues, userId: string): FormValues {
-  const own = allQuestions(action).filter(
+function replaceOwnIdWithMe({ action }: Parsed, values: FormValues, userId: string): FormValues {
+  const selfQuestions = allQuestions(action).filter(
     ({ key, param, picker }) =>
       picker.kind === "person" && values[key] === `@${userId}` && !isRefusal(param.read("me")),
   );
-  return { ...values, ...Object.fromEntries(own.map(({ key }) => [key, "me"])) };
+  return { ...values, ...Object.fromEntries(selfQuestions.map(({ key }) => [key, "me"])) };
 }
 
 /** In `search timeout checkout`, a last word that names no target is search text. A form has separate fields. */
-function withOwnTarget(parsed: Parsed): Parsed {
+function withSeparateTarget(parsed: Parsed): Parsed {
   const { action } = parsed;
   const { target } = action.params;
   if (target?.target?.endsText === undefined) return parsed;
@@ -99,7 +102,7 @@ function findField(
   return question?.key ?? Object.keys(submitted)[0];
 }
 
-function refusalAt({ action }: Parsed, errors: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
+function fieldRefusalReply({ action }: Parsed, errors: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
   const atFields = Object.fromEntries([...errors].map(([key, error]) => [key, errorText(action.name, error)]));
   return { kind: "refusal", refusal: { ...refusal, atFields } };
 }

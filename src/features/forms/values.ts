@@ -47,20 +47,20 @@ export function checkValues({ action }: Parsed, values: FormValues): ReadonlyMap
 /** `parsed` is the parsed `text` of the form. */
 export function withValues(parsed: Parsed, values: FormValues): Parsed {
   const { action } = parsed;
-  const given = Object.assign(
+  const formArgs = Object.assign(
     {},
     ...allQuestions(action).map((question) => toArguments(question, values[question.key])),
   );
-  if (action.kind !== "change") return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, given) } };
-  const { reason = null, ...args } = given;
+  if (action.kind !== "change") return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, formArgs) } };
+  const { reason = null, ...args } = formArgs;
   return { ...parsed, typed: { ...parsed.typed, ...joinValues(action.name, args) }, reason };
 }
 
 /** A release is one name in a form, `CLUSTER:NAMESPACE/NAME`, and three arguments of a verb. */
 function toArguments({ key, param }: Question, value: string | undefined): FormValues {
   if (value === undefined) return {};
-  const whole = param.usage === "RELEASE" ? /^(?:([^:/\s]+):)?([a-z0-9-]+)\/([^/]+)$/.exec(value) : null;
-  if (whole === null) return { [key]: value };
-  const [, cluster, namespace = "", name = ""] = whole;
+  const releaseMatch = param.usage === "RELEASE" ? /^(?:([^:/\s]+):)?([a-z0-9-]+)\/([^/]+)$/.exec(value) : null;
+  if (releaseMatch === null) return { [key]: value };
+  const [, cluster, namespace = "", name = ""] = releaseMatch;
   return { [key]: name, namespace, ...(cluster === undefined ? {} : { cluster }) };
 }

@@ -9,25 +9,25 @@ import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
 import { type GuessContext, replyToGuess } from "./reply.ts";
 
-const aroundVerb = /^\s*[*_~]{1,3}([a-z`/].*?)[*_~]{1,3}[.!]?(?=\s|$)/is;
+const emphasizedVerb = /^\s*[*_~]{1,3}([a-z`/].*?)[*_~]{1,3}[.!]?(?=\s|$)/is;
 /** A single `*` is a wildcard, which no verb takes. */
-const paired = /(?<!\S)[*_~]{1,3}[\w`].*[\w`][*_~]{1,3}[.,;!?]*(?!\S)/s;
+const pairedMarks = /(?<!\S)[*_~]{1,3}[\w`].*[\w`][*_~]{1,3}[.,;!?]*(?!\S)/s;
 
 /** Returns the command without those marks, or null if it has none or stays invalid. Patterns and reasons keep theirs. */
 export function withoutEmphasis(slackText: string, verbs: Verbs): string | null {
-  const text = slackText.replace(aroundVerb, "$1");
+  const text = slackText.replace(emphasizedVerb, "$1");
   const parsed = parse(text, verbs);
   if (isRefusal(parsed)) return null;
-  const marks = paired.test(text) ? /^[*_~`]+|[*_~`]*[.,;!?]*$/g : /[.,;!?]+$/g;
-  const bare = (word: string): string => word.replace(marks, "");
+  const marks = pairedMarks.test(text) ? /^[*_~`]+|[*_~`]*[.,;!?]*$/g : /[.,;!?]+$/g;
+  const stripMarks = (word: string): string => word.replace(marks, "");
   const { action, cluster, namespace } = parsed;
   const typed = Object.fromEntries(
     Object.entries(parsed.typed).map(([key, value]) => {
       const param = action.params[key];
-      return [key, param?.place === "target" || isRefusal(param?.read(value)) ? bare(value) : value];
+      return [key, param?.place === "target" || isRefusal(param?.read(value)) ? stripMarks(value) : value];
     }),
   );
-  const place = { cluster: cluster && bare(cluster), namespace: namespace && bare(namespace) };
+  const place = { cluster: cluster && stripMarks(cluster), namespace: namespace && stripMarks(namespace) };
   const command = commandText(action, typed, { ...parsed, place });
   const isSame = text === slackText && command === commandText(action, parsed.typed, { ...parsed, place: parsed });
   return isSame || !hasValidArgs(action, typed) ? null : command;

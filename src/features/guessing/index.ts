@@ -9,11 +9,11 @@ export const guessingFeature: Feature = {
   guessing: {
     reread,
     wouldBeMisread,
-    async offerForLater({ parsed, when, note, ...here }) {
+    async offerForLater({ parsed, when, note, ...timeContext }) {
       // This module is loaded on first use, like the phrase modules.
       const { offerParts } = await import("./offer-parts.ts");
       const parts = [[{ parsed, waitsFor: findTimes(when), end: null }]];
-      return offerParts({ parts, leftOut: [], notes: [note] }, "bad-argument", here);
+      return offerParts({ parts, leftOut: [], notes: [note] }, "bad-argument", timeContext);
     },
   },
 };

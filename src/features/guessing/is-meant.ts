@@ -13,7 +13,7 @@ export function isCommandLine({ parsed, code }: Failed, text: string): boolean {
   return hasProse || /=|(?<!\S)--?[a-z]/i.test(text.replace(/\bbecause\b.*/is, ""));
 }
 
-interface Lines {
+interface LineReadings {
   readonly text: string;
   readonly typed: Parsed;
   readonly meant: Parsed;
@@ -28,18 +28,18 @@ const stopWordPattern =
 const beginsTime = /^(?:between|during|before|after|since|over|around|from|last|past|this|until)$/;
 
 /** Whether to prefer the phrase's reading for a line that the parser could also read. */
-export function isMeant({ text, typed, meant, isRefused }: Lines, { isExplained, cues }: Understood): boolean {
+export function isMeant({ text, typed, meant, isRefused }: LineReadings, { isExplained, cues }: Understood): boolean {
   if (meant.action === typed.action) {
-    // `status nowhere` and `grant me admin for ages` would lose the very word that is wrong.
-    const kept = [...Object.values(meant.typed), meant.cluster, meant.namespace].join(" ");
+    // The phrase's reading of `status nowhere` or `grant me admin for ages` would drop exactly the word that is wrong.
+    const keptText = [...Object.values(meant.typed), meant.cluster, meant.namespace].join(" ");
     const isLost = ([key, value]: [string, string]) =>
-      !(key in meant.typed) && !kept.includes(value) && !stopWordPattern.test(value);
+      !(key in meant.typed) && !keptText.includes(value) && !stopWordPattern.test(value);
     const isSentence = Object.entries(typed.typed).some(
       ([key, value]) => typed.action.params[key]?.place === "rest" && value.includes(" "),
     );
     // The rest of a question is reported as left out.
     const { target = "" } = typed.typed;
-    if (isQuestion(text) && !isRefused && (kept.includes(target) || beginsTime.test(target))) return true;
+    if (isQuestion(text) && !isRefused && (keptText.includes(target) || beginsTime.test(target))) return true;
     // As a filter, an exception would find nothing.
     if (!isRefused && findException(text) !== undefined) return true;
     return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));

@@ -25,34 +25,36 @@ export interface Answer {
   readonly why?: string;
 }
 
-const noEnd = (end: string | null): readonly string[] =>
+const ignoredEndNote = (end: string | null): readonly string[] =>
   end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
-export function answerFor({ parsed, waitsFor, end }: DelayedCommand, here: Here): Answer {
-  if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: noEnd(end) };
+export function answerFor({ parsed, waitsFor, end }: DelayedCommand, timeContext: Here): Answer {
+  if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: ignoredEndNote(end) };
   const texts = waitsFor.map(({ text }) => text);
   const flags = texts.flatMap((text) => limitFlag(text) ?? []);
   const moment = texts.filter((text) => limitFlag(text) === null).join(" ");
   const start = waitsFor.every(({ kind }) => kind === "time") ? moment : null;
-  const zone = start === null ? null : unknownZone(start, here);
+  const zone = start === null ? null : explainUnknownZone(start, timeContext);
   if (zone !== null) return { commands: [], ...zone };
-  const times = start === null ? [] : scheduleTimes(start, here);
-  const withEnd = (time: ScheduleTime) => withUntil(time, end, here);
+  const times = start === null ? [] : scheduleTimes(start, timeContext);
+  const withEnd = (time: ScheduleTime) => withUntil(time, end, timeContext);
   const commands = times.flatMap(
-    (time) => scheduledCommand(withPlaceholders(parsed), withEnd(time) ?? time, here, flags) ?? [],
+    (time) => scheduledCommand(withPlaceholders(parsed), withEnd(time) ?? time, timeContext, flags) ?? [],
   );
   const [time] = times;
   const ends =
-    time !== undefined && withEnd(time) !== undefined && commands[0]?.startsWith("schedule ") ? [] : noEnd(end);
-  const now = `\`/ops ${formatParsed(withPlaceholders(parsed))}\``;
+    time !== undefined && withEnd(time) !== undefined && commands[0]?.startsWith("schedule ")
+      ? []
+      : ignoredEndNote(end);
+  const commandNow = `\`/ops ${formatParsed(withPlaceholders(parsed))}\``;
   if (time === undefined || commands[0] === undefined) {
-    const [example] = start === null ? [] : scheduleTimes("tomorrow", here);
-    const other = example && scheduledCommand(withPlaceholders(parsed), example, here);
-    const orLater = other ? [`Or name a day and a time to come, as in \`/ops ${other}\`.`] : [];
+    const [example] = start === null ? [] : scheduleTimes("tomorrow", timeContext);
+    const exampleCommand = example && scheduledCommand(withPlaceholders(parsed), example, timeContext);
+    const scheduleHint = exampleCommand ? [`Or name a day and a time to come, as in \`/ops ${exampleCommand}\`.`] : [];
     return {
       commands: [],
       why: `The bot can't wait for ${quote(texts)}`,
-      notes: [`When it is time, type ${now}.`, ...orLater, ...ends],
+      notes: [`When it is time, type ${commandNow}.`, ...scheduleHint, ...ends],
     };
   }
   if (time.isExample)
@@ -74,9 +76,9 @@ export function answerFor({ parsed, waitsFor, end }: DelayedCommand, here: Here)
 }
 
 /** Adds the end time to a schedule, which then restores the previous state at that time of day. */
-function withUntil(time: ScheduleTime, end: string | null, here: Here): ScheduleTime | undefined {
+function withUntil(time: ScheduleTime, end: string | null, timeContext: Here): ScheduleTime | undefined {
   const [, until] = /^(?:until|till?) (.+)$/i.exec(end ?? "") ?? [];
-  return until === undefined ? undefined : toScheduleTime(`${time.when} until ${until}`, here);
+  return until === undefined ? undefined : toScheduleTime(`${time.when} until ${until}`, timeContext);
 }
 
 function withPlaceholders(parsed: Parsed): Parsed {
@@ -111,9 +113,14 @@ function scheduledCommand(
   const command = formatParsed({ ...parsed, reason: null, dryRun: false, share: false });
   if (!action.usableBy.includes("schedules") || command.includes('"')) return null;
   const isFar = firstAt - now >= defaultDays * dayMs && !flags.some((flag) => flag.startsWith("--ends"));
-  const ends = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
-  const last = [...ends, ...flags, ...(dryRun ? ["--dry-run"] : []), ...(reason === null ? [] : [`because ${reason}`])];
-  return [`schedule "${command}" ${when}`, ...last].join(" ");
+  const endArgs = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
+  const trailingArgs = [
+    ...endArgs,
+    ...flags,
+    ...(dryRun ? ["--dry-run"] : []),
+    ...(reason === null ? [] : [`because ${reason}`]),
+  ];
+  return [`schedule "${command}" ${when}`, ...trailingArgs].join(" ");
 }
 
 const zoneInTime = new RegExp(String.raw`(?<= )${zonePattern}(?![\w/])`, "i");
@@ -126,10 +133,13 @@ const zoneExamples: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** If only its time zone keeps a time from being understood, says so and explains how to write a zone. */
-function unknownZone(time: string, here: Here): { readonly why: string; readonly notes: readonly string[] } | null {
+function explainUnknownZone(
+  time: string,
+  timeContext: Here,
+): { readonly why: string; readonly notes: readonly string[] } | null {
   const [zoneText] = zoneInTime.exec(time) ?? [];
   if (zoneText === undefined || /^(?:utc|gmt)$|\/|^(?:some|any|this|next) /i.test(zoneText)) return null;
-  if (scheduleTimes(time, here).length > 0) return null;
+  if (scheduleTimes(time, timeContext).length > 0) return null;
   const city = `/${zoneText
     .toLowerCase()
     .replaceAll(/^in | time$/g, "")

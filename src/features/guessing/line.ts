@@ -23,16 +23,16 @@ export interface Line {
 export async function readLine(commandDeps: CommandDeps, failed: Failed): Promise<Line | null> {
   const text = typedPhrase(failed);
   const asker = text.length > maxPhraseLength ? null : await askerAt(commandDeps, failed.input.origin);
-  return asker && { asker, text, known: await loadKnown(asker, text) };
+  return asker && { asker, text, known: await loadPhraseContext(asker, text) };
 }
 
-async function loadKnown(asker: Asker, text: string): Promise<PhraseContext> {
+async function loadPhraseContext(asker: Asker, text: string): Promise<PhraseContext> {
   const { verbs, systems } = asker.handling.deps;
   // Releases are read from Secrets, which a cluster's audit log should not see for every phrase.
   const kinds = nameKinds.filter(
     (kind) => kind !== "release" || /\b(?:helm|charts?|releases?|values|revisions?)\b/i.test(text),
   );
-  const [names, images] = await Promise.all([knownNames(asker.handling, asker.person, kinds), imagesFor(asker, text)]);
+  const [names, images] = await Promise.all([knownNames(asker.handling, asker.person, kinds), loadImages(asker, text)]);
   return {
     verbs,
     names,
@@ -45,7 +45,7 @@ async function loadKnown(asker: Asker, text: string): Promise<PhraseContext> {
 }
 
 /** Loads the workloads' images, which only a phrase with a version needs. */
-async function imagesFor({ handling, person }: Asker, text: string): Promise<ReadonlyMap<string, readonly string[]>> {
+async function loadImages({ handling, person }: Asker, text: string): Promise<ReadonlyMap<string, readonly string[]>> {
   if (!/\bv\d|\d\.\d/i.test(text)) return new Map();
   const clusters = handling.deps.clusters.as({ kind: "person", person, role: null });
   const overviews = await Promise.all(

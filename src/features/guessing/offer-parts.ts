@@ -15,11 +15,11 @@ export interface Offer {
 }
 
 /** Pure. Nothing runs, not even a read: the person chooses the order. */
-export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, here: Here): Refusal {
-  const answers = parts.map((options) => options.map((command) => answerFor(command, here)));
+export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, timeContext: Here): Refusal {
+  const answers = parts.map((options) => options.map((command) => answerFor(command, timeContext)));
   const offers = answers
     .map((options) => options.flatMap(({ commands }) => commands))
-    .filter((some) => some.length > 0);
+    .filter((commands) => commands.length > 0);
   const reasons = [...new Set(answers.flat().flatMap(({ why }) => why ?? []))];
   const [why = "No command fits", ...otherReasons] = reasons;
   const hint = [

@@ -8,16 +8,16 @@ import { findTimes, type Timed } from "../../dispatch/parse/times.ts";
 import { isCommandLine } from "./is-meant.ts";
 
 /** A comma inside one of these values does not separate targets. */
-const values = /"[^"]*"|\S*=\S*[^\s,;]|(?<!\S)--?[a-z][\w-]* \S+,\S+/gi;
+const valuePattern = /"[^"]*"|\S*=\S*[^\s,;]|(?<!\S)--?[a-z][\w-]* \S+,\S+/gi;
 const joiner = /[,;]| (?:and|or|then|plus|also|as well as|&&?|\+) /i;
 
 /** Pure, so that such a line needs no names from the clusters. */
 export function isOneCommand(failed: Failed, text: string): boolean {
   const { parsed, code } = failed;
   if (code === null || isRefusal(parsed)) return false;
-  const order = text.replace(/\bbecause\b.*/is, "").trim();
-  if (joiner.test(order.replaceAll(values, "_")) || findException(order) !== undefined) return false;
-  const times = findTimes(order);
+  const commandPart = text.replace(/\bbecause\b.*/is, "").trim();
+  if (joiner.test(commandPart.replaceAll(valuePattern, "_")) || findException(commandPart) !== undefined) return false;
+  const times = findTimes(commandPart);
   const others = times.filter((time) => !isArgument(time, parsed));
   if (others.some(({ kind }) => kind === "time" || kind === "condition")) return false;
   return isCommandLine(failed, text) || takesPairs(parsed) || (times.length > 0 && others.length === 0);

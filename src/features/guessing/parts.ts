@@ -39,34 +39,36 @@ export async function replyByParts({ asker, text, known }: Line, failed: Failed)
   const [only, ...others] = parts?.kind === "parts" ? parts.parts : [];
   // If the verb has a parameter for this end time, its own refusal best explains the error.
   const endKey = only?.end?.split(" ")[0]?.toLowerCase() ?? "";
-  const isOwnEnd =
+  const verbTakesEnd =
     !isRefusal(failed.parsed) &&
     endKey in failed.parsed.action.params &&
     others.length === 0 &&
     only?.waitsFor.length === 0;
-  return parts === null || isOwnEnd ? null : replyToParts(asker, failed, parts);
+  return parts === null || verbTakesEnd ? null : replyToParts(asker, failed, parts);
 }
 
 async function replyToParts(asker: Asker, failed: Failed, read: Parts): Promise<Reply> {
   const code = failed.code ?? "too-many-words";
   if (read.kind !== "parts") {
-    const [why, hint] = whyNot(read);
+    const [why, hint] = explainRefusal(read);
     return refusal({ ...refuse(code, `The bot can't ${why}, so nothing was requested.`, hint), isOffer: true });
   }
-  const resolved = await Promise.all(read.parts.slice(0, maxParts).map((part) => resolve(asker, part)));
+  const resolved = await Promise.all(read.parts.slice(0, maxParts).map((part) => resolvePart(asker, part)));
   const leftOut = [
     ...resolved.flatMap((part) => part.leftOut),
     ...read.parts.slice(maxParts).map(({ said }) => said),
     ...read.leftOut,
   ];
   const parts = resolved.map(({ ways }) => ways).filter((ways) => ways.length > 0);
-  const order =
+  const orderNotes =
     read.isOrdered && parts.length > 1 ? ["The bot can't wait for one to end: press the next when it has."] : [];
-  const here = { now: asker.handling.deps.clock.now(), zone: asker.person.zone };
-  return refusal(offerParts({ parts, leftOut, notes: [...resolved.map(({ note }) => note), ...order] }, code, here));
+  const timeContext = { now: asker.handling.deps.clock.now(), zone: asker.person.zone };
+  return refusal(
+    offerParts({ parts, leftOut, notes: [...resolved.map(({ note }) => note), ...orderNotes] }, code, timeContext),
+  );
 }
 
-function whyNot(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why: string, hint: string] {
+function explainRefusal(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why: string, hint: string] {
   if (read.kind === "unpaired")
     return [
       "tell which number belongs to which target",
@@ -81,14 +83,14 @@ function whyNot(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why
   ];
 }
 
-interface Resolved {
+interface ResolvedPart {
   readonly ways: readonly DelayedCommand[];
   readonly leftOut: readonly string[];
   readonly note: string;
 }
 
 /** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
-async function resolve(asker: Asker, part: Part): Promise<Resolved> {
+async function resolvePart(asker: Asker, part: Part): Promise<ResolvedPart> {
   const reading = await exactCommands(asker, escapedText(formatParsed(part.parsed)), "for-button");
   if (isRefusal(reading)) return { ways: [], leftOut: [part.said], note: reading.message };
   const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxOptions) ?? [formatParsed(part.parsed)];

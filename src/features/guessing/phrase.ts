@@ -29,7 +29,7 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: Failed):
   const { command, note, isInstead } = translated;
   if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });
   const asker = await askerAt(commandDeps, failed.input.origin);
-  return asker && replyWith(asker, failed, { commands: [command], isSure: true, note });
+  return asker && replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note });
 }
 
 export async function replyToPhrase({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
@@ -49,12 +49,12 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
   if (isRefusal(meant)) return null;
   if (isSameLine(first, failed, verbs))
     return code === null && isQuestion(text)
-      ? replyWith(asker, failed, { commands: [first], isSure: true, leftOut })
+      ? replyWithResolvedGuess(asker, failed, { commands: [first], isSure: true, leftOut })
       : null;
-  const isTaken = isRefusal(parsed)
+  const usesPhrase = isRefusal(parsed)
     ? code === "no-such-verb" || understood.cues.length > 0
     : isMeant({ text, typed: parsed, meant, isRefused: code !== null }, understood);
-  return isTaken ? replyWith(asker, failed, { commands: [first, ...others], isSure, leftOut }) : null;
+  return usesPhrase ? replyWithResolvedGuess(asker, failed, { commands: [first, ...others], isSure, leftOut }) : null;
 }
 
 /** Answers a question as the parser read it, and lists the words that it ignored. */
@@ -65,7 +65,11 @@ export async function replyToQuestion(
 ): Promise<Reply | null> {
   const asker = await askerAt(commandDeps, failed.input.origin);
   if (asker === null || isRefusal(failed.parsed)) return null;
-  return replyWith(asker, failed, { commands: [formatParsed(failed.parsed)], isSure: true, leftOut: [leftOut] });
+  return replyWithResolvedGuess(asker, failed, {
+    commands: [formatParsed(failed.parsed)],
+    isSure: true,
+    leftOut: [leftOut],
+  });
 }
 
 const notUnderstood = (): Refusal =>
@@ -98,15 +102,17 @@ interface PhraseGuess extends Guess {
 
 /** Commands that leave out different words each get a sentence. */
 function formatLeftOut(commands: readonly (string | undefined)[], leftOut: Understood["leftOut"]): string {
-  const each = commands.flatMap((command, at) => (command === undefined ? [] : [{ command, said: leftOut[at] ?? [] }]));
-  if (new Set(each.map(({ said }) => said.join())).size === 1) return leftOutNote(each[0]?.said ?? []);
-  return each
+  const entries = commands.flatMap((command, index) =>
+    command === undefined ? [] : [{ command, said: leftOut[index] ?? [] }],
+  );
+  if (new Set(entries.map(({ said }) => said.join())).size === 1) return leftOutNote(entries[0]?.said ?? []);
+  return entries
     .flatMap(({ command, said }) => (said.length === 0 ? [] : `\`/ops ${command}\` leaves out ${quote(said)}.`))
     .join("\n");
 }
 
 /** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
-async function replyWith(asker: Asker, failed: Failed, guess: PhraseGuess): Promise<Reply | null> {
+async function replyWithResolvedGuess(asker: Asker, failed: Failed, guess: PhraseGuess): Promise<Reply | null> {
   const { verbs } = asker.handling.deps;
   const candidates = guess.commands.slice(0, guess.isSure ? 1 : 3);
   const readings = await Promise.all(
@@ -115,11 +121,11 @@ async function replyWith(asker: Asker, failed: Failed, guess: PhraseGuess): Prom
   const [best] = readings;
   if (isRefusal(best)) return failed.refused(best);
   const [first, ...others] = new Set(
-    readings.flatMap((reading, at) => (isRefusal(reading) ? [] : (reading?.commands ?? candidates[at] ?? []))),
+    readings.flatMap((reading, index) => (isRefusal(reading) ? [] : (reading?.commands ?? candidates[index] ?? []))),
   );
   if (first === undefined) return null;
-  const shown = readings.map((reading, at) =>
-    isRefusal(reading) ? undefined : (reading?.commands[0] ?? candidates[at]),
+  const shown = readings.map((reading, index) =>
+    isRefusal(reading) ? undefined : (reading?.commands[0] ?? candidates[index]),
   );
   const note = [formatLeftOut(shown, guess.leftOut ?? []), guess.note, best?.note].filter((text) => text).join(" ");
   const isSure = guess.isSure && best?.isSure !== false;

@@ -33,7 +33,7 @@ export async function replyToGuess({ verbs, input, code, run }: GuessContext, gu
   const text = escapedText(command);
   const parsed = parse(text, verbs);
   if (!guess.isSure || isRefusal(parsed) || parsed.action.kind !== "read")
-    return { kind: "refusal", refusal: offer(code, guess) };
+    return { kind: "refusal", refusal: offerRefusal(code, guess) };
   const reply = await run({ ...input, text }, parsed);
   if (reply.kind === "refusal") {
     const hint = `${reply.refusal.hint}\nThat was read as \`/ops ${command}\`\n${guess.note ?? ""}`.trim();
@@ -44,7 +44,7 @@ export async function replyToGuess({ verbs, input, code, run }: GuessContext, gu
   return { ran: command, ...reply, message: { ...reply.message, parts: [...note, ...reply.message.parts] } };
 }
 
-function offer(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refusal {
+function offerRefusal(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refusal {
   const offered = commands.slice(0, isSure ? 1 : maxOffers);
   return {
     kind: "refusal",

@@ -31,27 +31,27 @@ export async function reread(commandDeps: CommandDeps, failed: Failed): Promise<
     const line = await cachedLine;
     return line && reply(line, failed);
   };
-  const byParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
-  const byPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
+  const tryParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
+  const tryPhrase = async () => (isCommandLine(failed, typedPhrase(failed)) ? null : withLine(replyToPhrase));
   if (code === null) {
     const skipped = findSkippedWords(input.text);
     if (skipped.length > 0)
-      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(commandDeps, failed, skipped);
-    if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await byParts()) ?? byPhrase();
+      return (await tryParts()) ?? (await tryPhrase()) ?? replyToQuestion(commandDeps, failed, skipped);
+    if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await tryParts()) ?? tryPhrase();
     return replyByNames(commandDeps, { ...failed, code: "bad-argument" });
   }
   // “stop argo from syncing” is a phrase, although `stop` does not work on a namespace called argocd.
   const isVerbAndName = input.text.trim().split(/ +/).length <= 2;
   const refused = async (refusal: Refusal) =>
-    (isVerbAndName ? null : ((await byParts()) ?? (await byPhrase()))) ?? failed.refused(refusal);
-  const byNames = () => replyByNames(commandDeps, { ...failed, code, refused });
+    (isVerbAndName ? null : ((await tryParts()) ?? (await tryPhrase()))) ?? failed.refused(refusal);
+  const tryNames = () => replyByNames(commandDeps, { ...failed, code, refused });
   // The name resolver does not know times: it would take one as a name, or as part of a text.
   const isTimed = findTimes(typedPhrase(failed).replace(/\bbecause\b.*/is, "")).some(({ kind }) => kind !== "end");
   const strategies = isQuestion(input.text)
-    ? [byParts, byPhrase, byNames]
+    ? [tryParts, tryPhrase, tryNames]
     : isTimed
-      ? [byParts, byNames, byPhrase]
-      : [byNames, byParts, byPhrase];
+      ? [tryParts, tryNames, tryPhrase]
+      : [tryNames, tryParts, tryPhrase];
   for (const strategy of [() => replyToToolLine(commandDeps, failed), ...strategies]) {
     const reply = await strategy();
     if (reply !== null) return reply;

@@ -1,4 +1,4 @@
-// Says where the cluster differs from a Helm release: in the edited fields, and in others that an upgrade takes back.
+// Says where the cluster differs from a Helm release: in the edited fields, and in others that an upgrade reverts.
 
 import { briefValue } from "../../changes/format.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
@@ -33,16 +33,16 @@ export interface ManualChange {
 
 /** What was changed outside Helm, apart from the edited fields. */
 export function manualChanges(
-  found: OwningRelease,
+  release: OwningRelease,
   { edits }: HelmEdit,
   change: ReleaseChange,
 ): readonly ManualChange[] {
   return change.objects.flatMap(({ object, before }) => {
-    const stored = found.current.objects.find((manifest) => isManifestOf(manifest, object, change.namespace));
+    const stored = release.current.objects.find((manifest) => isManifestOf(manifest, object, change.namespace));
     if (stored === undefined) return [];
-    const edited = (manifest: KubeObject) =>
-      stored === found.declared ? applyEdits(manifest, edits.fields) : manifest;
-    const fields = editsBetween(before === null ? undefined : edited(before), edited(stored));
+    const withEdits = (manifest: KubeObject) =>
+      stored === release.declared ? applyEdits(manifest, edits.fields) : manifest;
+    const fields = editsBetween(before === null ? undefined : withEdits(before), withEdits(stored));
     return fields.length === 0 ? [] : [{ object, fields }];
   });
 }

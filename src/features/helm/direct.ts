@@ -19,25 +19,29 @@ import {
   withVia,
 } from "./edit.ts";
 
-/** `usual` is the route that the verb takes without `--via`. */
-export async function directWithOffer(planner: Planner, edit: HelmEdit, usual: Via): Promise<DryRunDraft | Refusal> {
+/** `defaultRoute` is the route that the verb takes without `--via`. */
+export async function directWithOffer(
+  planner: Planner,
+  edit: HelmEdit,
+  defaultRoute: Via,
+): Promise<DryRunDraft | Refusal> {
   const { direct } = edit;
-  const found = await releaseToOffer(planner, edit);
-  const lines = found === null ? [] : differenceLines(found, edit);
-  const offer = found !== null && wouldTakeBack(found, edit) ? otherWay(edit, "helm") : null;
-  const keep = offer && `Helm's next upgrade undoes this. To keep it: \`/ops ${offer.command}\``;
+  const release = await releaseToOffer(planner, edit);
+  const lines = release === null ? [] : differenceLines(release, edit);
+  const offer = release !== null && upgradeWouldRevert(release, edit) ? otherWay(edit, "helm") : null;
+  const keepHint = offer && `Helm's next upgrade undoes this. To keep it: \`/ops ${offer.command}\``;
   if (isRefusal(direct))
-    return offer && keep
-      ? { ...direct, message: [direct.message, ...lines].join(" "), hint: keep, choices: [offer] }
+    return offer && keepHint
+      ? { ...direct, message: [direct.message, ...lines].join(" "), hint: keepHint, choices: [offer] }
       : direct;
   const { draft } = direct;
   return {
     ...direct,
     draft: {
       ...draft,
-      undo: usual === "helm" || typedWay(edit) !== undefined ? directUndo(draft.undo) : draft.undo,
+      undo: defaultRoute === "helm" || typedWay(edit) !== undefined ? directUndo(draft.undo) : draft.undo,
       ...(lines.length > 0 && { highlights: [...(draft.highlights ?? []), ...lines] }),
-      ...(offer && keep && { offer, notes: [...draft.notes, keep] }),
+      ...(offer && keepHint && { offer, notes: [...draft.notes, keepHint] }),
     },
   };
 }
@@ -50,12 +54,12 @@ async function releaseToOffer(planner: Planner, edit: HelmEdit): Promise<OwningR
   const { clusters, manifests } = upgradePorts(planner, edit);
   const helm = await clusters.get(edit.live.ref.cluster)?.helm(manifests);
   if (helm?.checkProgram() !== null) return null;
-  const found = await findOwningRelease(planner, edit);
-  return isRefusal(found) ? null : found;
+  const release = await findOwningRelease(planner, edit);
+  return isRefusal(release) ? null : release;
 }
 
 /** An upgrade leaves the fields alone that the chart does not set. */
-const wouldTakeBack = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
+const upgradeWouldRevert = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
   edits.fields.some((edit) => valueAt(declared, edit.path) !== undefined && !isApplied(declared, edit));
 
 const directUndo = (undo: Undo): Undo =>

@@ -13,7 +13,7 @@ import { aboutPlan, placeContext, withoutDocuments } from "../../dispatch/plan/q
 import { differenceLines, type ManualChange, manualChanges } from "./differences.ts";
 import { type HelmEdit, hasViaFlag, type OwningRelease, type Planner, withVia } from "./edit.ts";
 
-interface Parts {
+interface UpgradeParts {
   readonly found: OwningRelease;
   /** The verb's own draft, from the release's values to the new ones. */
   readonly own: DryRunDraft;
@@ -21,12 +21,16 @@ interface Parts {
   readonly change: ReleaseChange;
 }
 
-export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upgrade, change }: Parts): DryRunDraft {
-  const all = [...riskFactsOf(own.changes), ...own.draft.risks];
-  const lasting = all.filter(({ kind }) => !ownerRisks.includes(kind));
-  const ofUpgrade = riskFactsOf([change]);
+export function upgradeDraft(
+  planner: Planner,
+  edit: HelmEdit,
+  { found, own, upgrade, change }: UpgradeParts,
+): DryRunDraft {
+  const verbRisks = [...riskFactsOf(own.changes), ...own.draft.risks];
+  const remainingRisks = verbRisks.filter(({ kind }) => !ownerRisks.includes(kind));
+  const upgradeRisks = riskFactsOf([change]);
   const isCovered = (risk: RiskFact): boolean =>
-    ofUpgrade.some(
+    upgradeRisks.some(
       ({ kind, object, isKnown }) => kind === risk.kind && object === risk.object && isKnown === risk.isKnown,
     );
   const manual = manualChanges(found, edit, change);
@@ -34,8 +38,8 @@ export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upg
     ...(own.draft.highlights ?? []),
     `${upgrade.title}.`,
     ...differenceLines(found, edit),
-    ...followerLine(edit, change),
-    ...manualLine(manual),
+    ...otherImagesLine(edit, change),
+    ...revertedChangesLine(manual),
     ...(upgrade.highlights ?? []),
   ];
   const draft: Draft = {
@@ -44,11 +48,11 @@ export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upg
     ...(own.draft.edits && { edits: own.draft.edits }),
     title: `${own.draft.title}, by helm upgrade`,
     highlights: [...new Set(lines)],
-    risks: [...lasting.filter((risk) => !isCovered(risk)), ...upgrade.risks],
-    undo: hasViaFlag(edit) ? inverseEdit(own.draft.undo) : upgrade.undo,
+    risks: [...remainingRisks.filter((risk) => !isCovered(risk)), ...upgrade.risks],
+    undo: hasViaFlag(edit) ? undoViaHelm(own.draft.undo) : upgrade.undo,
     alsoDecidedAs: [own.draft.alsoDecidedAs ?? [], upgrade.alsoDecidedAs ?? []].flat(),
     // Policies from earlier releases apply their `helm-owns` rules to a promotion through Helm.
-    typedAs: typedQuestion(planner, edit, { ...own, risks: hasViaFlag(edit) ? lasting : all }),
+    typedAs: typedQuestion(planner, edit, { ...own, risks: hasViaFlag(edit) ? remainingRisks : verbRisks }),
   };
   return { draft, changes: [change] };
 }
@@ -66,13 +70,13 @@ function typedQuestion(
   return { ...command, ...aboutPlan(own, where), step: command.verb, verbKind: "change", implied };
 }
 
-function inverseEdit(undo: Undo): Undo {
+function undoViaHelm(undo: Undo): Undo {
   if (undo.kind === "none") return undo;
   return { ...undo, invocation: withVia(undo.invocation, "helm"), says: `${undo.says}, by helm upgrade` };
 }
 
 /** Names the other objects that get a new image, since the card may cut them from a long list of changes. */
-function followerLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly string[] {
+function otherImagesLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly string[] {
   const names = objects
     .filter((change) => commandsFor(change, "set image", []).some(({ verb }) => verb === "set image"))
     .map(({ object }) => fullName(object))
@@ -80,9 +84,9 @@ function followerLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly
   return names.length === 0 ? [] : [`The upgrade also gives a new image to ${names.join(", ")}.`];
 }
 
-function manualLine(manual: readonly ManualChange[]): readonly string[] {
-  if (manual.length === 0) return [];
-  const names = manual.slice(0, 5).map(({ object }) => fullName(object));
-  const more = manual.length > names.length ? ` and ${manual.length - names.length} more` : "";
+function revertedChangesLine(changes: readonly ManualChange[]): readonly string[] {
+  if (changes.length === 0) return [];
+  const names = changes.slice(0, 5).map(({ object }) => fullName(object));
+  const more = changes.length > names.length ? ` and ${changes.length - names.length} more` : "";
   return [`The upgrade also takes back what was changed outside Helm in ${names.join(", ")}${more}.`];
 }

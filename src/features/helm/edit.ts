@@ -46,9 +46,13 @@ export async function findOwningRelease(planner: Planner, edit: HelmEdit): Promi
 /** `namespace` is the release's, which a manifest may leave out. */
 export function isManifestOf(manifest: KubeObject, { kind, name, ...ref }: ObjectRef, namespace: string): boolean {
   const group = textAt(manifest, "apiVersion").split("/").at(-2) ?? "";
-  const isThere = ref.namespace === null || (textAt(manifest, "metadata", "namespace") || namespace) === ref.namespace;
+  const isSameNamespace =
+    ref.namespace === null || (textAt(manifest, "metadata", "namespace") || namespace) === ref.namespace;
   return (
-    isThere && group === kind.group && manifest.kind === kind.kind && textAt(manifest, "metadata", "name") === name
+    isSameNamespace &&
+    group === kind.group &&
+    manifest.kind === kind.kind &&
+    textAt(manifest, "metadata", "name") === name
   );
 }
 

@@ -14,20 +14,20 @@ import type { Setting } from "./model/set-values.ts";
 
 export type Trial = (assignments: readonly Assignment[]) => Promise<RenderedRelease | Refusal>;
 
-/** Hooks may follow the values: each is on the card, and the policy decides it. */
+/** The values may also change hooks. That is allowed, because the card shows each hook and the policy decides on it. */
 export async function findValues(
-  found: OwningRelease,
+  release: OwningRelease,
   edit: HelmEdit,
-  trial: Trial,
+  renderTrial: Trial,
 ): Promise<readonly Assignment[] | Refusal> {
   // The stored manifest may have another revision number, or another checksum of a random password.
-  const unchanged = await trial([]);
+  const unchanged = await renderTrial([]);
   if (isRefusal(unchanged)) return unchanged;
-  const { values, defaults } = found.current;
+  const { values, defaults } = release.current;
   const { kind, namespace, name } = edit.live.ref;
-  const search = (leeway: { readonly mayChangeMore: boolean }) =>
+  const search = (options: { readonly mayChangeMore: boolean }) =>
     locateValues({
-      ...leeway,
+      ...options,
       workload: { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name },
       fields: edit.edits.fields.map(({ path, after }) => ({ path, value: after })),
       values,
@@ -35,16 +35,16 @@ export async function findValues(
       templates: unchanged.templates(),
       objects: unchanged.objects,
       async render(changes) {
-        const rendered = await trial(asAssignments(values, changes));
+        const rendered = await renderTrial(asAssignments(values, changes));
         return isRefusal(rendered) ? rendered : rendered.objects;
       },
     });
   const exact = await search({ mayChangeMore: false });
-  // A promotion is about a release of the app, so whatever shares the image's value follows it, as a target of its own.
+  // A promotion is about the whole app, so other workloads that share the image's value may change too, each as its own target.
   const mayChangeMore = isRefusal(exact) && edit.action.name === promotionVerb;
   const located = mayChangeMore ? await search({ mayChangeMore }) : exact;
   if (!isRefusal(located)) return asAssignments(values, located.changes);
-  const hint = `Name the values yourself: \`/ops helm upgrade ${found.words} --set KEY=VALUE\``;
+  const hint = `Name the values yourself: \`/ops helm upgrade ${release.words} --set KEY=VALUE\``;
   return located.code === "unsupported-strategy" ? { ...located, hint } : located;
 }
 

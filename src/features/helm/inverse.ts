@@ -1,4 +1,4 @@
-// Plans the undo of an upgrade ahead, against the release and the cluster as the upgrade will leave them.
+// Plans the undo of an upgrade in advance, against the release and the cluster as the upgrade will leave them.
 
 import { isDeepStrictEqual } from "node:util";
 import { asShown } from "../../changes/release.ts";
@@ -28,11 +28,11 @@ export async function planInverse(
   const { assignments = [] } = change;
   const unchanged = await trial([]);
   if (isRefusal(unchanged)) return unchanged;
-  if (!isDeepStrictEqual(manifestsIn(unchanged), manifestsIn(found.current)))
+  if (!isDeepStrictEqual(upgradeManifests(unchanged), upgradeManifests(found.current)))
     return noExactUndo("Each upgrade of this release changes something by itself, such as a revision number.");
   const current = await trial(assignments);
   if (isRefusal(current)) return current;
-  const after: OwningRelease = {
+  const upgraded: OwningRelease = {
     ...found,
     current,
     declared: current.objects.find((object) => isManifestOf(object, edit.live.ref, change.namespace)) ?? {},
@@ -46,8 +46,8 @@ export async function planInverse(
   const fields = invertEdits(
     edit.edits.fields.map((field) => ({ ...field, before: valueAt(found.declared, field.path) })),
   );
-  const back = { ...edit, edits: { ...edit.edits, fields } };
-  const planned = await planValues(after, back, { repositories, approved: [] });
+  const reverseEdit = { ...edit, edits: { ...edit.edits, fields } };
+  const planned = await planValues(upgraded, reverseEdit, { repositories, approved: [] });
   if (isRefusal(planned)) return noExactUndo(`Its undo would be refused: ${planned.message}`);
   const [inverse] = planned.changes;
   const commands = [planned.decidedAs ?? [], planned.alsoDecidedAs ?? []].flat();
@@ -55,7 +55,7 @@ export async function planInverse(
   return asShown({ ...inverse, sameAs });
 }
 
-const manifestsIn = ({ objects, hooks }: ReleaseContent) => [
+const upgradeManifests = ({ objects, hooks }: ReleaseContent) => [
   objects,
   hooks.filter(({ events }) => events.some((event) => event.endsWith("-upgrade"))).map(({ object }) => object),
 ];

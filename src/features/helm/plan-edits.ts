@@ -21,10 +21,10 @@ export async function planEdits(
   const { approved = [], isAhead } = edit.commandContext;
   const own = checkDeployed(found) ?? (await edit.decideFrom({ object: found.declared, isAhead: false }));
   if (isRefusal(own)) return own;
-  // A later step that has nothing to change today is still planned as an upgrade, since it may have when it runs.
-  if (isInRelease(found, edit) && !isAhead) return onlyClusterDiffers(found, edit);
+  // A later step that changes nothing today is still planned as an upgrade, since it may change something when it runs.
+  if (isInRelease(found, edit) && !isAhead) return refuseOnlyClusterDiffers(found, edit);
   const { systems, clusters } = upgradePorts(planner, edit);
-  const repositories = repositoriesFor(systems, found, approved).map(fetchingOnce);
+  const repositories = repositoriesFor(systems, found, approved).map(withCachedFetch);
   const planned = await planValues(found, edit, { repositories, approved });
   if (isRefusal(planned)) return planned;
   const [change] = planned.changes;
@@ -37,13 +37,13 @@ export async function planEdits(
 }
 
 /** The code is not `already-so`, because a run would count its step as done although the cluster differs. */
-function onlyClusterDiffers(found: OwningRelease, edit: HelmEdit): Refusal {
+function refuseOnlyClusterDiffers(found: OwningRelease, edit: HelmEdit): Refusal {
   const message = [`${found.title} has this already, so no value of it changes.`, ...differenceLines(found, edit)];
   return refuse("unsupported-strategy", message.join(" "), `Its revisions: \`/ops helm history ${found.words}\``);
 }
 
 /** Caches the download. Otherwise each trial would download the running version of the chart again. */
-function fetchingOnce(repository: ChartRepository): ChartRepository {
+function withCachedFetch(repository: ChartRepository): ChartRepository {
   let archive: ReturnType<ChartRepository["fetch"]> | undefined;
   return {
     name: repository.name,

@@ -36,11 +36,11 @@ export async function planValues(
 ): Promise<PlannedUpgrade | Refusal> {
   const approved = releaseIn(options.approved);
   // The digest covers the render of the approved values, so they need no second search.
-  const kept = approved?.from.uid === found.newest.uid ? approved.assignments : undefined;
+  const approvedAssignments = approved?.from.uid === found.newest.uid ? approved.assignments : undefined;
   const mayChangeNothing = isInRelease(found, edit);
   const assignments = mayChangeNothing
     ? []
-    : (kept ?? (await findValues(found, edit, trialOn(found, options.repositories))));
+    : (approvedAssignments ?? (await findValues(found, edit, trialOn(found, options.repositories))));
   if (isRefusal(assignments)) return assignments;
   const settings = assignments.map(asSetting);
   const args = { release: found.newest.name, namespace: found.newest.namespace, cluster: edit.live.ref.cluster };
@@ -59,11 +59,11 @@ function checkImages(found: OwningRelease, { edits }: HelmEdit, { objects }: Rel
   const isAskedFor = (image: string): boolean =>
     edits.fields.some(({ after }) => typeof after === "string" && isSameImage(after, image));
   for (const change of objects) {
-    const other = [...changedImages(change).values()].find((image) => !isAskedFor(image));
-    if (other === undefined) continue;
+    const unexpectedImage = [...changedImages(change).values()].find((image) => !isAskedFor(image));
+    if (unexpectedImage === undefined) continue;
     return refuse(
       "unsupported-strategy",
-      `The upgrade of ${found.title} would also give ${fullName(change.object)} the image ${other}.`,
+      `The upgrade of ${found.title} would also give ${fullName(change.object)} the image ${unexpectedImage}.`,
       `If it runs a hot fix, put that into the release first, by \`/ops set image TARGET CONTAINER=IMAGE --via helm\`. Or name the values yourself: \`/ops helm upgrade ${found.words} --set KEY=VALUE\``,
     );
   }

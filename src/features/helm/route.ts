@@ -27,11 +27,12 @@ export async function routeViaHelm(planner: Planner, edit: HelmEdit): Promise<Dr
   // An app would revert the upgrade, as it would the patch.
   if (ownershipFacts(object, fullName(ref), noNeighbours).some(({ kind }) => kind === "gitops-owns")) return null;
   const chosen = chosenVia(edit);
-  const usual = defaultWay(planner, edit);
-  if ((chosen ?? usual) === "cluster") return hasViaFlag(edit) ? directWithOffer(planner, edit, usual) : null;
+  const defaultRoute = findDefaultVia(planner, edit);
+  if ((chosen ?? defaultRoute) === "cluster")
+    return hasViaFlag(edit) ? directWithOffer(planner, edit, defaultRoute) : null;
   const found = await findOwningRelease(planner, edit);
   if (isRefusal(found)) return isRefusal(edit.direct) && chosen === undefined ? null : withDirectOption(found, edit);
-  if (chosen === undefined && leavesReplicasOpen(found, edit)) return null;
+  if (chosen === undefined && editsOnlyUnsetReplicas(found, edit)) return null;
   const planned = await planEdits(planner, edit, found);
   if (!isRefusal(planned)) return planned;
   // Agents read the refusal's code, and a promotion has a code of its own.
@@ -47,7 +48,7 @@ function chosenVia(edit: HelmEdit): Via | undefined {
 }
 
 /** A runbook or a schedule was approved by its text, so the setting does not change what its steps do. */
-function defaultWay({ deps }: Planner, edit: HelmEdit): Via {
+function findDefaultVia({ deps }: Planner, edit: HelmEdit): Via {
   const { defaultVia } = edit.action;
   if (!hasViaFlag(edit)) return defaultVia ?? "cluster";
   const isSwitchedOn = deps.inForce().helm.upgradeByDefault && edit.commandContext.isStep !== true;
@@ -55,7 +56,7 @@ function defaultWay({ deps }: Planner, edit: HelmEdit): Via {
 }
 
 /** If a chart does not set the replicas, no upgrade reverts them. */
-const leavesReplicasOpen = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
+const editsOnlyUnsetReplicas = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
   edits.fields.every(({ path }) => startsWith(path, replicasPath) && valueAt(declared, path) === undefined);
 
 /** Only offers the direct patch. The bot never falls back to it, since the requester must know that it will not last. */

@@ -34,7 +34,7 @@ export async function needsCheck(incidents: IncidentReads, delivered: readonly S
   return (await incidents.alerts([...sent.keys()])).some(({ key, isFiring }) => sent.get(key) !== isFiring);
 }
 
-interface Facts {
+interface DeliveryFacts {
   readonly now: number;
   /** null if Alertmanager was not asked. */
   readonly listing: AlertListing | null;
@@ -44,7 +44,7 @@ interface Facts {
 export async function findAlertChanges(
   incidents: IncidentReads,
   delivered: readonly SentAlert[],
-  facts: Facts,
+  facts: DeliveryFacts,
 ): Promise<AlertChanges> {
   const sent = new Map(delivered.map((alert) => [alert.key, alert]));
   const newest = new Map(
@@ -52,8 +52,8 @@ export async function findAlertChanges(
   );
   const stored = new Map((await incidents.alerts([...sent.keys()])).map((alert) => [alert.key, alert]));
   const firing = await incidents.firing([...newest.keys()]);
-  const fresh = [...sent.values()].filter(({ key, isFiring }) => isFiring && !stored.has(key));
-  const earlier = (await incidents.inOngoing(fresh.map(fingerprintOf))).toSorted((a, b) => startOf(a) - startOf(b));
+  const newAlerts = [...sent.values()].filter(({ key, isFiring }) => isFiring && !stored.has(key));
+  const earlier = (await incidents.inOngoing(newAlerts.map(fingerprintOf))).toSorted((a, b) => startOf(a) - startOf(b));
   const firedIn = new Map(earlier.map((alert) => [fingerprintOf(alert), alert.incident]));
   const stillFiring = new Set(firing.map(fingerprintOf));
   const begun = [...sent.values()].flatMap((alert): BegunAlert[] => {
@@ -68,7 +68,7 @@ export async function findAlertChanges(
     const latest = newest.get(fingerprintOf(before));
     if (latest === undefined) continue;
     const refreshed = { ...before, name: latest.alert.name, heardAt: facts.now };
-    if (isOver(before, latest, facts)) ended.push({ ...refreshed, object: latest.alert.object ?? null });
+    if (isEndedByDelivery(before, latest, facts)) ended.push({ ...refreshed, object: latest.alert.object ?? null });
     else if (latest.key === before.key && latest.isFiring && Object.hasOwn(facts.trusted, refreshed.name))
       updated.push(refreshed);
   }
@@ -76,13 +76,13 @@ export async function findAlertChanges(
 }
 
 /** When an alert starts again between two notifications, Alertmanager never sends the end of its earlier start. */
-function isOver(before: KnownAlert, sent: SentAlert, { listing }: Facts): boolean {
+function isEndedByDelivery(before: KnownAlert, sent: SentAlert, { listing }: DeliveryFacts): boolean {
   if (sent.key !== before.key) return startOf(sent) > startOf(before);
   return !sent.isFiring && listing?.firing.has(fingerprintOf(before)) !== true;
 }
 
 /** After a gap in Prometheus's sending, an alert is resolved and then fires with the same start. A late copy looks the same. */
-function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: Facts): BegunAlert[] {
+function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: DeliveryFacts): BegunAlert[] {
   const refired = { ...sent, firedIn: before.incident, isCounted: true };
   const listed = listing?.firing.get(fingerprintOf(sent));
   if (listed !== undefined) return [{ ...refired, listedBy: listed.listedBy }];

@@ -64,15 +64,15 @@ export async function readDelivery(
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
   if (all.length > maxAlerts) return `the body has ${all.length} alerts, and the limit is ${maxAlerts}: set max_alerts`;
-  const read = await mapInSlices(all, (alert) => readAlert(alert, senders));
-  const invalidAt = read.findIndex((result) => typeof result === "string");
+  const parsedAlerts = await mapInSlices(all, (alert) => readAlert(alert, senders));
+  const invalidAt = parsedAlerts.findIndex((result) => typeof result === "string");
   const group = {
     key: digestOfText(textAt(delivery, "groupKey")),
     isTruncated: numberAt(delivery, 0, "truncatedAlerts") > 0,
   };
   return invalidAt === -1
-    ? (read as SentAlert[]).map((alert) => ({ ...alert, group }))
-    : `alerts[${invalidAt}] ${read[invalidAt]}`;
+    ? (parsedAlerts as SentAlert[]).map((alert) => ({ ...alert, group }))
+    : `alerts[${invalidAt}] ${parsedAlerts[invalidAt]}`;
 }
 
 function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | string {
@@ -84,9 +84,9 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
     return "has no startsAt such as 2026-12-24T14:02:00Z";
   const oversized = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
   if (oversized !== undefined) return `has more than ${maxLabels} ${oversized}`;
-  const texts = (key: string) =>
+  const readTextMap = (key: string) =>
     Object.fromEntries(Object.keys(mapAt(alert, key)).map((name) => [name, textAt(alert, key, name)]));
-  const labels = texts("labels");
+  const labels = readTextMap("labels");
   const given = textAt(alert, "fingerprint");
   // Alertmanager before 0.19 sends no fingerprint.
   const fingerprint = /^\w{1,64}$/.test(given) ? given : digestOfText(JSON.stringify(Object.entries(labels).sort()));
@@ -97,7 +97,7 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
     alert: parseFiredAlert(
       {
         labels,
-        annotations: texts("annotations"),
+        annotations: readTextMap("annotations"),
         since,
         generatorUrl: textAt(alert, "generatorURL"),
         dashboardUrl: textAt(alert, "dashboardURL"),

@@ -5,8 +5,8 @@ import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 /**
- * This can't happen at the move, because the bot must redact messages there, and Slack allows no edits in an archived
- * channel.
+ * This can't happen when the incident moves, because the bot must redact messages in the public channel, and Slack allows
+ * no edits in an archived one.
  */
 export const archivePublicChannel: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
   if (endedAt === null) return undefined;

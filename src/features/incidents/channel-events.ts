@@ -19,7 +19,7 @@ import { findChannelIncident } from "./record/find.ts";
 import { changeIncident } from "./record/store-step.ts";
 
 /** A person who joins sooner than this has missed nothing and gets no summary. */
-const lateMs = 60_000;
+const lateJoinMs = 60_000;
 
 export async function handleChannelEvent(commandDeps: CommandDeps, event: ChatEvent): Promise<void> {
   const { deps } = commandDeps;
@@ -28,12 +28,12 @@ export async function handleChannelEvent(commandDeps: CommandDeps, event: ChatEv
   const incident = await findChannelIncident(deps, channelId, await deps.people.channel(channelId));
   if (incident?.room.channelId !== channelId) return;
   if (event.kind === "left") {
-    const without = (all: readonly string[]) => all.filter((id) => id !== userId);
+    const withoutUser = (all: readonly string[]) => all.filter((id) => id !== userId);
     await changeIfSameChannel(deps, incident, (current) => ({
       incident: {
         ...current,
-        people: without(current.people),
-        room: { ...current.room, invited: without(current.room.invited) },
+        people: withoutUser(current.people),
+        room: { ...current.room, invited: withoutUser(current.room.invited) },
       },
     }));
     return;
@@ -41,12 +41,12 @@ export async function handleChannelEvent(commandDeps: CommandDeps, event: ChatEv
   const actor = await deps.people.person(userId);
   if (isRefusal(actor)) return;
   await (event.kind === "marked"
-    ? mark(commandDeps, actor, event)
+    ? markMessage(commandDeps, actor, event)
     : welcomeMember(deps, incident, { actor, channelId }));
 }
 
 /** A reaction is a command like any other, so the policy and the rate limit apply to it. */
-async function mark(
+async function markMessage(
   commandDeps: CommandDeps,
   { account }: Person,
   { channelId, ts, at }: Extract<ChatEvent, { kind: "marked" }>,
@@ -75,7 +75,7 @@ async function welcomeMember(
     const incident = withPeople({ ...before, room }, [userId]);
     if (!isOngoing(incident) || (await tx.incidents.entries(key)).length > 0) return { incident };
     const now = deps.clock.now();
-    if (now - incident.openedAt >= lateMs) {
+    if (now - incident.openedAt >= lateJoinMs) {
       const recent = await tx.incidents.timeline([id, ...incident.merged], {
         kinds: ["note", "state", "severity"],
         limit: 3,

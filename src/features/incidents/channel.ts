@@ -20,7 +20,7 @@ const namesToTry = 10;
 
 export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => {
   if (incident.room.channelId !== null || incident.room.fallback !== null) return undefined;
-  const created = await newChannel(deps, incident);
+  const created = await createWithFreeName(deps, incident);
   await changeIfSameChannel(deps, incident, async (current, tx) => {
     if (channelOf(current) !== null) return null;
     if (current.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
@@ -44,7 +44,7 @@ export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => 
   return undefined;
 };
 
-async function newChannel(
+async function createWithFreeName(
   { incidentChannels }: Deps,
   { room, isPrivate }: Incident,
 ): Promise<{ readonly channelId: string } | Refusal> {
@@ -105,10 +105,12 @@ export const invitePeople: TaskHandler = async ({ deps }, incident) => {
   const { room, people } = incident;
   const invitees = people.filter((userId) => !room.invited.includes(userId));
   if (room.channelId === null || room.isArchived || invitees.length === 0) return undefined;
-  const missed = await deps.incidentChannels.invite(room.channelId, invitees);
-  if (isRefusal(missed)) await reportChannelProblem(deps, incident, "invite people", missed);
+  const failedInvites = await deps.incidentChannels.invite(room.channelId, invitees);
+  if (isRefusal(failedInvites)) await reportChannelProblem(deps, incident, "invite people", failedInvites);
   await changeIfSameChannel(deps, incident, (current) => {
-    const notInvited = isRefusal(missed) ? [] : missed.filter((userId) => !current.room.invited.includes(userId));
+    const notInvited = isRefusal(failedInvites)
+      ? []
+      : failedInvites.filter((userId) => !current.room.invited.includes(userId));
     return {
       incident: {
         ...current,

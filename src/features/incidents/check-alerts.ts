@@ -65,10 +65,10 @@ async function findDifferences(
     .map((alert) => ({ ...alert, heardAt: listing.askedAt }));
   // A private incident takes no alerts: an outage must not hide in it.
   const refired = stored.filter((alert) => !isPrivate && !alert.isFiring && listing.firing.has(fingerprintOf(alert)));
-  const counted = new Set((await incidents.firing(refired.map(fingerprintOf))).map(fingerprintOf));
+  const alreadyFiring = new Set((await incidents.firing(refired.map(fingerprintOf))).map(fingerprintOf));
   const begun = [...Map.groupBy(refired, fingerprintOf)].flatMap(([fingerprint, starts]): BegunAlert[] => {
     const listed = listing.firing.get(fingerprint);
-    if (listed === undefined || counted.has(fingerprint)) return [];
+    if (listed === undefined || alreadyFiring.has(fingerprint)) return [];
     return [{ ...listed, firedIn: id, isCounted: starts.some((alert) => startOf(alert) === startOf(listed)) }];
   });
   return { begun, ended, updated };

@@ -20,17 +20,17 @@ export async function leaveClosedChannel(deps: Deps, incident: Incident): Promis
   // Once the bot is out of a private channel, it can't know who may still be invited.
   if (state !== "archived" && (state !== "gone" || incident.isPrivate)) return;
   const members = incident.isPrivate ? await deps.incidentChannels.members(channelId) : [];
-  const closed = `Somebody ${state === "gone" ? "deleted" : "archived"} the channel of ${incident.id}.`;
+  const closedText = `Somebody ${state === "gone" ? "deleted" : "archived"} the channel of ${incident.id}.`;
   await changeIfSameChannel(deps, incident, async (before, tx) => {
     if (before.room.isArchived) return null;
     const current = isRefusal(members) || members.length === 0 ? before : { ...before, people: members };
     if (!isOngoing(current))
       return {
         incident: { ...current, room: { ...current.room, invited: current.people, isArchived: true } },
-        happened: [{ kind: "setting", text: closed }],
+        happened: [{ kind: "setting", text: closedText }],
       };
     const next = inNewChannel(current, deps.clock.now());
-    const text = `${closed} It is not resolved, so it goes on in #${next.room.name}.`;
+    const text = `${closedText} It is not resolved, so it goes on in #${next.room.name}.`;
     const warning = notice(
       "warn",
       [bold(headline(current)), ` · ${text}`],

@@ -14,8 +14,8 @@ import type { IncidentActionContext } from "./model/step.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 import { namedService, serviceInTitle } from "./service.ts";
 
-export function actionContext(deps: Deps, by: Person): IncidentActionContext {
-  return { by: toPersonRef(by), now: deps.clock.now(), config: deps.inForce().incidents };
+export function actionContext(deps: Deps, person: Person): IncidentActionContext {
+  return { by: toPersonRef(person), now: deps.clock.now(), config: deps.inForce().incidents };
 }
 
 /** A channel that the bot can't find must not keep an incident from opening. */
@@ -33,10 +33,11 @@ export async function declareIncident(
   commandContext: CommandContext,
 ): ReturnType<Incidents["declare"]> {
   const { title, on, severity, isNew } = declaration;
-  const { person: actor, incident: here } = commandContext;
+  const { person: actor, incident: currentIncident } = commandContext;
   // What is said in a private incident stays private.
-  const isPrivate = declaration.isPrivate || here?.isPrivate === true;
-  if (!isNew && here !== undefined && isOngoing(here) && !here.isDrill) return { incident: here, isNew: false };
+  const isPrivate = declaration.isPrivate || currentIncident?.isPrivate === true;
+  if (!isNew && currentIncident !== undefined && isOngoing(currentIncident) && !currentIncident.isDrill)
+    return { incident: currentIncident, isNew: false };
   const channel = await deps.people.channel(commandContext.channelId);
   // Nobody else reads a direct message, and an incident's channel is eventually archived.
   const canAnnounceHere = !isRefusal(channel) && !channel.isDirect && channel.isOurs !== true;
@@ -57,11 +58,11 @@ export async function declareIncident(
   };
   return deps.store.transact(async (tx) => {
     const open = await ongoingIncidents(tx);
-    const same =
+    const duplicate =
       isNew || isPrivate
         ? undefined
         : open.find((incident) => !incident.isPrivate && !incident.isDrill && isAboutTheSame(incident, details));
-    if (same !== undefined) return { incident: same, isNew: false };
+    if (duplicate !== undefined) return { incident: duplicate, isNew: false };
     if (open.length >= maxOngoingIncidents)
       return refuse(
         "over-limit",

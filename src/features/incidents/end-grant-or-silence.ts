@@ -21,7 +21,7 @@ const retryMs = 15_000;
 
 type Outcome = "gone" | "under-way" | { readonly failed: string };
 
-interface BoundRequest {
+interface IncidentRequest {
   readonly incident: string;
   readonly request: Request;
 }
@@ -31,11 +31,11 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
   const request = requestId === null ? null : await deps.store.requests.get(requestId);
   if (request === null) return undefined;
   if (deps.checkAuditWritable() !== null) return { againAt: deps.clock.now() + retryMs };
-  const bound = { incident: id, request };
-  const outcome = await (request.plan.access === undefined ? endEffects(deps, bound) : endAccess(deps, bound));
+  const target = { incident: id, request };
+  const outcome = await (request.plan.access === undefined ? endEffects(deps, target) : endAccess(deps, target));
   if (outcome === "under-way") return { againAt: deps.clock.now() + pollIntervalMs };
   if (outcome !== "gone") {
-    await recordOnce(deps, bound, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
+    await recordOnce(deps, target, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
     return { againAt: deps.clock.now() + retryMs };
   }
   // A grant or silence that had already expired is not reported.
@@ -43,38 +43,38 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
     (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(requestKey(request, stage))),
   );
   if (entries.flat().length > 0)
-    await recordOnce(deps, bound, "ended", `ended with ${id}. The bot checked that it is gone.`);
+    await recordOnce(deps, target, "ended", `ended with ${id}. The bot checked that it is gone.`);
   return undefined;
 };
 
 /** The grant's own job removes the access and verifies the removal. */
-async function endAccess(deps: Deps, bound: BoundRequest): Promise<Outcome> {
-  const grant = await deps.store.grants.get(bound.request.id);
+async function endAccess(deps: Deps, target: IncidentRequest): Promise<Outcome> {
+  const grant = await deps.store.grants.get(target.request.id);
   if (grant === null || grant.state === "ended") return "gone";
   if (grant.ending !== null)
     return deps.clock.now() - grant.ending.at < timeoutMs
       ? "under-way"
       : { failed: `Its removal from ${grant.where} is not confirmed.` };
-  await recordIntent(deps, bound);
+  await recordIntent(deps, target);
   await changeGrant(deps, grant.id, { kind: "end", how: "incident", by: null, reason: null });
   return "under-way";
 }
 
-async function endEffects(deps: Deps, bound: BoundRequest): Promise<Outcome> {
-  for (const [index, change] of bound.request.plan.changes.entries()) {
+async function endEffects(deps: Deps, target: IncidentRequest): Promise<Outcome> {
+  for (const [index, change] of target.request.plan.changes.entries()) {
     if (change.kind !== "effect") continue;
-    const effect = openEffect(deps, bound.request, { change, index });
+    const effect = openEffect(deps, target.request, { change, index });
     if (isRefusal(effect)) return { failed: effect.message };
-    const outcome = effect.ending === undefined ? "gone" : await endEffect(deps, bound, effect.ending);
+    const outcome = effect.ending === undefined ? "gone" : await endEffect(deps, target, effect.ending);
     if (outcome !== "gone") return outcome;
   }
   return "gone";
 }
 
-async function endEffect(deps: Deps, bound: BoundRequest, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
+async function endEffect(deps: Deps, target: IncidentRequest, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
   const before = await ending.readState();
   if (before !== "undone") return isRefusal(before) ? { failed: before.message } : "gone";
-  await recordIntent(deps, bound);
+  await recordIntent(deps, target);
   const sent = await ending.send(writeDeadlineMs, deps.clock.now());
   const after = await ending.readState();
   if (after !== "undone") return isRefusal(after) ? { failed: after.message } : "gone";
@@ -85,17 +85,17 @@ type Stage = "ending" | "failed" | "ended";
 
 const requestKey = ({ id }: Request, stage: Stage): string => `bound:${id}:${stage}`;
 
-const recordIntent = (deps: Deps, bound: BoundRequest) =>
-  recordOnce(deps, bound, "ending", `is being ended, because ${bound.incident} was resolved.`);
+const recordIntent = (deps: Deps, target: IncidentRequest) =>
+  recordOnce(deps, target, "ending", `is being ended, because ${target.incident} was resolved.`);
 
 async function recordOnce(
   deps: Deps,
-  { incident: id, request }: BoundRequest,
+  { incident: id, request }: IncidentRequest,
   stage: Stage,
-  predicate: string,
+  statusText: string,
 ): Promise<void> {
   const key = requestKey(request, stage);
-  const text = redact(`“${request.plan.title}” (${request.id}) ${predicate}`);
+  const text = redact(`“${request.plan.title}” (${request.id}) ${statusText}`);
   await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
     if ((await tx.incidents.entries(key)).length > 0) return null;
     const message = stage === "ending" ? [] : [notice(stage === "ended" ? "ok" : "warn", [text])];
@@ -107,13 +107,13 @@ async function recordOnce(
 /** Decides requests again, so that no card promises one approval after the incident has stopped relaxing the rule. */
 export const decideRelaxedAgain: TaskHandler = async ({ deps }, { id, room, formerChannels }) => {
   const states = ["planned", "pending", "approved"] as const;
-  let isCardUnderWay = false;
+  let isCardPending = false;
   for (const askedChannel of [...formerChannels, ...(room.channelId === null ? [] : [room.channelId])])
     for (const request of await deps.store.requests.list({ states, askedChannel, limit: 200 })) {
       if (request.incident !== id) continue;
       await recheckIncidentPowers(deps, request);
       // A request can be decided again only after its card is posted to Slack.
-      isCardUnderWay ||= request.state === "planned" && request.powers?.isUsed === true;
+      isCardPending ||= request.state === "planned" && request.powers?.isUsed === true;
     }
-  return isCardUnderWay ? { againAt: deps.clock.now() + 1_000 } : undefined;
+  return isCardPending ? { againAt: deps.clock.now() + 1_000 } : undefined;
 };

@@ -26,7 +26,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
   const due = escalationDue(incident, config);
   if (due === null) return undefined;
   if (due > deps.clock.now()) return { againAt: due };
-  const isLate = incident.escalation.steps > 0;
+  const hasEscalatedBefore = incident.escalation.steps > 0;
   // Only its members decide who learns of a private incident.
   const {
     steps,
@@ -40,13 +40,14 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     const at = deps.clock.now();
     const userIds = [...new Set(called)];
     const next = withPeople({ ...current, escalation: { steps, at } }, userIds);
-    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - current.openedAt)}.`] : []), ...sentences].join(
-      " ",
-    );
+    const text = [
+      ...(hasEscalatedBefore ? [`Nobody leads after ${lengthText(at - current.openedAt)}.`] : []),
+      ...sentences,
+    ].join(" ");
     if (text === "") return { incident: next };
     const buttons = current.roles.lead === undefined ? [leadButton(current)] : [];
-    const everybody = current.isPrivate || current.announcedIn === null ? [] : [current.announcedIn];
-    const calls = (userIds.length > 0 ? userIds : everybody).map((to) => ({
+    const publicChannel = current.isPrivate || current.announcedIn === null ? [] : [current.announcedIn];
+    const calls = (userIds.length > 0 ? userIds : publicChannel).map((to) => ({
       to,
       key: `${current.id}:call:${current.revision}:${to}`,
       text,
@@ -54,7 +55,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     return {
       incident: { ...next, calls: [...(current.calls ?? []).slice(-maxEarlierCalls), ...calls] },
       happened: [{ kind: "escalation", text }],
-      says: isLate ? [notice("warn", [text], buttons)] : [],
+      says: hasEscalatedBefore ? [notice("warn", [text], buttons)] : [],
     };
   });
   return undefined;

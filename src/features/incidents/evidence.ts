@@ -42,13 +42,13 @@ export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
   if (channelOf(incident) === null) return undefined;
   if (service === null && incident.alert?.unknownCluster !== undefined) {
     const { alert } = incident;
-    const why = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
-    await changeOnce(deps, incident, "diagnosis", (current) => withUnknownCluster(current, alert, why));
+    const explanation = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
+    await changeOnce(deps, incident, "diagnosis", (current) => withUnknownCluster(current, alert, explanation));
     return undefined;
   }
   const targets = diagnosedTargets(incident);
-  const toTry = targets ?? [service === null ? "" : serviceText(service)];
-  const read = await firstDiagnosis(commandDeps, incident, toTry);
+  const candidateTargets = targets ?? [service === null ? "" : serviceText(service)];
+  const read = await firstDiagnosis(commandDeps, incident, candidateTargets);
   const zone = deps.inForce().incidents.timeZone;
   await changeOnce(deps, incident, "diagnosis", (stored) => {
     const current = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
@@ -56,10 +56,10 @@ export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
     const serviceQuestion = targets === null ? [notice("info", sentence(question))] : [];
     if (read === null) return undiagnosedStep(current);
     if (!isRefusal(read) && isOtherCause(current, read.gist?.cause ?? null))
-      return otherCauseStep(current, toTry[0] ?? "");
+      return otherCauseStep(current, candidateTargets[0] ?? "");
     if (!isRefusal(read)) return diagnosedStep(current, read, { isOwn: targets !== null, more: serviceQuestion, zone });
     const noDiagnosis = refusalNotice("There is no diagnosis.", read);
-    const retryButton = buttonRow([commandButton("Diagnose", `diagnose ${toTry[0]}`)]);
+    const retryButton = buttonRow([commandButton("Diagnose", `diagnose ${candidateTargets[0]}`)]);
     return {
       incident: current,
       happened: [{ kind: "evidence", text: `There is no diagnosis. ${read.message}` }],
@@ -88,13 +88,13 @@ function undiagnosedStep(incident: Incident): IncidentStep {
   const object = incidentObject(incident);
   const subject = object === null ? (service?.name ?? `what ${title} is about`) : formatAlertObject(object);
   const text = `There is no diagnosis: the bot can't find or can't check ${subject}.`;
-  const next = [" If you know the workload: ", code(`/ops incident service ${id} NAME`)];
+  const hint = [" If you know the workload: ", code(`/ops incident service ${id} NAME`)];
   const widerTarget = service === null ? "" : serviceText({ ...service, name: null });
-  const wider = commandButton(
+  const widerButton = commandButton(
     `Diagnose the ${service?.namespace ? "namespace" : "cluster"}`,
     `diagnose ${widerTarget}`,
   );
-  return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...next], [wider])] };
+  return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...hint], [widerButton])] };
 }
 
 function otherCauseStep(incident: Incident, target: string): IncidentStep {
@@ -103,11 +103,15 @@ function otherCauseStep(incident: Incident, target: string): IncidentStep {
   return { incident, happened: [{ kind: "evidence", text }], says: message };
 }
 
-function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
-  const text = `There is no diagnosis: the cluster of alert ${name} is unknown. ${why}`;
+function withUnknownCluster(
+  incident: Incident,
+  { name, namespace, workload }: FiredAlert,
+  explanation: string,
+): IncidentStep {
+  const text = `There is no diagnosis: the cluster of alert ${name} is unknown. ${explanation}`;
   const service = serviceText({ cluster: "CLUSTER", namespace, name: workload });
-  const next = [" To name the cluster now: ", code(`/ops incident service ${incident.id} ${service}`)];
-  return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...next])] };
+  const hint = [" To name the cluster now: ", code(`/ops incident service ${incident.id} ${service}`)];
+  return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...hint])] };
 }
 
 function diagnosedStep(
@@ -116,8 +120,9 @@ function diagnosedStep(
   { isOwn, more, zone }: { readonly isOwn: boolean; readonly more: readonly Message[]; readonly zone: string },
 ): IncidentStep {
   const { cause: found = null, since = null, symptoms = [], namespaces = [], releases = [] } = answer.gist ?? {};
-  const own = incident.service?.namespace ?? null;
-  const others = own === null ? [] : namespaces.filter((namespace) => namespace !== own);
+  const serviceNamespace = incident.service?.namespace ?? null;
+  const foreignNamespaces =
+    serviceNamespace === null ? [] : namespaces.filter((namespace) => namespace !== serviceNamespace);
   // A problem somewhere in a namespace or cluster need not belong to this incident. A firing alert is not its own
   // cause.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
@@ -126,16 +131,18 @@ function diagnosedStep(
   const metric = pictures[0]?.metric;
   return {
     incident: {
-      ...withStart(incident, cause === null ? null : since),
+      ...withEarlierStart(incident, cause === null ? null : since),
       diagnosed: {
         key: evidenceKey(incident),
         hasPlot: pictures.length > 0,
         ...(metric === undefined ? {} : { metric }),
         releases: releases.filter(({ atMs }) => atMs > incident.declaredAt - 2 * dayMs),
       },
-      // A symptom gives the start time, but its figure would stay in the summary as the cause.
+      // A symptom may set the start time, but it is not stored as the cause: the summary would keep showing its outdated number.
       cause: cause === null || symptoms.includes(cause) ? null : oneLine(cause, 300),
-      ...(others.length > 0 && { otherNamespaces: [...new Set([...(incident.otherNamespaces ?? []), ...others])] }),
+      ...(foreignNamespaces.length > 0 && {
+        otherNamespaces: [...new Set([...(incident.otherNamespaces ?? []), ...foreignNamespaces])],
+      }),
       impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
     },
     happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures }],
@@ -144,7 +151,7 @@ function diagnosedStep(
 }
 
 /** A condition that has lasted more than a day did not start this incident. */
-function withStart(incident: Incident, since: number | null): Incident {
+function withEarlierStart(incident: Incident, since: number | null): Incident {
   const isRecent = since !== null && since > incident.declaredAt - dayMs;
   return isRecent ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
 }
@@ -165,7 +172,7 @@ export const postAlert: TaskHandler = async (commandDeps, incident) => {
     await changeOnce(deps, incident, "alert", (current) => {
       const step = found === null ? { incident: current } : withWorst(current, found, deps.clock.now());
       const happened = [{ kind: "evidence", text: message.summary } as const, ...(step.happened ?? [])];
-      return { incident: withStart(step.incident, alert.since), happened, says: [message] };
+      return { incident: withEarlierStart(step.incident, alert.since), happened, says: [message] };
     });
   }
   const links = [...alertBookmarks(alert), ...buildBookmarks(systems, incident)];
@@ -188,8 +195,11 @@ async function findWorstAlert(
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });
-  const isOwn = (alert: FiredAlert) => (name === null ? alertTitle(alert) === title : alert.workload === name);
-  const alerts = signals.flatMap(({ alert, isSilenced }) => (alert && isOwn(alert) && !isSilenced ? [alert] : []));
+  const isAboutIncident = (alert: FiredAlert) =>
+    name === null ? alertTitle(alert) === title : alert.workload === name;
+  const alerts = signals.flatMap(({ alert, isSilenced }) =>
+    alert && isAboutIncident(alert) && !isSilenced ? [alert] : [],
+  );
   return worstAlert(alerts, config, {});
 }
 

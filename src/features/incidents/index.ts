@@ -39,7 +39,7 @@ export const incidentsFeature: Feature = {
     };
     return (person, { kind }) => {
       const readable = readableIncidents(deps, all, person);
-      // The other verbs change an incident, and store what they found.
+      // Verbs other than reads store the incident that they found, so they get the unfiltered ports.
       return { ...all, ...(kind === "read" ? readable : { incidentReports: readable.incidentReports }) };
     };
   },
@@ -69,8 +69,8 @@ export const incidentsFeature: Feature = {
     },
     afterPoll: async (deps, temporary) => !(await advanceDrill(deps, temporary)),
   },
-  async afterRead(deps, { commandContext, parsed }, given) {
-    const answer = asFinding(given, commandContext);
+  async afterRead(deps, { commandContext, parsed }, original) {
+    const answer = asFinding(original, commandContext);
     if (isRefusal(answer) || commandContext.incident === undefined) return answer;
     noteQuery(deps, commandContext, parsed, answer);
     return withIncidentZone(answer, deps.inForce().incidents.timeZone);

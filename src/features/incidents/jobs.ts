@@ -65,7 +65,7 @@ export async function incidentJob(commandDeps: CommandDeps, job: Job): ReturnTyp
   }
 }
 
-const running = new WeakMap<Deps, { count: number }>();
+const runningReads = new WeakMap<Deps, { count: number }>();
 
 /**
  * Limits how many incident tasks read clusters and outside systems at once. Those may hang, so one worker stays free
@@ -74,8 +74,8 @@ const running = new WeakMap<Deps, { count: number }>();
 function withReadLimit(handler: TaskHandler): TaskHandler {
   return async (commandDeps, incident, job) => {
     const { deps } = commandDeps;
-    const reads = running.get(deps) ?? { count: 0 };
-    running.set(deps, reads);
+    const reads = runningReads.get(deps) ?? { count: 0 };
+    runningReads.set(deps, reads);
     // Spread the retries over two seconds, so that the waiting tasks don't all return at once.
     if (reads.count >= Math.max(1, deps.config.jobs.limits.people - 1))
       return { againAt: deps.clock.now() + 200 + 8 * (deps.random(1)[0] ?? 0) };

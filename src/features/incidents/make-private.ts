@@ -27,7 +27,7 @@ import { refuseEndedIncident } from "./model/lifecycle.ts";
 import { inNewChannel } from "./model/open.ts";
 import { changeIncident, livingMessages } from "./record/store-step.ts";
 
-const all = Number.MAX_SAFE_INTEGER;
+const noLimit = Number.MAX_SAFE_INTEGER;
 
 export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promise<Incident | Refusal> {
   return changeIncident(deps, { id, actor }, async (before, tx) => {
@@ -49,13 +49,13 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
       await tx.incidents.putPrivate(request.id, id);
       if (!isApprovedWithRun(request))
         await replaceMessage(request.card.channelId, cardKey(request), idOnly(request.id, id));
-      for (const run of await tx.runs.list({ request: request.id, limit: all }))
+      for (const run of await tx.runs.list({ request: request.id, limit: noLimit }))
         await replaceMessage(run.channelId, runKey(run), idOnly(run.id, id));
     }
     const text = `${actor.name} made ${id} private.`;
-    const old = channelOf(before);
+    const oldChannel = channelOf(before);
     const movedNotice = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
-    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, movedNotice));
+    if (oldChannel !== null) await tx.outbox.put(postTo(oldChannel, `${id}:private`, movedNotice));
     // If Slack refuses to create the channel, the incident's messages go to the first of its people.
     const people = [...new Set([actor.account.userId, ...before.people])];
     return {
@@ -72,7 +72,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
   await tx.incidents.put(incident);
   const now = deps.clock.now();
   for await (const request of incidentRequests(tx, incident.id)) {
-    for (const run of await tx.runs.list({ request: request.id, states: activeRunStates, limit: all }))
+    for (const run of await tx.runs.list({ request: request.id, states: activeRunStates, limit: noLimit }))
       await tx.outbox.put({
         ...postTo(run.channelId, runKey(run), runMessage(run)),
         living: true,
@@ -99,7 +99,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
 
 /** Yields one request at a time, since each may hold a large manifest. */
 async function* incidentRequests(tx: Tx, incident: string): AsyncGenerator<Request> {
-  const entries = await tx.incidents.timeline([incident], { kinds: ["request"], limit: all });
+  const entries = await tx.incidents.timeline([incident], { kinds: ["request"], limit: noLimit });
   for (const id of new Set(entries.flatMap(({ request }) => request ?? []))) {
     const request = await tx.requests.get(id);
     if (request?.incident === incident) yield request;

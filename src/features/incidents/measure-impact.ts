@@ -42,16 +42,20 @@ export const measureImpact: TaskHandler = async (commandDeps, incident, job) => 
   // Keep the job, because a new one that is stored while this one ends would be lost.
   if (!isMeasurable(incident)) return { againAt: deps.clock.now() + checkEveryMs };
   const { picture, ...sample } = await measure(commandDeps, incident);
-  const judged = judgeSample(incident.measured, sample);
-  if (!isDeepStrictEqual(judged.measured, incident.measured)) await storeMeasurement(deps, incident, judged, picture);
+  const judgement = judgeSample(incident.measured, sample);
+  if (!isDeepStrictEqual(judgement.measured, incident.measured))
+    await storeMeasurement(deps, incident, judgement, picture);
   const now = deps.clock.now();
   const quietMs = now - Math.max(incident.changedAt, incident.openedAt);
-  const isClose = (judged.dueAt !== undefined && judged.dueAt < now + 2 * minuteMs) || quietMs < minuteMs;
-  return { againAt: now + (isClose ? frequentCheckMs : quietMs < quietAfterMs ? checkEveryMs : rareCheckMs) };
+  const needsFrequentChecks =
+    (judgement.dueAt !== undefined && judgement.dueAt < now + 2 * minuteMs) || quietMs < minuteMs;
+  return {
+    againAt: now + (needsFrequentChecks ? frequentCheckMs : quietMs < quietAfterMs ? checkEveryMs : rareCheckMs),
+  };
 };
 
 /** A refusal counts as missing data. */
-async function readQuietly(commandDeps: CommandDeps, incident: Incident, command: string): Promise<Message | null> {
+async function readOrNull(commandDeps: CommandDeps, incident: Incident, command: string): Promise<Message | null> {
   const read = await readForIncident(commandDeps, incident, command, { isRoutine: true });
   return isRefusal(read) ? null : read;
 }
@@ -63,7 +67,7 @@ async function measure(
   const target = measuredTarget(incident);
   const at = commandDeps.deps.clock.now();
   const [status, metric] = await Promise.all([
-    target === null ? null : readQuietly(commandDeps, incident, `status ${target}`),
+    target === null ? null : readOrNull(commandDeps, incident, `status ${target}`),
     measureMetric(commandDeps, incident),
   ]);
   return { at, pods: status?.pods ?? null, ...metric };
@@ -96,7 +100,7 @@ async function buildPlot(commandDeps: CommandDeps, incident: Incident, query: st
   if (systems.gauges().length === 0) return undefined;
   // With a multiple of four minutes, the plot's last value is the current one.
   const minutes = 4 * Math.ceil(Math.min(maxPlotMs, clock.now() - incident.startedAt + baselineMs) / (4 * minuteMs));
-  const read = await readQuietly(commandDeps, incident, `metrics ${query} --since ${minutes}m`);
+  const read = await readOrNull(commandDeps, incident, `metrics ${query} --since ${minutes}m`);
   // A server warns when a part of its data is missing.
   const isPartial = read?.parts.some((part) => part.kind === "text" && part.icon === "warn");
   return read === null || isPartial ? undefined : findPicture(read);

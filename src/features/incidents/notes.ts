@@ -30,7 +30,7 @@ export async function addNote(
 ): Promise<Incident | Refusal> {
   const entry =
     "ts" in content
-      ? await pinnedEntry(deps, content.ts, commandContext)
+      ? await markedMessageEntry(deps, content.ts, commandContext)
       : noteEntry(content.text, commandContext.message);
   if (isRefusal(entry)) return entry;
   return changeIncident(deps, { id, actor: commandContext.person }, async (incident, tx) => {
@@ -49,12 +49,13 @@ function noteEntry(text: string, source: ChatMessage | undefined): NewTimelineEn
 }
 
 /** Accepts only a message in the person's own channel, because the bot can read channels that they can't. */
-async function pinnedEntry(
+async function markedMessageEntry(
   deps: Deps,
   ts: string,
-  { channelId, message: given, person }: Pick<CommandContext, "person" | "channelId" | "message">,
+  { channelId, message: attached, person }: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<NewTimelineEntry | Refusal> {
-  const found = given?.ts === ts ? given : await fetchMessage(deps, { channelId, ts, userId: person.account.userId });
+  const found =
+    attached?.ts === ts ? attached : await fetchMessage(deps, { channelId, ts, userId: person.account.userId });
   if (isRefusal(found)) return found;
   if (found === null)
     return refuse(

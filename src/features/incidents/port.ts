@@ -43,7 +43,7 @@ export function incidentsPort(deps: Deps): Incidents {
     },
     makePrivate: (id, commandContext) =>
       withIncident(id, commandContext, (incident) => makePrivate(deps, incident, commandContext.person)),
-    merge: (id, into, commandContext) => merge(deps, { id, into }, commandContext),
+    merge: (id, into, commandContext) => mergeIncidents(deps, { id, into }, commandContext),
     note: (id, content, commandContext) =>
       withIncident(id, commandContext, (incident) => addNote(deps, incident, content, commandContext)),
     sendUpdate: (id, text, commandContext) =>
@@ -52,12 +52,12 @@ export function incidentsPort(deps: Deps): Incidents {
   };
 }
 
-/** Reopening does not wait for Slack. The first message that an archived channel refuses moves the incident too. */
+/** Reopening does not wait for Slack, because the incident also moves when an archived channel first rejects a message. */
 function ignoreOutage(error: unknown): void {
   if (!(error instanceof TryLater)) throw error;
 }
 
-async function merge(
+async function mergeIncidents(
   deps: Deps,
   ids: { readonly id: string | undefined; readonly into: string },
   commandContext: CommandContext,

@@ -13,7 +13,7 @@ type IncidentPorts = Pick<Ports, "incidents" | "incidentReports">;
 
 /** These entries repeat the answer of a read. */
 const readEntryKinds: readonly TimelineKind[] = ["evidence", "query"];
-const leftOut = "Left out: the policy denies you reads there.";
+const deniedNote = "Left out: the policy denies you reads there.";
 
 export function readableIncidents(
   deps: Pick<Deps, "policy" | "clock" | "clusters">,
@@ -40,13 +40,13 @@ export function readableIncidents(
       async find(id, commandContext) {
         const incident = await incidents.find(id, commandContext);
         if (isRefusal(incident) || !isDenied(incident)) return incident;
-        return { ...incident, impact: null, measured: undefined, cause: incident.cause === null ? null : leftOut };
+        return { ...incident, impact: null, measured: undefined, cause: incident.cause === null ? null : deniedNote };
       },
       async timeline(incident, limit) {
         const entries = await incidents.timeline(incident, limit);
         if (!isDenied(incident)) return entries;
         return entries.map((entry) =>
-          readEntryKinds.includes(entry.kind) ? { ...entry, text: leftOut, pictures: [] } : entry,
+          readEntryKinds.includes(entry.kind) ? { ...entry, text: deniedNote, pictures: [] } : entry,
         );
       },
     },

@@ -30,9 +30,12 @@ export async function serviceInTitle(
 ): Promise<Service | null> {
   const words = candidateNames(title).slice(0, maxTitleWords);
   const defaults = await defaultScope(deps, commandContext);
-  const named = words.find((word) => deps.clusters.get(word) !== null);
-  const place = named === undefined || named === defaults.cluster ? defaults : { cluster: named, namespace: null };
-  const answers = await Promise.all(words.map((word) => lookUp(deps, word, { commandContext, place })));
+  const namedCluster = words.find((word) => deps.clusters.get(word) !== null);
+  const place =
+    namedCluster === undefined || namedCluster === defaults.cluster
+      ? defaults
+      : { cluster: namedCluster, namespace: null };
+  const answers = await Promise.all(words.map((word) => lookUpService(deps, word, { commandContext, place })));
   const found = answers.flatMap((answer) => (answer === null || isRefusal(answer) ? [] : [answer]));
   const { cluster, namespace } = place;
   return (
@@ -49,7 +52,7 @@ export async function namedService(
   commandContext: CommandContext,
 ): Promise<Service | Refusal> {
   const place = await defaultScope(deps, commandContext);
-  const found = await lookUp(deps, text, { commandContext, place });
+  const found = await lookUpService(deps, text, { commandContext, place });
   if (found !== null && !isRefusal(found)) return found;
   const parts = readTarget(text, isBuiltInKind);
   if (isRefusal(parts)) return parts;
@@ -64,22 +67,22 @@ export async function namedService(
   );
 }
 
-type Where = Pick<DefaultScope, "cluster" | "namespace">;
+type DefaultPlace = Pick<DefaultScope, "cluster" | "namespace">;
 
-async function defaultScope(deps: Deps, { channelId }: CommandContext): Promise<Where> {
+async function defaultScope(deps: Deps, { channelId }: CommandContext): Promise<DefaultPlace> {
   const channel = await deps.people.channel(channelId);
   const { cluster, namespace } = channelDefaults(deps, channelId, isRefusal(channel) ? "" : channel.name);
   return { cluster: cluster ?? defaultCluster(deps), namespace };
 }
 
 /** Returns null if no cluster answered in time, or the person may not read it. */
-async function lookUp(
+async function lookUpService(
   deps: Deps,
   text: string,
-  { commandContext: { person }, place }: { readonly commandContext: CommandContext; readonly place: Where },
+  { commandContext: { person }, place }: { readonly commandContext: CommandContext; readonly place: DefaultPlace },
 ): Promise<Service | Refusal | null> {
   if (checkEverAllowed(deps, { name: "status", kind: "read" }, person) !== null) return null;
-  const done = new AbortController();
+  const cancelTimeout = new AbortController();
   const target = await Promise.race([
     resolveTarget(deps.clusters.as({ kind: "person", person, role: null }), {
       verb: "incident",
@@ -90,8 +93,8 @@ async function lookUp(
       context: { objects: [], ...place },
       commandWith: (other) => `incident service ${other}`,
     }),
-    deps.clock.wait(timeoutMs, done.signal).then(() => null),
-  ]).finally(() => done.abort());
+    deps.clock.wait(timeoutMs, cancelTimeout.signal).then(() => null),
+  ]).finally(() => cancelTimeout.abort());
   if (target === null || isRefusal(target)) return target;
   if (target.kind === "everything") return null;
   const {

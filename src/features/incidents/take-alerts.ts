@@ -40,7 +40,7 @@ const linkedWithinMs = 300_000;
 const maxLinks = 10;
 /** Alerts open no more incidents than this, so that people can still declare theirs. The rest share one incident. */
 const maxOpenedByAlerts = maxOngoingIncidents / 2;
-const overflow = { title: "Alerts of many more services", service: null };
+const overflowSubject = { title: "Alerts of many more services", service: null };
 
 interface AlertTx {
   readonly deps: Deps;
@@ -53,8 +53,8 @@ interface AlertTx {
 
 /** The alerts are stored when this resolves. An alert that is known to fire opens nothing, even if its incident was resolved. */
 export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
-  const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
-  const listing = isChecked ? await listAlerts(deps) : null;
+  const asksAlertmanager = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
+  const listing = asksAlertmanager ? await listAlerts(deps) : null;
   const config = deps.inForce().incidents;
   const trusted = config.alerts?.trusted ?? {};
   await withAlertTx(deps, async (alertTx) => {
@@ -65,7 +65,7 @@ export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): P
     await storeAlertChanges(alertTx, { ...changes, begun, ended: [] });
     await noteTruncation(alertTx, delivered);
     await storeAlertChanges(alertTx, { begun: [], ended: changes.ended, updated: [] });
-    if (isChecked || begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
+    if (asksAlertmanager || begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
   });
   deps.nudge();
 }
@@ -98,12 +98,13 @@ export async function withAlertTx(deps: Deps, work: (alertTx: AlertTx) => Promis
 }
 
 export async function storeAlertChanges(alertTx: AlertTx, { begun, ended, updated }: AlertChanges): Promise<void> {
-  const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
+  const byIncident = Map.groupBy(begun, ({ firedIn = "" }) =>
     alertTx.open.get(firedIn)?.isPrivate === false ? firedIn : null,
   );
-  for (const [id, some] of homes) await (id === null ? routeAlerts(alertTx, some) : addAlerts(alertTx, id, some));
+  for (const [id, alerts] of byIncident)
+    await (id === null ? routeAlerts(alertTx, alerts) : addAlerts(alertTx, id, alerts));
   await alertTx.tx.incidents.putAlerts([...updated, ...ended.map((alert) => ({ ...alert, isFiring: false }))]);
-  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await endAlerts(alertTx, id, some);
+  for (const [id, alerts] of Map.groupBy(ended, ({ incident }) => incident)) await endAlerts(alertTx, id, alerts);
 }
 
 /** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
@@ -134,32 +135,34 @@ export async function setTruncatedGroups(
   await storeStep(alertTx, { incident, says: allClear(incident) }, before);
 }
 
-async function routeAlerts(alertTx: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
+async function routeAlerts(alertTx: AlertTx, newAlerts: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = alertTx;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
-  const homes = new Map<AlertHome, string>();
+  const incidentIds = new Map<AlertHome, string>();
   for (const incident of [...open.values()].filter(({ isPrivate }) => !isPrivate)) {
-    homes.set(incident, incident.id);
-    for (const id of incident.merged) homes.set((await tx.incidents.get(id)) ?? incident, incident.id);
+    incidentIds.set(incident, incident.id);
+    for (const id of incident.merged) incidentIds.set((await tx.incidents.get(id)) ?? incident, incident.id);
   }
-  const homeOf = (fits: (home: AlertHome) => boolean) => [...homes].find(([home]) => fits(home))?.[1];
+  const findIncidentId = (matches: (candidate: AlertHome) => boolean) =>
+    [...incidentIds].find(([candidate]) => matches(candidate))?.[1];
   const joining = new Map<string, BegunAlert[][]>();
-  for (const group of Map.groupBy(fresh, ({ alert }) => homeKey(alert)).values()) {
+  for (const group of Map.groupBy(newAlerts, ({ alert }) => homeKey(alert)).values()) {
     const worst = worstAlert(
       group.map(({ alert }) => alert),
       config,
       config.alerts?.trusted ?? {},
     );
     if (worst === null) continue;
-    const own = incidentSubject(worst.alert);
+    const subject = incidentSubject(worst.alert);
     const isFull = open.size >= maxOpenedByAlerts;
     let id =
-      homeOf((home) => takesAlert(home, worst.alert) && hasSameSchedules(home, worst.alert, config)) ??
-      homeOf(({ title, service }) => isFull && service === null && title === overflow.title);
+      findIncidentId(
+        (candidate) => takesAlert(candidate, worst.alert) && hasSameSchedules(candidate, worst.alert, config),
+      ) ?? findIncidentId(({ title, service }) => isFull && service === null && title === overflowSubject.title);
     if (id === undefined) {
-      id = await openForAlerts(alertTx, isFull ? overflow : { ...own, ...worst });
-      homes.set(isFull ? overflow : { ...own, alert: worst.alert }, id);
+      id = await openForAlerts(alertTx, isFull ? overflowSubject : { ...subject, ...worst });
+      incidentIds.set(isFull ? overflowSubject : { ...subject, alert: worst.alert }, id);
     }
     if (!joining.has(id)) joining.set(id, []);
     joining.get(id)?.push(group);
@@ -170,7 +173,7 @@ async function routeAlerts(alertTx: AlertTx, fresh: readonly BegunAlert[]): Prom
 async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
   const { deps, tx, actor, announcedIn, open } = alertTx;
   const context = actionContext(deps, actor);
-  const near = [...open.values()]
+  const related = [...open.values()]
     .filter(
       ({ declaredBy, declaredAt, isPrivate }) =>
         declaredBy.userId === context.by.userId && !isPrivate && context.now - declaredAt <= linkedWithinMs,
@@ -180,10 +183,10 @@ async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<Rate
   const id = await tx.incidents.nextId();
   await storeStep(
     alertTx,
-    openIncident(id, { ...subject, announcedIn, linked: near.map((other) => other.id) }, context),
+    openIncident(id, { ...subject, announcedIn, linked: related.map((other) => other.id) }, context),
     null,
   );
-  for (const other of near.filter(({ linked }) => linked.length < maxLinks))
+  for (const other of related.filter(({ linked }) => linked.length < maxLinks))
     await storeStep(alertTx, { incident: { ...other, linked: [...other.linked, id] } }, other);
   return id;
 }
@@ -195,9 +198,9 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
   const { config, now } = actionContext(deps, alertTx.actor);
   const alerts = sent.map(({ alert }) => alert);
   // An alert relaxes rules only for its own service.
-  const isOwn = (alert: FiredAlert) =>
+  const isAboutService = (alert: FiredAlert) =>
     before.service !== null && isDeepStrictEqual(incidentSubject(alert).service, before.service);
-  const worst = worstAlert(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
+  const worst = worstAlert(alerts, config, alerts.every(isAboutService) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
   await tx.incidents.putAlerts(
     sent.map(({ key, alert, isUnconfirmed, listedBy = "" }) => ({
@@ -222,7 +225,7 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
     alertTx,
     {
       incident: {
-        ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
+        ...withSettingAlerts(before, incident, alerts.filter(isAboutService)),
         ...update.remembered,
         alerts: {
           all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
@@ -246,13 +249,13 @@ async function endAlerts(alertTx: AlertTx, id: string, alerts: readonly EndedAle
   const now = alertTx.deps.clock.now();
   const flapping = flappingAfterEnd(before, alerts, now);
   const next = { ...incident, alerts: { ...before.alerts, firing }, ...(flapping && { flapping }) };
-  const clear = allClear(next);
+  const clearMessages = allClear(next);
   await storeStep(
     alertTx,
     {
-      incident: clear.length === 0 ? next : { ...next, changedAt: now },
+      incident: clearMessages.length === 0 ? next : { ...next, changedAt: now },
       happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing${alertObjects(alerts)}.` }, ...happened],
-      says: flapping === null ? [...says, ...clear] : [],
+      says: flapping === null ? [...says, ...clearMessages] : [],
     },
     before,
   );

@@ -63,7 +63,7 @@ export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
   await changeIncident(deps, { id: incident.id, actor: null }, (stored) => {
     if (reminderDue(stored, config) !== due) return null;
     const { id, roles, update, openedAt, changedAt, remindedAt } = stored;
-    const responsible = roles.communications ?? roles.lead;
+    const responsiblePerson = roles.communications ?? roles.lead;
     const isForgotten = remindedAt !== null && changedAt <= remindedAt;
     const text = isForgotten
       ? `Nothing has changed in ${id} for ${lengthText(now - changedAt)}. Is it over?`
@@ -74,7 +74,7 @@ export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
     ];
     const reminder = notice(
       "wait",
-      [...(responsible === undefined ? [] : [person(responsible.userId), " "]), text],
+      [...(responsiblePerson === undefined ? [] : [person(responsiblePerson.userId), " "]), text],
       buttons,
     );
     return { incident: { ...stored, remindedAt: now }, says: [{ ...reminder, summary: text }] };

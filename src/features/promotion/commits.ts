@@ -14,23 +14,23 @@ import { fullRepository, parseImage } from "../../kubernetes/images.ts";
 import { checksPort } from "../checks/port.ts";
 import type { Build, Promotions } from "./model/port.ts";
 
-type Reader = Pick<Deps, "systems" | "verbs" | "clusters" | "policy" | "clock" | "store">;
+type CommitDeps = Pick<Deps, "systems" | "verbs" | "clusters" | "policy" | "clock" | "store">;
 type Versions = Parameters<Promotions["commitLines"]>[1];
 
 const commitsShown = 10;
 /** The list is only informative, so a slow host must not delay the request. */
 const listWithinMs = 8_000;
-const notListed = "The commits between the two versions could not be read.";
+const notListedNote = "The commits between the two versions could not be read.";
 
-export function commitLinesFor(deps: Reader, person: Person): Promotions["commitLines"] {
+export function commitLinesFor(deps: CommitDeps, person: Person): Promotions["commitLines"] {
   return async (workload, versions) =>
     deps.systems.repositories().length === 0
       ? []
-      : withTimeout(deps.clock, listWithinMs, commitLines(deps, { person, workload }, versions), () => [notListed]);
+      : withTimeout(deps.clock, listWithinMs, commitLines(deps, { person, workload }, versions), () => [notListedNote]);
 }
 
 async function commitLines(
-  deps: Reader,
+  deps: CommitDeps,
   { person, workload }: { readonly person: Person; readonly workload: ObjectRef },
   versions: Versions,
 ): Promise<readonly string[]> {
@@ -50,14 +50,14 @@ async function commitLines(
     of: { kind: "object", object: workload },
   } as const;
   if (checksPort(deps, person).denies("versions", [place]) !== null) return [];
-  const [gained, lost] = await Promise.all([
+  const [addedCommits, removedCommits] = await Promise.all([
     repository.commitsBetween(from.revision, to.revision),
     repository.commitsBetween(to.revision, from.revision),
   ]);
-  if (isRefusal(gained) || isRefusal(lost)) return [notListed];
+  if (isRefusal(addedCommits) || isRefusal(removedCommits)) return [notListedNote];
   const basis = from.isOfImage && to.isOfImage ? "" : ", by the workloads' annotations";
   const where = `of ${repository.settings.name}${basis}`;
-  return [...formatCommits("It brings", where, gained), ...formatCommits("It takes away", where, lost)];
+  return [...formatCommits("It brings", where, addedCommits), ...formatCommits("It takes away", where, removedCommits)];
 }
 
 interface Origin {
@@ -66,7 +66,7 @@ interface Origin {
   readonly isOfImage: boolean;
 }
 
-async function findOrigin({ systems }: Reader, { cluster }: ObjectRef, build: Build): Promise<Origin | null> {
+async function findOrigin({ systems }: CommitDeps, { cluster }: ObjectRef, build: Build): Promise<Origin | null> {
   const { tag, digest } = parseImage(build.image);
   const image = { repository: fullRepository(build.image), version: digest || tag || "latest" };
   for (const registry of chartRepositoriesFor(systems, cluster)) {

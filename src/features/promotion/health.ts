@@ -11,14 +11,14 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { isSameImage } from "../../kubernetes/images.ts";
 import { readSource, type SourceQuery } from "./model/source.ts";
 
-type Reader = Pick<Deps, "clusters" | "people" | "policy" | "inForce" | "clock">;
+type HealthDeps = Pick<Deps, "clusters" | "people" | "policy" | "inForce" | "clock">;
 
 /**
  * Checks the images and not the verb, so `set image`, `apply` and `helm upgrade` are gated like a promotion. Health is
- * read again for each decision, with the requester's rights, and the worst value counts. A side effect has the health
- * of its own images, which does not count for the requested change.
+ * read again for each decision, with the requester's rights, and the worst value counts. A step that is a side effect is
+ * judged by its own images, separately from the requested change.
  */
-export async function withHealth(deps: Reader, question: Question): Promise<Question> {
+export async function withHealth(deps: HealthDeps, question: Question): Promise<Question> {
   const needed = question.healthyMs === undefined ? healthNeeded(deps.policy(), question) : [];
   const person = needed.length === 0 ? null : await deps.people.person(question.who.userId);
   if (person === null || isRefusal(person)) return question;
@@ -29,16 +29,16 @@ export async function withHealth(deps: Reader, question: Question): Promise<Ques
   const requested = imagesSetBy({ ...question, steps: steps.filter(({ sideEffect }) => sideEffect === undefined) });
   const isCommit = question.repository !== undefined;
   const read = (parts: readonly Question[]) => readHealth(deps, clusters, { parts, needed, isCommit });
-  const withOwn = async (step: StepQuestion): Promise<StepQuestion> => {
+  const withStepHealth = async (step: StepQuestion): Promise<StepQuestion> => {
     if (step.sideEffect === undefined) return step;
-    const own = stepQuestions({ ...question, steps: [step] }).flatMap(imagesSetBy);
-    const hasNoWorkload = own.length > 0 && workloadImages(own, { isCommit }).length === 0;
-    return { ...step, healthyMs: await read(hasNoWorkload ? [...own, ...requested] : own) };
+    const stepImages = stepQuestions({ ...question, steps: [step] }).flatMap(imagesSetBy);
+    const hasNoWorkload = stepImages.length > 0 && workloadImages(stepImages, { isCommit }).length === 0;
+    return { ...step, healthyMs: await read(hasNoWorkload ? [...stepImages, ...requested] : stepImages) };
   };
   return {
     ...question,
     healthyMs: await read(requested),
-    ...(steps.length > 0 && { steps: await mapConcurrently(steps, 4, withOwn) }),
+    ...(steps.length > 0 && { steps: await mapConcurrently(steps, 4, withStepHealth) }),
   };
 }
 
@@ -51,17 +51,17 @@ interface HealthQuery {
 }
 
 async function readHealth(
-  deps: Reader,
+  deps: HealthDeps,
   clusters: Clusters,
   { parts, needed, isCommit }: HealthQuery,
 ): Promise<Readonly<Record<string, number>>> {
   const results = needed.map(async (environment) => {
     const elsewhere = parts.filter(({ places }) => places.some((place) => place.environment !== environment));
     const needHealth = workloadImages(elsewhere, { isCommit });
-    const least = Math.min(
+    const shortestMs = Math.min(
       ...(await Promise.all(needHealth.map((images) => healthyMs(deps, clusters, { ...images, environment })))),
     );
-    return Number.isFinite(least) ? [[environment, least] as const] : [];
+    return Number.isFinite(shortestMs) ? [[environment, shortestMs] as const] : [];
   });
   return Object.fromEntries((await Promise.all(results)).flat());
 }
@@ -71,8 +71,8 @@ interface NewImages extends Pick<SourceQuery, "workload"> {
   readonly pairs: readonly (readonly string[])[];
 }
 
-const workloads = /^(?:(?:deployments|statefulsets|daemonsets)\.apps|rollouts\.argoproj\.io)$/;
-const apps = /^applications\.argoproj\.io$|\.toolkit\.fluxcd\.io$/;
+const workloadResources = /^(?:(?:deployments|statefulsets|daemonsets)\.apps|rollouts\.argoproj\.io)$/;
+const appResources = /^applications\.argoproj\.io$|\.toolkit\.fluxcd\.io$/;
 
 /**
  * Only workloads have health, so a CronJob may get an image only together with a workload. A commit's apps are skipped,
@@ -92,25 +92,25 @@ export function workloadImages(
       .map((pair) => pair.split("="));
     return { workload: { cluster, namespace, resource, name }, pairs };
   });
-  const own = all.filter(({ workload }) => workloads.test(workload.resource));
-  const images = own.flatMap(({ pairs }) => pairs.map(([, image]) => image));
+  const workloadEntries = all.filter(({ workload }) => workloadResources.test(workload.resource));
+  const images = workloadEntries.flatMap(({ pairs }) => pairs.map(([, image]) => image));
   const isCovered = ({ workload, pairs }: NewImages): boolean =>
-    (isCommit && apps.test(workload.resource)) ||
+    (isCommit && appResources.test(workload.resource)) ||
     (pairs.length > 0 && pairs.every(([, image]) => images.includes(image)));
-  return all.every(isCovered) ? own : [];
+  return all.every(isCovered) ? workloadEntries : [];
 }
 
 /** 0 if the images don't run there or are unhealthy, and NaN if that is unknown. */
 async function healthyMs(
-  deps: Reader,
+  deps: HealthDeps,
   clusters: Clusters,
   { workload, pairs, environment }: NewImages & { readonly environment: string },
 ): Promise<number> {
   const source = await readSource(clusters, { order: deps.inForce().promotion, workload, environment });
   if (isRefusal(source)) return source.code === "not-promotable" ? 0 : Number.NaN;
-  const runsThere = ([container = "", image = ""]: readonly string[]): boolean => {
+  const runsInEnvironment = ([container = "", image = ""]: readonly string[]): boolean => {
     const sourceImages = container === "*" ? [...source.images.values()] : [source.images.get(container) ?? ""];
     return sourceImages.every((running) => isSameImage(running, image));
   };
-  return pairs.every(runsThere) ? Math.max(0, deps.clock.now() - (source.healthySince ?? Number.NaN)) : 0;
+  return pairs.every(runsInEnvironment) ? Math.max(0, deps.clock.now() - (source.healthySince ?? Number.NaN)) : 0;
 }

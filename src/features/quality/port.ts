@@ -60,17 +60,17 @@ async function readValidations(deps: Reader, dataset: Dataset, context: ReadCont
     .filter(({ object }) => createdAt(object) >= oldest)
     .filter(({ ref }) => !stored.some(({ jobUid }) => jobUid === ref.uid));
   const fresh: Validation[] = [];
-  let missed: Refusal | null = null;
+  let readRefusal: Refusal | null = null;
   for (const job of unread) {
     const read = await readJob({ cluster, format, checkAllowed: rules }, job);
     if (!isRefusal(read)) fresh.push(read);
     // An older Job that can't be read only leaves a gap in the trend.
-    else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) missed ??= read;
+    else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) readRefusal ??= read;
   }
   await storeValidations(deps, dataset.ref, fresh);
   const ended = mergeValidations(stored, fresh);
   const running = jobs.find((job) => !finished.includes(job) && createdAt(job.object) >= (ended[0]?.at ?? 0));
-  return missed ?? { ended, running: running?.ref.name ?? null };
+  return readRefusal ?? { ended, running: running?.ref.name ?? null };
 }
 
 /** Newest first. Jobs do not inherit their CronJob's labels, so all Jobs of the namespace are listed. */

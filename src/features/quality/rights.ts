@@ -31,9 +31,10 @@ export async function checkMayReadLogs(
   if (isRefusal(jobs)) return jobs;
   if (isRefusal(pods)) return pods;
   for (const { job, pod } of logs) {
-    const named = { ...dataset, uid: "" };
+    const baseRef = { ...dataset, uid: "" };
     const denied =
-      rules({ ...named, kind: jobs, name: job }) ?? (pod === null ? null : rules({ ...named, kind: pods, name: pod }));
+      rules({ ...baseRef, kind: jobs, name: job }) ??
+      (pod === null ? null : rules({ ...baseRef, kind: pods, name: pod }));
     if (denied !== null) return denied;
   }
   const { namespace } = dataset;

@@ -20,7 +20,7 @@ import { watchRequest, watchStepRequest } from "./watch-step.ts";
 /** The run's own job runs at least this often, even if nothing else wakes the run. */
 const pollIntervalMs = 30_000;
 /** How long a run waits for another one on its target. */
-const queuedForMs = 6 * hourMs;
+const maxQueuedMs = 6 * hourMs;
 
 export async function advanceRun(
   commandDeps: CommandDeps,
@@ -32,7 +32,7 @@ export async function advanceRun(
     const found = await deps.store.runs.get(runOfJob(job));
     if (found === null || !isActive(found)) return undefined;
     const { run, until } =
-      deps.checkChangesAllowed() === null ? await move(commandDeps, found) : { run: found, until: Infinity };
+      deps.checkChangesAllowed() === null ? await advanceOnce(commandDeps, found) : { run: found, until: Infinity };
     deps.nudge();
     const now = deps.clock.now();
     if (until <= now) continue;
@@ -50,7 +50,7 @@ interface RunProgress {
   readonly run: Run;
 }
 
-async function move(commandDeps: CommandDeps, run: Run): Promise<RunProgress> {
+async function advanceOnce(commandDeps: CommandDeps, run: Run): Promise<RunProgress> {
   const { deps } = commandDeps;
   const approval = await findApproval(deps.store, run.request);
   const now = deps.clock.now();
@@ -69,20 +69,20 @@ function currentStepContext(
   return { handling, approved, procedure, run, step, now: handling.deps.clock.now() };
 }
 
-async function applyMove(context: StepContext, moved: StepMove): Promise<RunProgress> {
+async function applyMove(context: StepContext, stepMove: StepMove): Promise<RunProgress> {
   const { handling, run } = context;
   const { deps } = handling;
-  if (moved.kind === "again") return { run, until: 0 };
-  if (moved.kind === "end") return applyMove(context, await endStep(context, moved));
-  if (moved.kind === "requested") {
+  if (stepMove.kind === "again") return { run, until: 0 };
+  if (stepMove.kind === "end") return applyMove(context, await endStep(context, stepMove));
+  if (stepMove.kind === "requested") {
     // The run is not read again: it is woken when the request ends or somebody stops it.
-    const waiting = currentStepContext(context, moved.run);
-    return applyMove(waiting, await watchRequest(waiting, moved.request));
+    const waiting = currentStepContext(context, stepMove.run);
+    return applyMove(waiting, await watchRequest(waiting, stepMove.request));
   }
-  const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
-  const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
+  const turn = { ...run.turn, needsTakeover: undefined, ...stepMove.turn };
+  const next = { ...run, turn, ...(stepMove.takeover === undefined ? {} : { takeover: stepMove.takeover }) };
   const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
-  return { run, until: isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0 };
+  return { run, until: isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? stepMove.until : 0 };
 }
 
 async function runCurrentStep(context: StepContext): Promise<StepMove> {
@@ -90,8 +90,8 @@ async function runCurrentStep(context: StepContext): Promise<StepMove> {
   const { work } = step;
   if (run.turn.request !== undefined) return watchStepRequest(context, run.turn.request);
   if (isCalledOff(context)) return stepFailed("The run was stopped.");
-  const gated = step.gate === undefined ? null : await checkStepGate(context, step.gate);
-  if (gated !== null) return gated;
+  const gateMove = step.gate === undefined ? null : await checkStepGate(context, step.gate);
+  if (gateMove !== null) return gateMove;
   switch (work.kind) {
     case "command": {
       const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
@@ -119,21 +119,21 @@ async function leaveQueue(
   { run, procedure, now }: Pick<StepContext, "run" | "procedure" | "now">,
 ): Promise<number> {
   const active = await tx.runs.list({ states: activeRunStates, limit: 10_000 });
-  const own = active.findIndex(({ id }) => id === run.id);
-  const ahead = active.find(
-    (other, at) => at !== own && (at > own || other.state === "running") && sharesTarget(other, run),
+  const ownIndex = active.findIndex(({ id }) => id === run.id);
+  const blockingRun = active.find(
+    (other, index) => index !== ownIndex && (index > ownIndex || other.state === "running") && sharesTarget(other, run),
   );
-  const deadline = { at: run.startedAt + queuedForMs, next: "Then the run fails." };
+  const deadline = { at: run.startedAt + maxQueuedMs, next: "Then the run fails." };
   if (run.trouble !== null || now >= deadline.at) {
-    const message = `${run.trouble?.says ?? `It could not start within ${formatDuration(queuedForMs)}.`} Nothing was changed.`;
+    const message = `${run.trouble?.says ?? `It could not start within ${formatDuration(maxQueuedMs)}.`} Nothing was changed.`;
     await storeRun(deps, tx, { ...run, state: run.trouble?.end ?? "failed", endedAt: now, says: message });
     return 0;
   }
-  if (ahead === undefined) {
+  if (blockingRun === undefined) {
     await storeRun(deps, tx, moveTo(procedure, run, 0, now));
     return 0;
   }
-  const message = `It waits for run ${ahead.id}, which works on the same target.`;
+  const message = `It waits for run ${blockingRun.id}, which works on the same target.`;
   if (message !== run.turn.says) await storeRun(deps, tx, { ...run, turn: { ...run.turn, says: message, deadline } });
   return deadline.at;
 }

@@ -12,11 +12,11 @@ export async function endRunsAfterRestore(deps: Deps, tx: Tx): Promise<void> {
     "The bot's store was restored from a backup. The run may have gone on after that backup, so the bot runs no further step, undo or cleanup. Check what is left to do.";
   for (const run of await tx.runs.list({ states: activeRunStates, limit: everything }))
     await storeRun(deps, tx, { ...run, state: "stopped", endedAt: deps.clock.now(), says: message });
-  const why = "The bot's store was restored from a backup. If it is still wanted, request it again.";
+  const scheduleMessage = "The bot's store was restored from a backup. If it is still wanted, request it again.";
   const jobs = await tx.jobs.listDue({ kinds: ["schedule"], by: Number.MAX_SAFE_INTEGER, limit: everything });
   for (const { request } of jobs) {
     const schedule = await tx.schedules.get(request);
     if (schedule !== null && schedule.nextAt !== null)
-      await endSchedule(deps, tx, schedule, { message: why, by: null });
+      await endSchedule(deps, tx, schedule, { message: scheduleMessage, by: null });
   }
 }

@@ -39,7 +39,7 @@ export function buildSteps(context: FillContext): readonly Step[] | Refusal {
   for (const { task, undo: _, permit, ...step } of declared) {
     const built = buildWork(task, { ...context, positions, position: steps.length, timeoutMs: step.timeoutMs });
     if (isRefusal(built)) return stepRefusal(step, built);
-    steps.push({ ...step, ...built, says: withGate(built, step.gate), risks: permit });
+    steps.push({ ...step, ...built, says: describeWithGate(built, step.gate), risks: permit });
   }
   return steps;
 }
@@ -74,9 +74,9 @@ function buildWork(declared: Task, context: StepFillContext): BuiltWork | Refusa
     }
     case "http": {
       const { method, path, endpoint: instance, body } = task;
-      const sent = body === null ? {} : { body: JSON.stringify(body) };
-      const message = `call ${instance}: ${[method, path, ...Object.values(sent)].join(" ")}`;
-      return { work: command("call", { method, path, instance, ...sent }), says: message };
+      const bodyArg = body === null ? {} : { body: JSON.stringify(body) };
+      const message = `call ${instance}: ${[method, path, ...Object.values(bodyArg)].join(" ")}`;
+      return { work: command("call", { method, path, instance, ...bodyArg }), says: message };
     }
     case "undo-of":
       return {
@@ -124,7 +124,7 @@ function withDefaults(object: JsonObject, { runbook, position, timeoutMs }: Step
   return { ...object, metadata, spec: { backoffLimit: 0, ...mapAt(object, "spec"), activeDeadlineSeconds } };
 }
 
-function withGate({ work, says }: BuiltWork, gate: string | undefined): string {
+function describeWithGate({ work, says }: BuiltWork, gate: string | undefined): string {
   if (gate === undefined) return says;
   return `${work.kind === "wait" ? "wait until" : `${says}, once`} the gate of ${gate} is open`;
 }

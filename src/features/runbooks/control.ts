@@ -37,7 +37,7 @@ export async function confirmRun(
     return refuse(
       "already-so",
       `Run ${run.id} waits for no confirmation${step === null ? "" : ` of step ${step}`}.`,
-      details(run),
+      runDetailsHint(run),
     );
   await recordOfRun(deps, tx, run, {
     code: "run.confirmed",
@@ -71,7 +71,7 @@ export async function stopRun(deps: Deps, tx: Tx, input: ControlInput): Promise<
     return wakeRun(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
   }
   if (run.trouble !== null || run.turn.role !== "step")
-    return refuse("already-so", `Run ${run.id} is already cleaning up.`, details(run));
+    return refuse("already-so", `Run ${run.id} is already cleaning up.`, runDetailsHint(run));
   await recordOfRun(deps, tx, run, { code: "run.stopped", actor: input.by });
   return wakeRun(deps, tx, {
     ...run,
@@ -94,7 +94,7 @@ export async function unschedule(
 async function activeRun(tx: Tx, { id, by }: ControlInput): Promise<Run | Refusal> {
   const run = await tx.runs.get(id);
   if (run === null) return noSuchRun(id);
-  if (!isActive(run)) return refuse("request-over", `Run ${id} has already ended.`, details(run));
+  if (!isActive(run)) return refuse("request-over", `Run ${id} has already ended.`, runDetailsHint(run));
   return (await checkRequesterOrApprover(tx, run, by)) ?? run;
 }
 
@@ -120,4 +120,4 @@ async function wakeRun(deps: Deps, tx: Tx, run: Run): Promise<Run> {
   return run;
 }
 
-const details = ({ id }: Run): string => `See how it stands: \`/ops runs ${id}\``;
+const runDetailsHint = ({ id }: Run): string => `See how it stands: \`/ops runs ${id}\``;

@@ -56,13 +56,13 @@ interface StepDryRun {
   readonly step: ApprovedStep;
   readonly risks: readonly RiskFact[];
   /** null if the step changes nothing, or can't be planned before its turn. */
-  readonly plan: Outline | null;
+  readonly plan: PlanOutline | null;
   /** Absent if the step changes nothing. */
   readonly route?: StepRoute;
   readonly found?: StepInvoked;
 }
 
-type Outline = Pick<
+type PlanOutline = Pick<
   Plan,
   | "title"
   | "changes"
@@ -108,13 +108,13 @@ export async function dryRunSteps(
 
 /** Nothing is written between the steps, so they share what they read, such as a namespace's autoscalers. */
 function withSharedReads({ deps, portsFor }: Planner): Planner {
-  const readsOf = memoizeWeak((_: Person) => new Map<string, ReadsOnce>());
+  const readCaches = memoizeWeak((_: Person) => new Map<string, ReadsOnce>());
   return {
     deps,
     portsFor(person, action) {
       // Each verb has its own cache, because one verb's ports may hide what another's show.
-      const reads = readsOf(person).get(action.name) ?? new ReadsOnce();
-      readsOf(person).set(action.name, reads);
+      const reads = readCaches(person).get(action.name) ?? new ReadsOnce();
+      readCaches(person).set(action.name, reads);
       return reads.through(portsFor(person, action));
     },
   };
@@ -129,8 +129,9 @@ async function dryRunStep(context: DryRunContext, step: Step): Promise<StepDryRu
   const { work } = step;
   const { deps } = context.planner;
   // A gate may be closed today. A gate that will never open, such as a misspelt one, is refused before people approve.
-  const closed = step.gate === undefined ? null : await checkGateOpen(deps, context.commandContext.person, step.gate);
-  if (closed !== null && closed.code !== "gate-closed") return closed;
+  const gateRefusal =
+    step.gate === undefined ? null : await checkGateOpen(deps, context.commandContext.person, step.gate);
+  if (gateRefusal !== null && gateRefusal.code !== "gate-closed") return gateRefusal;
   if (work.kind === "command") return dryRunCommand(context, step, work.command);
   if (work.kind === "undo-of") return dryRunUndo(context, step, context.earlier[work.position]);
   if (work.kind !== "metric") return dryRunReadOnlyStep(step, "", null);
@@ -159,7 +160,7 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
   if (invoked.action.kind === "read") return dryRunRead(context, step, found);
   const planned = await planStep(planner.deps, found, { commandContext, digestKey: "rehearsal", runbook });
   const plan = isRefusal(planned)
-    ? ((await inNewNamespace(context, found)) ?? planned)
+    ? ((await planInNewNamespace(context, found)) ?? planned)
     : withUnknownSize(planned, context.touched);
   const reach = await affectedTargets(found, isRefusal(plan) ? [] : plan.changes);
   if (isRefusal(reach)) return reach;
@@ -174,10 +175,13 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
     );
     return { ...result, plan, route, found };
   }
-  const standIn = await planUnchanged(context, found, plan);
-  if (isRefusal(standIn)) return standIn;
-  const route = await findRouteWithoutPlan(context, found, { message: `nothing. ${plan.message}`, like: standIn });
-  return { ...dryRunChangingStep(context, { ...step, reach, today: route.today }, standIn, invocation), route };
+  const placeholderPlan = await planUnchanged(context, found, plan);
+  if (isRefusal(placeholderPlan)) return placeholderPlan;
+  const route = await findRouteWithoutPlan(context, found, {
+    message: `nothing. ${plan.message}`,
+    like: placeholderPlan,
+  });
+  return { ...dryRunChangingStep(context, { ...step, reach, today: route.today }, placeholderPlan, invocation), route };
 }
 
 async function dryRunRead(
@@ -193,10 +197,10 @@ async function dryRunRead(
 }
 
 /** The server can't dry-run an object in a namespace that an earlier step creates, so the template serves as the result. */
-async function inNewNamespace(
+async function planInNewNamespace(
   { touched, commandContext }: DryRunContext,
   { invoked, ports }: StepInvoked,
-): Promise<Outline | null> {
+): Promise<PlanOutline | null> {
   const { action, args } = invoked;
   if (action.name !== createStep.name) return null;
   const facts = await action.observe?.(ports, args, commandContext);
@@ -239,18 +243,18 @@ async function planUnchanged(
 async function dryRunUndo(
   context: DryRunContext,
   step: Step,
-  done: StepDryRun | undefined,
+  originalStep: StepDryRun | undefined,
 ): Promise<StepDryRun | Refusal> {
-  const plan = done?.plan ?? null;
+  const plan = originalStep?.plan ?? null;
   // There is nothing to undo today. On another day the undo affects the same objects as the step.
-  if (done?.step.asks?.verbKind === "change" && plan === null) {
-    const { reach, risks, asks } = done.step;
-    return { ...done, step: { ...step, reach, risks, asks, today: "" } };
+  if (originalStep?.step.asks?.verbKind === "change" && plan === null) {
+    const { reach, risks, asks } = originalStep.step;
+    return { ...originalStep, step: { ...step, reach, risks, asks, today: "" } };
   }
-  if (done === undefined || plan === null || plan.undo.kind === "none" || plan.sensitive)
+  if (originalStep === undefined || plan === null || plan.undo.kind === "none" || plan.sensitive)
     return refuse(
       "bad-argument",
-      `The bot knows no way to take “${done?.step.says}” back.`,
+      `The bot knows no way to take “${originalStep?.step.says}” back.`,
       "A runbook can name a command for it under “undo”.",
     );
   const changes = withObjects(plan.changes, ({ pods: _, shown: __, ...change }) => ({
@@ -260,20 +264,23 @@ async function dryRunUndo(
     operation: change.operation === "create" ? "delete" : "update",
   }));
   const { says, invocation } = plan.undo;
-  const risks = [...plan.risks, ...riskFactsOf(changes), ...(await risksToday(context, invocation))];
+  const risks = [...plan.risks, ...riskFactsOf(changes), ...(await currentUndoRisks(context, invocation))];
   const route =
-    done.found === undefined || done.route?.isBlocked
-      ? { today: says, isThroughGit: done.route?.isThroughGit === true }
-      : await findRouteWithoutPlan(context, done.found, { message: says, like: plan });
-  const undone = { ...step, reach: done.step.reach, today: route.today };
-  return { ...dryRunChangingStep(context, undone, { changes, risks }, invocation), route };
+    originalStep.found === undefined || originalStep.route?.isBlocked
+      ? { today: says, isThroughGit: originalStep.route?.isThroughGit === true }
+      : await findRouteWithoutPlan(context, originalStep.found, { message: says, like: plan });
+  const undoStep = { ...step, reach: originalStep.step.reach, today: route.today };
+  return { ...dryRunChangingStep(context, undoStep, { changes, risks }, invocation), route };
 }
 
 /**
- * Returns the risks that only the undo's own verb knows, such as an autoscaler that takes over again. Most undos have
- * no plan today.
+ * Returns the risks that only the undo's own verb knows, such as an autoscaler that takes over again. Most undos can't be
+ * planned before their step has run, and then this returns none.
  */
-async function risksToday({ planner, commandContext }: DryRunContext, undo: Invocation): Promise<readonly RiskFact[]> {
+async function currentUndoRisks(
+  { planner, commandContext }: DryRunContext,
+  undo: Invocation,
+): Promise<readonly RiskFact[]> {
   const found = await invokeStep(
     planner,
     { verb: undo.verb, typed: undo.args, cluster: null, namespace: null },

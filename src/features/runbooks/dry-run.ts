@@ -34,9 +34,9 @@ export async function dryRunRunbook(
     ? steps
     : await dryRunSteps(planner, { steps, account, runbook: name }, commandContext);
   if (isRefusal(result)) return result;
-  const named = { title: fillPlaceholders(runbook.title, values), runbook: { name, version, digest } };
+  const runbookFields = { title: fillPlaceholders(runbook.title, values), runbook: { name, version, digest } };
   return {
-    change: { kind: "procedure", ...named, values, account, objectives, steps: result.steps, repeat: null },
+    change: { kind: "procedure", ...runbookFields, values, account, objectives, steps: result.steps, repeat: null },
     risks: result.risks,
   };
 }
@@ -84,23 +84,23 @@ export async function dryRunCommands(
     );
   const steps: Step[] = [];
   for (const { command, cluster, ...step } of typed) {
-    const own = await tryAsRequester(planner, `${command} --cluster ${cluster}`, commandContext);
-    if (isRefusal(own)) return own;
+    const tried = await tryAsRequester(planner, `${command} --cluster ${cluster}`, commandContext);
+    if (isRefusal(tried)) return tried;
     steps.push({
       ...step,
       onFailure: "stop",
       risks: [],
-      work: { kind: "command", command: own.command },
+      work: { kind: "command", command: tried.command },
       says: command,
     });
   }
   const result = await dryRunSteps(planner, { steps, account }, commandContext);
   if (isRefusal(result)) return result;
-  const plain = { runbook: null, values: {}, objectives: {}, repeat: null };
-  return { change: { kind: "procedure", title, account, steps: result.steps, ...plain }, risks: result.risks };
+  const baseChange = { runbook: null, values: {}, objectives: {}, repeat: null };
+  return { change: { kind: "procedure", title, account, steps: result.steps, ...baseChange }, risks: result.risks };
 }
 
-/** The same timeout with which the verbs themselves follow a Job. */
+/** This is the same timeout that the verbs use when they follow a Job. */
 const timeoutMs = 6 * hourMs;
 
 async function dryRunScheduledCommand(
@@ -115,11 +115,11 @@ async function dryRunScheduledCommand(
       "Schedules have no account to run as.",
       "The bot's admin must name one under schedules.account.",
     );
-  const own = await tryAsRequester(planner, repeat.command, commandContext);
-  if (isRefusal(own)) return own;
-  const { command, text } = own;
+  const tried = await tryAsRequester(planner, repeat.command, commandContext);
+  if (isRefusal(tried)) return tried;
+  const { command, text } = tried;
   const defaults = { role: "step", timeoutMs, onFailure: "stop", risks: [] } as const;
-  const back: readonly Step[] = [
+  const undoSteps: readonly Step[] = [
     { ...defaults, name: "wait", work: { kind: "until-back" }, says: "wait until it is time to go back" },
     {
       ...defaults,
@@ -130,12 +130,12 @@ async function dryRunScheduledCommand(
     },
   ];
   const first: Step = { ...defaults, name: command.verb, work: { kind: "command", command }, says: text };
-  const steps = [first, ...(repeat.timing.backAtMinute === null ? [] : back)];
+  const steps = [first, ...(repeat.timing.backAtMinute === null ? [] : undoSteps)];
   const result = await dryRunSteps(planner, { steps, account }, commandContext);
   if (isRefusal(result)) return result;
-  const plain = { kind: "procedure", runbook: null, values: {}, objectives: {} } as const;
+  const baseChange = { kind: "procedure", runbook: null, values: {}, objectives: {} } as const;
   return {
-    change: { ...plain, title: text, account, steps: result.steps, repeat: { ...repeat, command: text } },
+    change: { ...baseChange, title: text, account, steps: result.steps, repeat: { ...repeat, command: text } },
     risks: result.risks,
   };
 }
@@ -153,22 +153,22 @@ async function tryAsRequester(
   const channel =
     checkEverAllowed(deps, action, commandContext.person) ?? (await deps.people.channel(commandContext.channelId));
   if (isRefusal(channel)) return channel;
-  const here = channelDefaults(deps, commandContext.channelId, channel.name);
+  const channelPlace = channelDefaults(deps, commandContext.channelId, channel.name);
   const typedCommand = {
     verb: action.name,
     typed,
-    cluster: parsed.cluster ?? here.cluster,
-    namespace: parsed.namespace ?? here.namespace,
+    cluster: parsed.cluster ?? channelPlace.cluster,
+    namespace: parsed.namespace ?? channelPlace.namespace,
   };
   const found = await invokeStep(planner, typedCommand, commandContext);
   if (isRefusal(found)) return found;
-  const trial = await (action.kind === "read"
+  const trialResult = await (action.kind === "read"
     ? action.observe?.(found.ports, found.invoked.args, commandContext)
     : planStep(deps, found, { commandContext: contextAhead(commandContext), digestKey: "rehearsal" }));
-  if (isRefusal(trial)) return trial;
+  if (isRefusal(trialResult)) return trialResult;
   const command = withExactTargets(typedCommand, found.invoked);
-  const named = Object.entries(found.invoked.targets).flatMap(([key, target]) =>
+  const fullTargets = Object.entries(found.invoked.targets).flatMap(([key, target]) =>
     target.kind === "object" ? [[key, fullName(target.object)]] : [],
   );
-  return { command, text: commandText(action, { ...command.typed, ...Object.fromEntries(named) }) };
+  return { command, text: commandText(action, { ...command.typed, ...Object.fromEntries(fullTargets) }) };
 }

@@ -11,9 +11,9 @@ import { afterResult } from "./state-machine.ts";
 import { runValues, type StepContext, type StepMove } from "./step-context.ts";
 import { postInThread, recordOfRun, storeRun } from "./store-run.ts";
 
-type Next = Extract<StepMove, { kind: "requested" | "again" }>;
+type NextMove = Extract<StepMove, { kind: "requested" | "again" }>;
 
-export async function endStep(context: StepContext, ended: Extract<StepMove, { kind: "end" }>): Promise<Next> {
+export async function endStep(context: StepContext, ended: Extract<StepMove, { kind: "end" }>): Promise<NextMove> {
   const { handling, procedure, run } = context;
   const { deps } = handling;
   const { position, name, role } = run.turn;
@@ -26,7 +26,7 @@ export async function endStep(context: StepContext, ended: Extract<StepMove, { k
   };
   const now = deps.clock.now();
   const next = afterResult(procedure, run, result, now);
-  let requested: Next | null = null;
+  let requested: NextMove | null = null;
   try {
     // A failure or an answer is reported at once, however long the next step takes to plan.
     if (result.outcome === "done" && ended.answer === undefined)
@@ -46,12 +46,12 @@ export async function endStep(context: StepContext, ended: Extract<StepMove, { k
 }
 
 /** Returns null if nothing was requested. The step then gets its turn after the result is stored. */
-async function requestNext(before: StepContext): Promise<Next | null> {
+async function requestNext(before: StepContext): Promise<NextMove | null> {
   const { handling, procedure, run } = before;
   const step = isActive(run) ? procedure.steps[run.turn.position] : undefined;
   if (step?.role !== "step" || step.gate !== undefined || step.work.kind !== "command") return null;
   if (handling.deps.verbs.get(step.work.command.verb)?.kind === "read") return null;
   const context = { ...before, step };
-  const moved = await runChangeStep(context, fillPlaceholders(step.work.command, runValues(context)));
-  return moved.kind === "requested" ? moved : null;
+  const stepMove = await runChangeStep(context, fillPlaceholders(step.work.command, runValues(context)));
+  return stepMove.kind === "requested" ? stepMove : null;
 }

@@ -32,9 +32,9 @@ export async function readMetric(deps: Deps, metric: Metric, person: Person): Pr
   const values = await server.gauge.values(query, now);
   if (isRefusal(values)) return values.code === "bad-argument" ? values : { holds: false, message: values.message };
   if (values.length === 0) return { holds: false, message: "The query has no data." };
-  const outside = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
-  const message = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
-  return { holds: outside === undefined, message };
+  const outOfBounds = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
+  const message = `It is ${Number((outOfBounds ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
+  return { holds: outOfBounds === undefined, message };
 }
 
 export function formatBounds({ min, max }: Metric): string {

@@ -67,7 +67,7 @@ function policyAllowsLogs(deps: Deps, person: Person, { cluster, namespace }: Om
   );
 }
 
-async function maySee(deps: Deps, person: Person, output: Output): Promise<boolean> {
+async function maySeeOutput(deps: Deps, person: Person, output: Output): Promise<boolean> {
   if (!policyAllowsLogs(deps, person, output)) return false;
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: output.namespace };
   const answer = await deps.clusters.get(output.cluster)?.canI({ kind: "person", person, role: null }, access);
@@ -80,7 +80,7 @@ export async function resultsFor(deps: Deps, run: string, person: Person): Promi
     const { output } = result;
     if (output === undefined) return result;
     const place = `${output.cluster}:${output.namespace}`;
-    if (!allowedByPlace.has(place)) allowedByPlace.set(place, maySee(deps, person, output));
+    if (!allowedByPlace.has(place)) allowedByPlace.set(place, maySeeOutput(deps, person, output));
     return (await allowedByPlace.get(place))
       ? result
       : { ...result, output: { ...output, text: `(You can't read logs in ${place}.)` } };

@@ -55,8 +55,8 @@ export async function runMetricStep(
 /** Returns null if the gate is open and the step's own work can begin. */
 export async function checkStepGate(context: StepContext, dataset: string): Promise<StepMove | null> {
   const person = await personOfStep(context);
-  const closed = isRefusal(person) ? person : await checkGateOpen(context.handling.deps, person, dataset);
-  if (closed !== null) return afterRefusal(context, closed);
+  const gateRefusal = isRefusal(person) ? person : await checkGateOpen(context.handling.deps, person, dataset);
+  if (gateRefusal !== null) return afterRefusal(context, gateRefusal);
   return context.step.work.kind === "wait" ? stepDone(`The gate of ${dataset} is open.`) : null;
 }
 

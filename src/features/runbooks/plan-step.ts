@@ -43,7 +43,7 @@ export async function invokeStep(
   if (isRefusal(typed)) return typed;
   const ports = portsFor(commandContext.person, action);
   // A channel's namespace is only a hint. A step's namespace is binding, unless the target names its own.
-  const isPlaced = Object.entries(typed).some(
+  const targetHasPlace = Object.entries(typed).some(
     ([key, text]) => action.params[key]?.place === "target" && hasPlace(text),
   );
   const parsed = {
@@ -53,7 +53,7 @@ export async function invokeStep(
     dryRun: false,
     share: false,
     cluster,
-    namespace: isPlaced ? null : namespace,
+    namespace: targetHasPlace ? null : namespace,
   };
   const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster, namespace });
   return isRefusal(invoked) ? invoked : { invoked, ports };

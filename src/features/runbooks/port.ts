@@ -20,14 +20,14 @@ export function runbooksPort(planner: Planner): RunbookService {
     runs: deps.store.runs,
     results: (run, person) => resultsFor(deps, run, person),
     schedules: deps.store.schedules,
-    confirm: (id, by, step) => steer(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
-    stop: (id, by) => steer(deps, (tx) => stopRun(deps, tx, { id, by })),
-    unschedule: (id, by) => steer(deps, (tx) => unschedule(deps, tx, { id, by })),
+    confirm: (id, by, step) => controlRun(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
+    stop: (id, by) => controlRun(deps, (tx) => stopRun(deps, tx, { id, by })),
+    unschedule: (id, by) => controlRun(deps, (tx) => unschedule(deps, tx, { id, by })),
   };
 }
 
-async function steer<T>(deps: Deps, work: (tx: Tx) => Promise<T>): Promise<T | Refusal> {
-  const done = deps.checkAuditWritable() ?? (await deps.store.transact(work));
+async function controlRun<T>(deps: Deps, work: (tx: Tx) => Promise<T>): Promise<T | Refusal> {
+  const result = deps.checkAuditWritable() ?? (await deps.store.transact(work));
   deps.nudge();
-  return done;
+  return result;
 }

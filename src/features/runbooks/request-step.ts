@@ -52,7 +52,7 @@ interface PlannedStep extends StepInvoked {
 }
 
 /** These refusals mean that the object to remove is already gone. */
-const alreadyGone: ReadonlySet<string> = new Set([
+const alreadyGoneRefusals: ReadonlySet<string> = new Set([
   "delete: no-such-target",
   "unsilence: no-such-target",
   "unfreeze: no-such-freeze",
@@ -67,30 +67,32 @@ export async function runChangeStep(context: StepContext, command: Command, undo
   const halted = await haltFor(deps.store, currentRequester(context));
   const planned = halted === null ? await planNow(context, command) : haltedRefusal(haltSetting(halted));
   if (isRefusal(planned)) {
-    const isGone = undone !== undefined && alreadyGone.has(`${command.verb}: ${planned.code}`);
+    const isGone = undone !== undefined && alreadyGoneRefusals.has(`${command.verb}: ${planned.code}`);
     return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(context, planned);
   }
   const decision = await decideNow(deps, planned.question);
   if (isRefusal(decision)) return afterRefusal(context, decision);
   if (decision.kind === "deny") return afterRefusal(context, refuseDenied(decision, { verb: planned.question.verb }));
-  const beyond = await beyondApproval(context, planned, undone);
-  if (isRefusal(beyond)) return afterRefusal(context, beyond);
+  const excess = await findApprovalExcess(context, planned, undone);
+  if (isRefusal(excess)) return afterRefusal(context, excess);
   const met = context.approved.requirement;
   const needed = decision.kind === "approvals" ? decision.requirement : null;
-  const why =
-    beyond ??
+  const approvalReason =
+    excess ??
     checkNotTakenOver(context, met ?? needed) ??
     (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
-  if (why === null) return openStepRequest(context, planned, { ...decision, kind: "allow" }, null);
+  if (approvalReason === null) return openStepRequest(context, planned, { ...decision, kind: "allow" }, null);
   const requirement = met !== null && needed !== null ? requireEach(met, needed) : (met ?? needed);
-  if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
-  return openStepRequest(context, planned, { ...decision, kind: "approvals", requirement }, why);
+  if (requirement === null) return stepFailed(`${approvalReason} Request the run again to accept that.`);
+  return openStepRequest(context, planned, { ...decision, kind: "approvals", requirement }, approvalReason);
 }
 
 /** Whoever takes over may be the one who approved the run, so those votes don't cover their steps. */
 function checkNotTakenOver({ run }: StepContext, requirement: Requirement | null): string | null {
-  const by = run.takeover?.by ?? null;
-  return by === null || requirement === null ? null : `${by.name} took it over from ${run.requester.name}.`;
+  const newRequester = run.takeover?.by ?? null;
+  return newRequester === null || requirement === null
+    ? null
+    : `${newRequester.name} took it over from ${run.requester.name}.`;
 }
 
 export async function runUndoStep(context: StepContext, position: number): Promise<StepMove> {
@@ -143,8 +145,8 @@ async function planNow(context: StepContext, command: Command): Promise<PlannedS
   if (isRefusal(found)) return found;
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const reads = new ReadsOnce();
-  const reading = { ...found, ports: reads.through(found.ports) };
-  const plan = await planStep(deps, reading, { commandContext, digestKey, runbook: procedure.runbook?.name });
+  const withCachedReads = { ...found, ports: reads.through(found.ports) };
+  const plan = await planStep(deps, withCachedReads, { commandContext, digestKey, runbook: procedure.runbook?.name });
   if (isRefusal(plan)) return plan;
   const questionInput = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.
@@ -155,13 +157,13 @@ async function planNow(context: StepContext, command: Command): Promise<PlannedS
 }
 
 /** Returns a sentence that says how the plan exceeds the approval, or null. */
-async function beyondApproval(
+async function findApprovalExcess(
   { step, run, approved }: StepContext,
   planned: PlannedStep,
   undone?: StepChanges,
 ): Promise<string | null | Refusal> {
   const { changes, risks } = planned.plan;
-  // A run is planned ahead with direct changes, so its approvers saw no file.
+  // A run's dry run plans direct changes, so its approvers have not seen any file that a commit would change.
   if (findCommit(changes) !== undefined && approved.requirement !== null)
     return "It is a commit, which was not approved.";
   const objects = objectChanges(changes);
@@ -174,13 +176,14 @@ async function beyondApproval(
           )
           .map(({ object }) => fullName(object));
   if (isRefusal(reach)) return reach;
-  const other = reach.find((target) => !step.reach.includes(target));
-  if (other !== undefined) return `It would change ${other}, which is not the one that was approved.`;
-  const isBackAfterHours = run.backAt !== null && !risks.some(({ kind }) => kind === "autoscaler-owns");
+  const unapprovedTarget = reach.find((target) => !step.reach.includes(target));
+  if (unapprovedTarget !== undefined)
+    return `It would change ${unapprovedTarget}, which is not the one that was approved.`;
+  const isScheduledRestore = run.backAt !== null && !risks.some(({ kind }) => kind === "autoscaler-owns");
   const targets = targetObjects(planned.invoked).map(fullName);
   const scaled = objects[0] ?? releaseIn(changes)?.objects.find(({ object }) => targets.includes(fullName(object)));
   if (
-    isBackAfterHours &&
+    isScheduledRestore &&
     undone?.replicas !== undefined &&
     undone.replicas !== numberAt(scaled?.before, 0, "spec", "replicas")
   )
@@ -199,7 +202,7 @@ async function openStepRequest(
   context: StepContext,
   planned: PlannedStep,
   decision: NewRequest["decision"],
-  why: string | null,
+  approvalReason: string | null,
 ): Promise<StepMove> {
   const { handling, approved, procedure, run, step, now } = context;
   const { deps } = handling;
@@ -210,11 +213,11 @@ async function openStepRequest(
     account: procedure.account,
     met: approved.requirement,
     ...(procedure.runbook === null ? {} : { runbook: procedure.runbook.name }),
-    ...(why === null ? {} : { why }),
+    ...(approvalReason === null ? {} : { why: approvalReason }),
   };
-  const waitingFor = ({ id, plan, expiresAt }: Request): Run => {
-    const message = why === null ? plan.title : `${why} ${id} waits to be approved.`;
-    const deadline = stepDeadline(step, why === null ? now + step.timeoutMs : expiresAt);
+  const runWaitingFor = ({ id, plan, expiresAt }: Request): Run => {
+    const message = approvalReason === null ? plan.title : `${approvalReason} ${id} waits to be approved.`;
+    const deadline = stepDeadline(step, approvalReason === null ? now + step.timeoutMs : expiresAt);
     const turn = { ...run.turn, says: message, deadline, request: id, tries: run.turn.tries + 1 };
     return { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } };
   };
@@ -230,7 +233,7 @@ async function openStepRequest(
     step: {
       under,
       async claim(tx, request) {
-        const isStored = await storeRun(deps, tx, waitingFor(request));
+        const isStored = await storeRun(deps, tx, runWaitingFor(request));
         if (isStored) await context.storeResult?.(tx);
         return isStored;
       },
@@ -238,5 +241,5 @@ async function openStepRequest(
   });
   if (isRefusal(created)) return afterRefusal(context, created);
   if ("kind" in created) return { kind: "again" };
-  return { kind: "requested", request: created, run: { ...waitingFor(created), revision: run.revision + 1 } };
+  return { kind: "requested", request: created, run: { ...runWaitingFor(created), revision: run.revision + 1 } };
 }

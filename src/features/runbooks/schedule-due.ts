@@ -27,7 +27,7 @@ import { beginRun } from "./store-run.ts";
 import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
 
 /** A run may start this late, so that a restart or a busy minute does not count as an outage. */
-const lateMs = 5 * minuteMs;
+const maxLateMs = 5 * minuteMs;
 const retryMs = 5_000;
 
 export async function scheduleDue(
@@ -42,12 +42,12 @@ export async function scheduleDue(
   if (now < nextAt) return { againAt: nextAt };
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
   const approval = await findApproval(deps.store, id);
-  const due = latestTime(timing, nextAt, now);
+  const due = latestDueTime(timing, nextAt, now);
   const skipReason =
     now >= endsAt
       ? null
-      : (skipReasonOfTime(deps, schedule, { due, now }) ?? (await skipReasonOfState(commandDeps, schedule, approval)));
-  if (isRefusal(skipReason) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
+      : (timeSkipReason(deps, schedule, { due, now }) ?? (await stateSkipReason(commandDeps, schedule, approval)));
+  if (isRefusal(skipReason) && now - due <= maxLateMs - retryMs) return { againAt: now + retryMs };
   const againAt = nextOrEnd(schedule, now);
   await deps.store.transact(async (tx) => {
     if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
@@ -73,19 +73,19 @@ export async function scheduleDue(
 }
 
 /** After a long outage, only the last day's times are considered. */
-function latestTime(timing: Timing, first: number, now: number): number {
+function latestDueTime(timing: Timing, first: number, now: number): number {
   const recent = nextTime(timing, Math.max(first, now - dayMs)) ?? Infinity;
   let latest = recent <= now ? recent : first;
   for (let next = nextTime(timing, latest); next !== null && next <= now; next = nextTime(timing, next)) latest = next;
   return latest;
 }
 
-function skipReasonOfTime(
+function timeSkipReason(
   deps: Deps,
   { timing, missed, except }: Schedule,
   { due, now }: { due: number; now: number },
 ): string | null {
-  const isMissed = (missed === "skip" && now - due > lateMs) || now >= (undoTime(timing, due) ?? Infinity);
+  const isMissed = (missed === "skip" && now - due > maxLateMs) || now >= (undoTime(timing, due) ?? Infinity);
   if (isMissed) return `The bot could not act until ${formatDuration(now - due)} later.`;
   if (except === null) return null;
   const calendar = deps.policy().calendars?.find(({ name }) => name === except);
@@ -97,7 +97,7 @@ function skipReasonOfTime(
  * Returns why the run is skipped, such as a step that is known to be denied. A refusal means that the bot can't tell
  * right now.
  */
-async function skipReasonOfState(
+async function stateSkipReason(
   commandDeps: CommandDeps,
   { id, count }: Schedule,
   approval: Approval,
@@ -107,8 +107,8 @@ async function skipReasonOfState(
   const { runbook } = procedure;
   if (runbook !== null && !deps.inForce().runbooks.some(({ digest }) => digest === runbook.digest))
     return `The runbook ${runbook.name} is no longer the one that was approved. To ask again: /ops reschedule ${id}`;
-  const before = await deps.store.runs.get(`${id}-${count}`);
-  if (before !== null && isActive(before)) return `Its run ${before.id} has not ended.`;
+  const previousRun = await deps.store.runs.get(`${id}-${count}`);
+  if (previousRun !== null && isActive(previousRun)) return `Its run ${previousRun.id} has not ended.`;
   // Leave out the schedule's first run times, because these questions are about the present.
   const steps = stepQuestions({ ...procedure, repeat: procedure.repeat && { ...procedure.repeat, times: [] } });
   if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)

@@ -27,12 +27,12 @@ export async function startRunbook(
   const { title, repeat } = procedure;
   const object = changeView(procedure).name;
   const step: StepRecord = { index, object, state: "written", says: "started", resourceVersion: null, auditId: null };
-  const also = async (tx: Tx): Promise<Refusal | null> => {
+  const begin = async (tx: Tx): Promise<Refusal | null> => {
     if (repeat !== null) return beginSchedule(deps, tx, approved, { title, repeat });
     await beginRun(deps, tx, { id: approved.id, backAt: null, approved, procedure });
     return null;
   };
-  const started = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also });
+  const started = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also: begin });
   if (!isRefusal(started)) return { kind: "stepped", request: started };
   if (started.code !== "no-such-schedule") return lostOrHalted(started);
   return { kind: "stopped", outcome: "failed", message: `${started.message} Nothing was changed.` };

@@ -14,9 +14,9 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   const { position, name, role, outcome, says } = result;
   const step = procedure.steps[position];
   const hasFailed = outcome === "failed";
-  const takenBack = step?.work.kind === "undo-of" ? step.work.position : step?.of;
-  const notUndone = run.standing.filter((stepAt) => hasFailed || stepAt !== takenBack);
-  const stays = result.changed !== undefined && takenBack === undefined;
+  const undonePosition = step?.work.kind === "undo-of" ? step.work.position : step?.of;
+  const notUndone = run.standing.filter((stepAt) => hasFailed || stepAt !== undonePosition);
+  const leavesChange = result.changed !== undefined && undonePosition === undefined;
   const trouble: RunInterruption = {
     end: "failed",
     says: `Step “${stepTitle(result)}” failed: ${says}`,
@@ -24,7 +24,7 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   };
   const next: Run = {
     ...run,
-    standing: stays ? [...notUndone, position] : notUndone,
+    standing: leavesChange ? [...notUndone, position] : notUndone,
     recent: [...run.recent, { name, role, outcome, says }].slice(-maxRecentResults),
     failed: hasFailed && (run.trouble === null || role !== "step") ? [...run.failed, stepTitle(result)] : run.failed,
     trouble: run.trouble ?? (hasFailed && step?.onFailure !== "continue" ? trouble : null),
@@ -66,18 +66,20 @@ function isDue({ role, of = -1 }: Step, { trouble, standing }: Run): boolean {
 function endText({ steps, objectives }: Procedure, run: Run, now: number): string {
   const { trouble, failed, restoredTo, startedAt } = run;
   if (trouble === null) {
-    const took = formatDuration(now - startedAt);
+    const duration = formatDuration(now - startedAt);
     const done =
       failed.length === 0
-        ? `All steps are done, in ${took}.`
-        : `It went on after ${formatNames(failed)} failed, and ended in ${took}.`;
+        ? `All steps are done, in ${duration}.`
+        : `It went on after ${formatNames(failed)} failed, and ended in ${duration}.`;
     if (restoredTo === null) return done;
     return `${done} RPO ${formatAgainstObjective(startedAt - restoredTo, objectives.rpoMs)}. RTO ${formatAgainstObjective(now - startedAt, objectives.rtoMs)}.`;
   }
-  const left = run.standing.flatMap((position) => (steps[position]?.role === "step" ? [steps[position].name] : []));
+  const notUndoneNames = run.standing.flatMap((position) =>
+    steps[position]?.role === "step" ? [steps[position].name] : [],
+  );
   const others = failed.filter((name) => !trouble.says.startsWith(`Step “${name}”`));
-  const also = others.length === 0 ? "" : ` ${formatNames(others)} failed too.`;
-  return `${trouble.says}${also} ${left.length === 0 ? "Nothing is left to undo." : `Not undone: ${formatNames(left)}.`}`;
+  const othersNote = others.length === 0 ? "" : ` ${formatNames(others)} failed too.`;
+  return `${trouble.says}${othersNote} ${notUndoneNames.length === 0 ? "Nothing is left to undo." : `Not undone: ${formatNames(notUndoneNames)}.`}`;
 }
 
 function formatNames(names: readonly string[]): string {

@@ -93,9 +93,9 @@ const recheckMs = 30_000;
 function awaitTakeover(context: StepContext, { message }: Refusal): StepMove {
   const { run, now } = context;
   const takeover = run.takeover ?? { until: now + takeoverMs, by: null };
-  const refused = `The bot can't do this for ${currentRequester(context).name}: ${message}`;
-  if (now >= takeover.until) return stepFailed(`${refused} Nobody took it over.`);
-  const text = `${refused} Somebody else must take it over.`;
+  const refusalText = `The bot can't do this for ${currentRequester(context).name}: ${message}`;
+  if (now >= takeover.until) return stepFailed(`${refusalText} Nobody took it over.`);
+  const text = `${refusalText} Somebody else must take it over.`;
   const deadline = stepDeadline(context.step, takeover.until);
   return { kind: "wait", until: now + recheckMs, turn: { says: text, deadline, needsTakeover: true }, takeover };
 }

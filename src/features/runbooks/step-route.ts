@@ -33,8 +33,8 @@ type RouteDescription = Pick<Plan, "title" | "highlights" | "notRestored">;
 const describeToday = ({ title, notRestored = [], highlights = [] }: RouteDescription): string =>
   [title, ...notRestored, ...highlights].reduce((all, sentence) => `${all.replace(/\.$/, "")}. ${sentence}`);
 
-const askedAgain = "If the run needs approvals, this commit asks for them again.";
-const deliveries: Readonly<Record<Delivery, string>> = { commit: "commit", pullRequest: "pull request" };
+const reapprovalNote = "If the run needs approvals, this commit asks for them again.";
+const deliveryNames: Readonly<Record<Delivery, string>> = { commit: "commit", pullRequest: "pull request" };
 
 const aheadContext = ({ commandContext, suspended }: RouteContext): CommandContext => ({
   ...commandContext,
@@ -47,8 +47,8 @@ export async function findRoute(
   found: StepInvoked,
   direct: RouteDescription & ChangingStep,
 ): Promise<StepRoute> {
-  const plain = { today: describeToday(direct), isThroughGit: false };
-  if ((await findDelivery(context, found, direct)) === undefined) return plain;
+  const directRoute = { today: describeToday(direct), isThroughGit: false };
+  if ((await findDelivery(context, found, direct)) === undefined) return directRoute;
   const plan = await planStep(context.planner.deps, found, {
     commandContext: aheadContext(context),
     digestKey: "rehearsal",
@@ -59,7 +59,7 @@ export async function findRoute(
   }
   if (plan.byCommit === undefined) return { today: describeToday(plan), isThroughGit: false, isBlocked: true };
   return {
-    today: describeToday({ ...plan, highlights: [...(plan.highlights ?? []), askedAgain] }),
+    today: describeToday({ ...plan, highlights: [...(plan.highlights ?? []), reapprovalNote] }),
     isThroughGit: true,
   };
 }
@@ -74,7 +74,10 @@ export async function findRouteWithoutPlan(
 ): Promise<StepRoute> {
   const delivery = await findDelivery(context, found, like);
   if (delivery === undefined) return { today: message, isThroughGit: false };
-  return { today: `${message.replace(/\.$/, "")}. A change is made by ${deliveries[delivery]}.`, isThroughGit: true };
+  return {
+    today: `${message.replace(/\.$/, "")}. A change is made by ${deliveryNames[delivery]}.`,
+    isThroughGit: true,
+  };
 }
 
 /** Looks up the delivery with a no-op change, which needs no call to the Git host. */
@@ -83,9 +86,9 @@ async function findDelivery(
   { invoked, ports }: StepInvoked,
   { changes: planned, risks }: ChangingStep,
 ) {
-  const [change, more] = objectChanges(planned).map((item) => ({ ...item, after: item.before }));
+  const [change, secondChange] = objectChanges(planned).map((item) => ({ ...item, after: item.before }));
   const { edits: path } = invoked.action;
-  if (path === undefined || change === undefined || more !== undefined) return undefined;
+  if (path === undefined || change === undefined || secondChange !== undefined) return undefined;
   if (startsWith(path, replicasPath) && risks.some(({ kind }) => kind === "autoscaler-owns")) return undefined;
   const changes = [change];
   const direct = {

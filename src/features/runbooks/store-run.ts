@@ -141,8 +141,9 @@ export async function beginRun(
     restoredTo: null,
     says: "",
   };
-  const named = runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
-  await recordOfRun(deps, tx, run, { code: "run.started", details: { title, account, values, ...named } });
+  const runbookDetails =
+    runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
+  await recordOfRun(deps, tx, run, { code: "run.started", details: { title, account, values, ...runbookDetails } });
   await storeRun(deps, tx, run);
   await tx.jobs.put(mainJob(run, now));
 }

@@ -23,14 +23,14 @@ export async function beginSchedule(
   { title, repeat }: { readonly title: string; readonly repeat: Repeat },
 ): Promise<Refusal | null> {
   const { id, requester, askedIn } = approved;
-  const { times: _, replaces, ...kept } = repeat;
+  const { times: _, replaces, ...settings } = repeat;
   if (replaces !== null) {
     const before = await tx.schedules.get(replaces);
     if (before === null || before.nextAt === null) return noSuchSchedule(replaces);
     await endSchedule(deps, tx, before, { message: `${id} replaces it.`, by: null });
   }
   const nextAt = nextOrEnd(repeat, deps.clock.now());
-  await tx.schedules.put({ ...kept, id, title, requester, channelId: askedIn.channelId, nextAt, count: 0 });
+  await tx.schedules.put({ ...settings, id, title, requester, channelId: askedIn.channelId, nextAt, count: 0 });
   await tx.jobs.put({ id: `schedule:${id}`, kind: "schedule", request: id, dueAt: nextAt });
   return null;
 }
@@ -76,7 +76,7 @@ const maxListed = 1_000;
 /** Lists the schedules for the verb `temp`. */
 export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
   const read = await store.schedules.active(maxListed);
-  const things = read.map(({ id, title, timing, requester, endsAt }) => ({
+  const entries = read.map(({ id, title, timing, requester, endsAt }) => ({
     id,
     what: `Schedule: ${title}, ${timing.words}`,
     userId: requester.userId,
@@ -84,7 +84,7 @@ export async function scheduleThings(store: Store): Promise<readonly TemporaryTh
     until: endsAt,
   }));
   const unread = read.length < maxListed ? 0 : (await store.schedules.countActive()) - read.length;
-  if (unread <= 0) return things;
+  if (unread <= 0) return entries;
   const what = `There are ${read.length + unread} schedules. This list has only the ${maxListed} that act next.`;
-  return [...things, { id: "schedules", what, userId: null, from: null, until: null, unread }];
+  return [...entries, { id: "schedules", what, userId: null, from: null, until: null, unread }];
 }

@@ -12,7 +12,7 @@ import { takeoverButton } from "./model/run-message.ts";
 type TakeoverContext = Pick<Deps, "channels" | "clock">;
 
 /** A person whose takeover fails must not be able to notify the approvers again and again. */
-const quietMs = hourMs;
+const renotifyAfterMs = hourMs;
 
 export async function callForTakeover(deps: TakeoverContext, tx: Tx, run: Run): Promise<void> {
   const text = visible(`${run.title}: run ${run.id} waits at step “${stepTitle(run.turn)}”. ${run.turn.says}`);
@@ -20,7 +20,7 @@ export async function callForTakeover(deps: TakeoverContext, tx: Tx, run: Run): 
     { kind: "text", icon: "stop", text: [text] },
     { kind: "buttons", buttons: [takeoverButton(run)] },
   ]);
-  const isFirst = await tx.seen.mark(`takeover:${run.id}`, deps.clock.now() + quietMs);
+  const isFirst = await tx.seen.mark(`takeover:${run.id}`, deps.clock.now() + renotifyAfterMs);
   await post(tx, run, call, isFirst ? await allRecipients(deps, tx, run) : takeoverUserIds(run));
 }
 
@@ -47,8 +47,8 @@ async function allRecipients({ channels }: TakeoverContext, tx: Tx, run: Run): P
   ];
 }
 
-async function post(tx: Tx, run: Run, message: Message, places: readonly string[]): Promise<void> {
-  for (const channelId of new Set(places))
+async function post(tx: Tx, run: Run, message: Message, recipients: readonly string[]): Promise<void> {
+  for (const channelId of new Set(recipients))
     await tx.outbox.put({
       key: `takeover:${run.id}:${run.revision}:${channelId}`,
       living: false,

@@ -20,12 +20,12 @@ export function withUnknownSize(plan: Plan, touched: ReadonlyMap<string, unknown
       : [change.before, change.after].map((state) => numberAt(state, 0, "spec", "replicas"));
   const object = fullName(scaled);
   if (from > to || (from < to && !touched.has(object))) return plan;
-  const down: RiskFact = { kind: "scale-down", level: "low", says: `${object} may lose replicas.`, object };
-  const zero: RiskFact = {
+  const scaleDownRisk: RiskFact = { kind: "scale-down", level: "low", says: `${object} may lose replicas.`, object };
+  const scaleToZeroRisk: RiskFact = {
     kind: "scale-to-zero",
     level: "high",
     says: `${object} goes to 0: nothing is left running.`,
     object,
   };
-  return { ...plan, risks: [...plan.risks, down, ...(to === 0 ? [zero] : [])] };
+  return { ...plan, risks: [...plan.risks, scaleDownRisk, ...(to === 0 ? [scaleToZeroRisk] : [])] };
 }

@@ -26,34 +26,34 @@ export async function watchStepRequest(context: StepContext, id: RequestId): Pro
 export async function watchRequest(context: StepContext, request: Request): Promise<StepMove> {
   const { run, step, now } = context;
   const { id } = request;
-  if (isOver(request)) return afterRequest(context, request);
+  if (isOver(request)) return finishStepRequest(context, request);
   // A write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";
   if (isWriting && (isCalledOff(context) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
   // An undo must not run at the same time as the Job that it undoes.
   const isJobRunning = request.state === "verifying" && hasJob(request);
-  if (isCalledOff(context) && !isJobRunning) return callOffStep(context, id, "The run was stopped.");
+  if (isCalledOff(context) && !isJobRunning) return cancelStepRequest(context, id, "The run was stopped.");
   // A schedule starts nothing outside its hours.
   const startBy = step.role === "step" && request.execution === null ? (run.backAt ?? Infinity) : Infinity;
-  if (now >= startBy) return callOffStep(context, id, "It had not started when it was time to go back.");
+  if (now >= startBy) return cancelStepRequest(context, id, "It had not started when it was time to go back.");
   // While the request waits for votes, its own deadline applies.
   const until = (request.quorumAt ?? Infinity) + step.timeoutMs;
   if (now < until) return { kind: "wait", until: Math.min(until, startBy) };
   const { givenUpAt = now + graceMs } = run.turn;
   if (now < givenUpAt) return { kind: "wait", until: givenUpAt, turn: { givenUpAt } };
-  return callOffStep(context, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
+  return cancelStepRequest(context, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
 }
 
 const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");
 
-async function callOffStep({ handling }: StepContext, id: RequestId, message: string): Promise<StepMove> {
+async function cancelStepRequest({ handling }: StepContext, id: RequestId, message: string): Promise<StepMove> {
   if (!isRefusal(await transition(handling.deps, id, { kind: "called-off", message })))
     stopWatching(handling.watchers, id);
   return { kind: "again" };
 }
 
-async function afterRequest(context: StepContext, request: Request): Promise<StepMove> {
+async function finishStepRequest(context: StepContext, request: Request): Promise<StepMove> {
   const { id, plan, state, execution } = request;
   const writes = (execution?.steps ?? []).filter(
     (write) => !["refused", "not-started", "proposed"].includes(write.state),
@@ -62,20 +62,20 @@ async function afterRequest(context: StepContext, request: Request): Promise<Ste
     return { kind: "wait", until: context.now, turn: { request: undefined } };
   const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;
   const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
-  const size = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
+  const replicaFields = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
   const output = writes.length === 0 ? null : await readOutput(context, plan);
-  const resultLines = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
+  const resultLine = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
   const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
   const hasRun = state === "done" && request.alreadyDone === undefined;
-  const end = hasRun ? [...(resultLines === undefined ? [plan.title] : []), ...answers] : [request.says];
-  const message = [...end, ...(resultLines === undefined ? [] : [resultLines])]
+  const end = hasRun ? [...(resultLine === undefined ? [plan.title] : []), ...answers] : [request.says];
+  const message = [...end, ...(resultLine === undefined ? [] : [resultLine])]
     .map((sentence) => sentence.replace(/[^.!?]$/u, "$&."))
     .join(" ");
   const result: StepEnd = {
     outcome: state === "done" ? "done" : "failed",
     says: message,
     request: id,
-    ...(writes.length === 0 ? {} : { changed: { undo, uids, ...size } }),
+    ...(writes.length === 0 ? {} : { changed: { undo, uids, ...replicaFields } }),
     ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && hasJob(request)
       ? { mayGoOn: true }
       : {}),

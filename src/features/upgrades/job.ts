@@ -25,7 +25,7 @@ import { storedWindow, storeWindow, type UpgradeWindow } from "./stored.ts";
 
 const maxWrites = 2_000;
 /** The report mentions a reading that is later than this. */
-const lateMs = 120_000;
+const lateReadMs = 120_000;
 
 export async function advanceWindow(
   commandDeps: CommandDeps,
@@ -108,7 +108,7 @@ async function buildReport(commandDeps: CommandDeps, window: UpgradeWindow): Pro
   const after = await readWindowVersions(commandDeps, window);
   const gapsAt = (when: string, read: VersionsRead, due: number): string[] => [
     ...read.gaps.map((gap) => `At the ${when}: ${gap}`),
-    ...(read.at - due > lateMs ? [`The versions of the ${when} were read late, at ${plainTime(read.at)}.`] : []),
+    ...(read.at - due > lateReadMs ? [`The versions of the ${when} were read late, at ${plainTime(read.at)}.`] : []),
   ];
   return {
     changes,

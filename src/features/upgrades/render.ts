@@ -12,10 +12,10 @@ export function timeLeft(
   { from, until }: UpgradeWindow,
   now: number,
 ): { readonly leftMs: number; readonly againAt: number } {
-  const goal = now < from ? from : until;
-  const step = goal - now > 3 * hourMs ? hourMs : goal - now > 15 * minuteMs ? 5 * minuteMs : minuteMs;
-  const leftMs = Math.ceil((goal - now) / step) * step;
-  return { leftMs, againAt: goal - leftMs + step };
+  const targetTime = now < from ? from : until;
+  const step = targetTime - now > 3 * hourMs ? hourMs : targetTime - now > 15 * minuteMs ? 5 * minuteMs : minuteMs;
+  const leftMs = Math.ceil((targetTime - now) / step) * step;
+  return { leftMs, againAt: targetTime - leftMs + step };
 }
 
 export const windowTitle = ({ name, place }: UpgradeWindow): string =>
@@ -24,8 +24,8 @@ export const windowTitle = ({ name, place }: UpgradeWindow): string =>
 export function countdownMessage(window: UpgradeWindow, now: number): Message {
   const { name, from, until, by, reason } = window;
   if (now >= until) {
-    const over = `${windowTitle(window)} ${until <= from ? "was cancelled" : "is over"}.`;
-    return message(over, [{ kind: "text", icon: "ok", text: [over, " It freezes nothing any more."] }]);
+    const overText = `${windowTitle(window)} ${until <= from ? "was cancelled" : "is over"}.`;
+    return message(overText, [{ kind: "text", icon: "ok", text: [overText, " It freezes nothing any more."] }]);
   }
   const left = formatDuration(timeLeft(window, now).leftMs);
   const text = `${windowTitle(window)} ${now < from ? `begins in ${left}` : `is open: ${left} left`}.`;

@@ -5,29 +5,34 @@ import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts"
 import { appFolders, isWithin, listFiles, pathsNamedBy } from "./readers.ts";
 import { readInTree } from "./sources.ts";
 
-const baseName = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
+const baseFolderPattern = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
 const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
 
 /** Outside the app's folder, only an overlay that no other kustomization includes is the app's own. */
 export async function baseTest(
   directory: string,
   app: RenderedApp,
-  listed: readonly RenderInput[],
+  appInputs: readonly RenderInput[],
 ): Promise<(input: RenderInput) => boolean> {
   const folders = appFolders(app);
   const folderOf = (path: string) => folders.find((folder) => isWithin(path, folder));
-  const isNamedBase = (path: string) => baseName.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
-  const ours = listed.filter(({ role }) => role === "kustomization").map(({ path }) => path);
-  const outside = ours.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
-  const isInnerBase = ({ path }: RenderInput) => ours.length > 0 && folderOf(path) !== undefined && isNamedBase(path);
-  const included = outside.length > 0 || listed.some(isInnerBase) ? await includedByOthers(directory, ours) : new Set();
+  const isNamedBase = (path: string) =>
+    baseFolderPattern.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
+  const appKustomizations = appInputs.filter(({ role }) => role === "kustomization").map(({ path }) => path);
+  const outside = appKustomizations.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
+  const isInnerBase = ({ path }: RenderInput) =>
+    appKustomizations.length > 0 && folderOf(path) !== undefined && isNamedBase(path);
+  const included =
+    outside.length > 0 || appInputs.some(isInnerBase)
+      ? await includedByOthers(directory, appKustomizations)
+      : new Set();
   const isIncluded = (path: string): boolean => path !== "." && (included.has(path) || isIncluded(dirname(path)));
   const overlays = outside.map(dirname).filter((folder) => !included.has(folder));
-  const named = pathsNamedBy(app);
+  const namedPaths = pathsNamedBy(app);
   return ({ path, role }) => {
     if (role === "defaults") return false;
     // A values file that the app does not name is the target of a link.
-    if (role === "values") return !named.includes(path) && !JSON.stringify(app.object.spec).includes("ARGOCD_");
+    if (role === "values") return !namedPaths.includes(path) && !JSON.stringify(app.object.spec).includes("ARGOCD_");
     if (folderOf(path) !== undefined) return isInnerBase({ path, role }) && isIncluded(path);
     const isInOverlay = overlays.some((folder) => isWithin(path, folder)) && !isNamedBase(path);
     return !isInOverlay || role === "manifest" || included.has(path) || included.has(dirname(path));
@@ -35,15 +40,17 @@ export async function baseTest(
 }
 
 /** Returns what the repository's other kustomizations include, also through this one. */
-async function includedByOthers(directory: string, ours: readonly string[]): Promise<ReadonlySet<string>> {
+async function includedByOthers(directory: string, appKustomizations: readonly string[]): Promise<ReadonlySet<string>> {
   const entriesOf = async (path: string) => {
     const text = (await readInTree(directory, path))?.toString("utf8") ?? "";
     const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
     return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((entry) => entry !== dirname(path));
   };
-  const others = (await listFiles(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
+  const others = (await listFiles(directory, ".")).filter(
+    (path) => isKustomization(path) && !appKustomizations.includes(path),
+  );
   const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());
-  const byFolder = new Map(ours.map((path) => [dirname(path), path]));
+  const byFolder = new Map(appKustomizations.map((path) => [dirname(path), path]));
   for (const folder of included) {
     const path = byFolder.get(folder);
     if (path !== undefined) for (const entry of await entriesOf(path)) included.add(entry);

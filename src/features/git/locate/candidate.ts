@@ -42,9 +42,9 @@ export function soughtText({ kind, current, item, path }: Goal): string {
 
 /** A place that names this container takes precedence over a place for any container. */
 export function placesFor({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
-  const fitting = places.filter(({ value }) => value === goal.kind);
-  const named = fitting.filter(
+  const placesOfKind = places.filter(({ value }) => value === goal.kind);
+  const containerPlaces = placesOfKind.filter(
     ({ container }) => container !== null && (goal.kind === "replicas" || container === goal.item),
   );
-  return named.length > 0 ? named : fitting.filter(({ container }) => container === null);
+  return containerPlaces.length > 0 ? containerPlaces : placesOfKind.filter(({ container }) => container === null);
 }

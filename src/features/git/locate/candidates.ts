@@ -49,10 +49,10 @@ export function candidatesAtPlace(
   const inFile = all.filter(({ input }) => input.path === place.file);
   if (place.path === null) return inFile;
   const placePath = place.path.replaceAll(/\[([^\]]*)\]/g, ".$1").replace(/^\./, "");
-  const isThere = ({ document, path }: Pick<Candidate, "document" | "path">) =>
+  const isAtPlace = ({ document, path }: Pick<Candidate, "document" | "path">) =>
     path.join(".") === placePath || dottedPath(document, path) === placePath;
   const found = inFile.filter(
-    (other) => isThere(other) || other.assignments.some(({ path }) => isThere({ ...other, path })),
+    (other) => isAtPlace(other) || other.assignments.some(({ path }) => isAtPlace({ ...other, path })),
   );
   const { value: scalar } = goal;
   if (found.length > 0 || !isScalar(scalar)) return found;
@@ -64,7 +64,7 @@ export function candidatesAtPlace(
         listLeaves(toJson(document)).map((leaf) => ({ input, document, path: leaf.path, leaf })),
       ),
     )
-    .filter(isThere)
+    .filter(isAtPlace)
     .flatMap(({ leaf, ...at }) => {
       const values = goal.kind === "image" ? [parseImage(String(scalar)).version, scalar] : [likeOld(leaf, scalar)];
       return values.map(

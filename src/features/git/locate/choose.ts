@@ -16,7 +16,7 @@ export interface Chosen extends Proved {
   readonly edits: Edits;
 }
 
-interface Choice {
+interface EditChoice {
   readonly goal: Goal;
   readonly candidates: readonly Candidate[];
   /** The trial so far, with the edits for the earlier fields. */
@@ -27,16 +27,16 @@ interface Choice {
   readonly note: string;
 }
 
-export async function chooseEdit(renders: Renders, choice: Choice): Promise<Chosen | Refusal> {
+export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<Chosen | Refusal> {
   const { search } = renders;
   const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
-  const result = await choose(candidates, (candidate) => attempt(renders, choice, candidate), isRival);
+  const result = await choose(candidates, (candidate) => makeAttempt(renders, choice, candidate), isRival);
   if (isRefusal(result)) return result;
   if (result.kind === "several") return severalPlaces(search, choice.goal, result.both);
   return result.kind === "none" ? noPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
 }
 
-function attempt(renders: Renders, choice: Choice, candidate: Candidate): Attempt<Chosen> {
+function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<Chosen> {
   const { input, document, assignments } = candidate;
   const splices = splicesFor(input.text, document, assignments);
   return {
@@ -53,7 +53,7 @@ function attempt(renders: Renders, choice: Choice, candidate: Candidate): Attemp
 }
 
 /** An override would not be reverted, but it would silently turn the automation off. */
-function checkAutomation(search: Search, candidate: Candidate, { goal, candidates }: Choice): Refusal | null {
+function checkAutomation(search: Search, candidate: Candidate, { goal, candidates }: EditChoice): Refusal | null {
   const isOverride = candidate.tier === "override" || candidate.tier === "guess";
   const overridden = isOverride ? candidates.filter(({ tier }) => tier === "base") : [];
   for (const checked of [candidate, ...overridden]) {
@@ -67,8 +67,8 @@ function checkAutomation(search: Search, candidate: Candidate, { goal, candidate
 const isRival = (a: Candidate, b: Candidate): boolean =>
   a.input.path === b.input.path && (a.document !== b.document || a.path.join("\n") !== b.path.join("\n"));
 
-function checkAllowed({ input, tier }: Candidate, { isAtPlace }: Choice): Failed | null {
-  const barred = (reason: string): Failed => ({ kind: "failed", reason, setsField: tier !== "guess" });
-  if (input.locked !== null) return barred(`is not made, because the file ${input.locked}`);
-  return tier === "base" && !isAtPlace ? barred("changes a base that other environments may use") : null;
+function checkAllowed({ input, tier }: Candidate, { isAtPlace }: EditChoice): Failed | null {
+  const forbidden = (reason: string): Failed => ({ kind: "failed", reason, setsField: tier !== "guess" });
+  if (input.locked !== null) return forbidden(`is not made, because the file ${input.locked}`);
+  return tier === "base" && !isAtPlace ? forbidden("changes a base that other environments may use") : null;
 }

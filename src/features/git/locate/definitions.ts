@@ -15,36 +15,39 @@ export const isPartOf = (app: AppInCluster, object: KubeObject): boolean =>
   findAppParts(app).some((part) => isNamed(object, objectIdentity(part)));
 
 /** Whether the object is part of an app's definition. What such an app would deploy after a change is not rendered. */
-export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): boolean =>
+export const definesApp = (object: KubeObject, knownApps: readonly AppInCluster[]): boolean =>
   /^(Application|ApplicationSet|Kustomization|HelmRelease)$/.test(textAt(object, "kind")) ||
-  known.some((app) => isPartOf(app, object));
+  knownApps.some((app) => isPartOf(app, object));
 
 /** Returns the app as its parent's files define it, which the cluster may not have yet, or null if they don't define it. */
 export async function appInGit({ search, before }: Renders): Promise<AppInCluster | null> {
-  return search.parent === null ? null : definitionsIn(await before(search.parent))(search.app);
+  return search.parent === null ? null : cachedAppDefinition(await before(search.parent))(search.app);
 }
 
 /** Memoised, so that the same definition is the same object and is rendered only once. */
-const definitionsIn = memoizeWeak((parent: Rendered) => memoizeWeak((app: AppInCluster) => definedBy(parent, app)));
+const cachedAppDefinition = memoizeWeak((parent: Rendered) =>
+  memoizeWeak((app: AppInCluster) => definedBy(parent, app)),
+);
 
 export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
   if (isRefusal(parent)) return null;
   // The status says which version of a chart is in use, and which tool renders a source.
-  const inGit = (live: KubeObject): KubeObject | undefined => {
+  const findInGit = (live: KubeObject): KubeObject | undefined => {
     const found = parent.find((object) => isNamed(object, objectIdentity(live)));
     return found === undefined || live.status === undefined ? found : { ...found, status: live.status };
   };
-  const object = inGit(app.object);
-  return object === undefined ? null : { ...app, object, related: app.related.map((live) => inGit(live) ?? live) };
+  const object = findInGit(app.object);
+  return object === undefined ? null : { ...app, object, related: app.related.map((live) => findInGit(live) ?? live) };
 }
 
-const settings: readonly unknown[] = "metadata helm kustomize values images patches postBuild postRenderers data".split(
-  " ",
-);
+const settingKeys: readonly unknown[] =
+  "metadata helm kustomize values images patches postBuild postRenderers data".split(" ");
 
 /** A chart's version often equals the image's tag, but another version of the chart is not what was asked for. */
-export const changesOnlySettings = (old: AppInCluster, now: AppInCluster): boolean =>
-  differences(findAppParts(old), findAppParts(now)).every((path) => path.some((step) => settings.includes(step)));
+export const changesOnlySettings = (old: AppInCluster, updated: AppInCluster): boolean =>
+  differences(findAppParts(old), findAppParts(updated)).every((path) =>
+    path.some((step) => settingKeys.includes(step)),
+  );
 
 /** Whether the definition, or a ConfigMap of it, seems to hold the value. */
 export function isInDefinition({ object, related }: AppInCluster, goal: Goal): boolean {

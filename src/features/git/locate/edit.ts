@@ -35,15 +35,15 @@ import { scalarText } from "./scalar-text.ts";
 type Collection = YamlMap | YamlList;
 type Splices = readonly Splice[] | null;
 
-/** `root` is undefined for a file without a document. null if a path leads through an alias or a scalar. */
-export function splicesFor(text: string, root: YamlNode | undefined, all: readonly Assignment[]): Splices {
+/** `root` is undefined for a file without a document. Returns null if a path leads through an alias or a scalar. */
+export function splicesFor(text: string, root: YamlNode | undefined, assignments: readonly Assignment[]): Splices {
   const layout = detectLayout(text);
   if (root === undefined) {
-    const lines = [...(/[^\n\uFEFF]$/.test(text) ? [""] : []), ...blockLines(all, layout), ""];
+    const lines = [...(/[^\n\uFEFF]$/.test(text) ? [""] : []), ...blockLines(assignments, layout), ""];
     return [{ offset: text.length, length: 0, text: lines.join(layout.lineEnd) }];
   }
-  const parts = all.flatMap(({ path, value }) => below(path, differingParts(nodeAt(root, ...path), value)));
-  const splices = root.kind === "scalar" ? fill(root, parts, layout) : edit(root, parts, layout);
+  const parts = assignments.flatMap(({ path, value }) => below(path, differingParts(nodeAt(root, ...path), value)));
+  const splices = root.kind === "scalar" ? fillNull(root, parts, layout) : editCollection(root, parts, layout);
   return (
     splices &&
     withoutLeadingBlank(
@@ -73,30 +73,32 @@ function differingParts(node: YamlNode | undefined, value: Json | undefined): re
     .flatMap((step) => below([step], differingParts(childOf(node, step), after.get(step))));
 }
 
-function edit(node: Collection, all: readonly Assignment[], given: Layout): Splices {
-  if (all.some(({ path }) => typeof path[0] !== (node.kind === "map" ? "string" : "number"))) return null;
-  const layout = node.block === undefined ? given : withoutBlocks(given);
+function editCollection(node: Collection, assignments: readonly Assignment[], outerLayout: Layout): Splices {
+  if (assignments.some(({ path }) => typeof path[0] !== (node.kind === "map" ? "string" : "number"))) return null;
+  const layout = node.block === undefined ? outerLayout : withoutBlocks(outerLayout);
   const members = membersOf(node, layout.text);
-  const missing = all.filter(({ path, value }) => value !== undefined && childOf(node, path[0] ?? "") === undefined);
-  const gone = new Set<Member>();
-  const parts = byFirstStep(all).map(([step, inside]): Splices => {
+  const missing = assignments.filter(
+    ({ path, value }) => value !== undefined && childOf(node, path[0] ?? "") === undefined,
+  );
+  const removedMembers = new Set<Member>();
+  const parts = byFirstStep(assignments).map(([step, inside]): Splices => {
     const member = members.find((entry) => entry.node === childOf(node, step));
     if (member === undefined) return [];
     if (!isRemoved(member.node, inside, node)) return editMember(node, member, inside, layout);
     const { node: child, start } = member;
     const isEmptied = child.kind !== "scalar" && !child.isFlow && inside.every(({ path }) => path.length > 0);
     if (!isEmptied || child.block !== undefined || node.kind === "list" || !beginsLine(layout.text, start)) {
-      gone.add(member);
+      removedMembers.add(member);
       return [];
     }
     // The comments between its members stay.
-    const rest = edit(child, inside, layout);
+    const rest = editCollection(child, inside, layout);
     return rest && [removeLines(layout.text, start, start), ...rest];
   });
   if (parts.includes(null)) return null;
-  if (node.isFlow && gone.size === members.length && gone.size > 0 && missing.length > 0)
+  if (node.isFlow && removedMembers.size === members.length && removedMembers.size > 0 && missing.length > 0)
     return [{ offset: node.start, length: node.end - node.start, text: flowText(missing) }];
-  const removed = members.filter((member) => gone.has(member));
+  const removed = members.filter((member) => removedMembers.has(member));
   return [
     ...parts.flatMap((part) => part ?? []),
     ...(node.isFlow ? removeFromFlow : removeFromBlock)(layout.text, members, removed),
@@ -105,27 +107,27 @@ function edit(node: Collection, all: readonly Assignment[], given: Layout): Spli
 }
 
 /** A block that is left empty is removed too. A flow `key: {}` or `key: []` stays: it was most likely there from the start. */
-function isRemoved(node: YamlNode, all: readonly Assignment[], parent: Collection): boolean {
-  if (all.some(({ value }) => value !== undefined)) return false;
-  if (all.some(({ path }) => path.length === 0)) return true;
+function isRemoved(node: YamlNode, assignments: readonly Assignment[], parent: Collection): boolean {
+  if (assignments.some(({ value }) => value !== undefined)) return false;
+  if (assignments.some(({ path }) => path.length === 0)) return true;
   if (node.kind === "scalar" || (node.isFlow && !parent.isFlow)) return false;
-  const removed = byFirstStep(all).filter(([step, inside]) => {
+  const removed = byFirstStep(assignments).filter(([step, inside]) => {
     const child = childOf(node, step);
     return child !== undefined && isRemoved(child, inside, node);
   });
   return removed.length > 0 && removed.length === (node.kind === "map" ? node.entries : node.items).length;
 }
 
-function editMember(parent: Collection, member: Member, all: readonly Assignment[], layout: Layout): Splices {
+function editMember(parent: Collection, member: Member, assignments: readonly Assignment[], layout: Layout): Splices {
   const { node } = member;
-  const value = all.find(({ path }) => path.length === 0)?.value;
-  if (value === undefined && node.kind !== "scalar") return edit(node, all, layout);
-  if (value === undefined && node.kind === "scalar") return fill(node, all, layout, parent.isFlow);
-  const isLines = typeof value === "string" && !parent.isFlow && layout.takesBlock(value);
-  const inStyle = node.kind === "scalar" && isScalar(value) && !isLines ? scalarText(value, node.style) : null;
+  const value = assignments.find(({ path }) => path.length === 0)?.value;
+  if (value === undefined && node.kind !== "scalar") return editCollection(node, assignments, layout);
+  if (value === undefined && node.kind === "scalar") return fillNull(node, assignments, layout, parent.isFlow);
+  const isBlockScalar = typeof value === "string" && !parent.isFlow && layout.takesBlock(value);
+  const styledText = node.kind === "scalar" && isScalar(value) && !isBlockScalar ? scalarText(value, node.style) : null;
   const isInFlow = parent.isFlow || (node.kind !== "scalar" && node.isFlow && node.block === undefined);
-  const text = inStyle ?? (isInFlow ? flowText(all) : null);
-  return [text === null ? rewrite(parent, member, all, layout) : replace(node, text)];
+  const text = styledText ?? (isInFlow ? flowText(assignments) : null);
+  return [text === null ? rewrite(parent, member, assignments, layout) : replace(node, text)];
 }
 
 const replace = (node: YamlNode, text: string): Splice => ({
@@ -135,41 +137,54 @@ const replace = (node: YamlNode, text: string): Splice => ({
 });
 
 /** Writes a map or a list where the value is null. */
-function fill(node: YamlScalar, all: readonly Assignment[], layout: Layout, isInFlow = false): Splices {
-  if (node.value !== null || all.every(({ value }) => value === undefined)) return null;
-  if (node.style === "plain" || (node.style === "empty" && isInFlow)) return [replace(node, flowText(all))];
+function fillNull(node: YamlScalar, assignments: readonly Assignment[], layout: Layout, isInFlow = false): Splices {
+  if (node.value !== null || assignments.every(({ value }) => value === undefined)) return null;
+  if (node.style === "plain" || (node.style === "empty" && isInFlow)) return [replace(node, flowText(assignments))];
   if (node.style !== "empty") return null;
   const column = /^[ -]*/.exec(layout.text.slice(lineStart(layout.text, node.start), node.start))?.[0].length ?? 0;
-  const lines = valueLines(all, false, layoutAfter(node.end, column, layout)).slice(1);
+  const lines = valueLines(assignments, false, layoutAfter(node.end, column, layout)).slice(1);
   return [linesAfter(node.end, lines, column, layout)];
 }
 
 /** Replaces all that follows the key or the dash, except the lines at both ends that stay the same. */
-function rewrite(parent: Collection, { start, end }: Member, all: readonly Assignment[], layout: Layout): Splice {
+function rewrite(
+  parent: Collection,
+  { start, end }: Member,
+  assignments: readonly Assignment[],
+  layout: Layout,
+): Splice {
   const { text } = layout;
   const head =
     parent.kind === "list" ? "-" : /^(?:"(?:[^"\\]|\\.)*"|'[^']*')?.*?:(?=\s|$)/.exec(text.slice(start, end))?.[0];
   const [from, to, column] = [start + (head ?? "").length, lineEnd(text, end), columnAt(text, start)];
-  const [first = "", ...lines] = valueLines(all, parent.kind === "list", layoutAfter(end, column, layout));
+  const [first = "", ...lines] = valueLines(assignments, parent.kind === "list", layoutAfter(end, column, layout));
   const written = first + text.slice(end, to) + linesAfter(end, lines, column, layout).text;
-  const [old = [], now = []] = [text.slice(from, to), written].map((version) => version.split(/(?=\r\n|(?<!\r)\n)/));
+  const [oldLines = [], newLines = []] = [text.slice(from, to), written].map((version) =>
+    version.split(/(?=\r\n|(?<!\r)\n)/),
+  );
   let offset = from;
-  while (old.length > 0 && old[0] === now[0]) {
-    offset += old.shift()?.length ?? 0;
-    now.shift();
+  while (oldLines.length > 0 && oldLines[0] === newLines[0]) {
+    offset += oldLines.shift()?.length ?? 0;
+    newLines.shift();
   }
-  while (old.length > 0 && old.at(-1) === now.at(-1)) for (const side of [old, now]) side.pop();
-  return { offset, length: old.join("").length, text: now.join("") };
+  while (oldLines.length > 0 && oldLines.at(-1) === newLines.at(-1))
+    for (const side of [oldLines, newLines]) side.pop();
+  return { offset, length: oldLines.join("").length, text: newLines.join("") };
 }
 
-function append(node: Collection, members: readonly Member[], all: readonly Assignment[], layout: Layout): Splice {
+function append(
+  node: Collection,
+  members: readonly Member[],
+  assignments: readonly Assignment[],
+  layout: Layout,
+): Splice {
   const { text } = layout;
   const [first, last] = [members[0], members.at(-1)];
   if (!node.isFlow) {
     const column = columnAt(text, node.start);
-    return linesAfter(node.end, blockLines(all, layoutAfter(node.end, column, layout)), column, layout);
+    return linesAfter(node.end, blockLines(assignments, layoutAfter(node.end, column, layout)), column, layout);
   }
-  const inside = flowText(all).slice(1, -1);
+  const inside = flowText(assignments).slice(1, -1);
   if (last === undefined || first === undefined) return { offset: node.start + 1, length: 0, text: inside };
   const gap = beginsLine(text, first.start)
     ? layout.lineEnd + text.slice(lineStart(text, first.start), first.start)

@@ -15,15 +15,15 @@ const maxLineLength = 240;
 /** How much of a long line is shown before the change. */
 const leadLength = 40;
 
-/** `after` holds the edited text's documents. `hidden` holds values that are secret because of where the app renders them. */
-export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden: readonly string[]): FileChange {
+/** `after` holds the edited text's documents. `secretValues` holds values that are secret because of where the app renders them. */
+export function fileChange(file: EditedFile, after: readonly YamlNode[], secretValues: readonly string[]): FileChange {
   const { before, splices, text } = file;
-  const secrets = { before: secretSpans(before.documents, hidden), after: secretSpans(after, hidden) };
+  const secrets = { before: secretSpans(before.documents, secretValues), after: secretSpans(after, secretValues) };
   const diff = buildHunks(before.text, splices).flatMap((hunk) => {
     const removed = lineSpans(before.text, hunk.before);
     const added = lineSpans(text, hunk.after);
-    // Lines are added and removed at the end of a line that stays.
-    const stays =
+    // An edit that adds or removes lines starts at the end of an unchanged line, which the diff leaves out.
+    const keepsFirstLine =
       removed.length > 0 &&
       before.text.slice(removed[0]?.start, removed[0]?.end) === text.slice(added[0]?.start, added[0]?.end);
     // When a file's first lines are removed, the hunk ends at the start of a line.
@@ -33,8 +33,10 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden:
         .filter(({ start }) => start < hunk.before.end)
         .map((line) => `-${displayText(before.text, line, hunk.before, secrets.before)}`);
     return [
-      ...removed.slice(stays ? 1 : 0).map((line) => `-${displayText(before.text, line, hunk.before, secrets.before)}`),
-      ...added.slice(stays ? 1 : 0).map((line) => `+${displayText(text, line, hunk.after, secrets.after)}`),
+      ...removed
+        .slice(keepsFirstLine ? 1 : 0)
+        .map((line) => `-${displayText(before.text, line, hunk.before, secrets.before)}`),
+      ...added.slice(keepsFirstLine ? 1 : 0).map((line) => `+${displayText(text, line, hunk.after, secrets.after)}`),
     ];
   });
   return { path: before.path, before: hash("sha256", before.text), after: hash("sha256", text), splices, diff };
@@ -88,7 +90,7 @@ function displayText(text: string, line: Span, change: Span, secrets: readonly S
 }
 
 /** A line alone doesn't show that its `value` belongs to a secret name, so the whole document is redacted. */
-function secretSpans(documents: readonly YamlNode[], hidden: readonly string[]): readonly Span[] {
+function secretSpans(documents: readonly YamlNode[], secretValues: readonly string[]): readonly Span[] {
   return documents.flatMap((document) => {
     const masked = maskFields(toJson(document), redactedMask);
     return scalarsIn(document)
@@ -98,7 +100,7 @@ function secretSpans(documents: readonly YamlNode[], hidden: readonly string[]):
         return (
           isInSecret ||
           at(masked, ...path) !== node.value ||
-          hidden.some((secret) => String(node.value).includes(secret))
+          secretValues.some((secret) => String(node.value).includes(secret))
         );
       })
       .map(({ node }) => node);

@@ -40,7 +40,7 @@ export function helmCandidates(
 function buildLayers(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((definition) => inlineLayers(definition, files));
-  const own = ownFiles(files, inline);
+  const specificFiles = appSpecificFiles(files, inline);
   const inFiles = files.map((input): WrittenLayer => {
     const [document] = input.documents;
     const prefix = input.subchart === undefined ? [] : [input.subchart];
@@ -51,7 +51,7 @@ function buildLayers(inputs: readonly Input[], definitions: readonly Written[]):
       isParents: false,
       isLocked: input.locked !== null,
       place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
-      isOwn: own.includes(input),
+      isOwn: specificFiles.includes(input),
     };
   });
   return [...inline, ...inFiles];
@@ -60,24 +60,27 @@ function buildLayers(inputs: readonly Input[], definitions: readonly Written[]):
 /** A parent that is a chart may have values that other parents share, too. */
 export function withParentsBases(inputs: readonly Input[]): readonly Input[] {
   const files = inputs.filter((input) => input.isParents && isValues(input));
-  const own = ownFiles(files, []);
-  return inputs.map((input) => (files.includes(input) && !own.includes(input) ? { ...input, isBase: true } : input));
+  const specificFiles = appSpecificFiles(files, []);
+  return inputs.map((input) =>
+    files.includes(input) && !specificFiles.includes(input) ? { ...input, isBase: true } : input,
+  );
 }
 
 const commonName = /(^|[/._-])(common|base|globals?|defaults?|shared)(\/[^/]*|[._-][^/]*)$/i;
 
-/** The last values file, and those in its folder that are no wider: `values.yaml` is wider than `values-prod.yaml`. */
-function ownFiles(files: readonly Input[], inline: readonly WrittenLayer[]): readonly Input[] {
-  const given = files.filter(({ role }) => role === "values");
+/** Returns the last values file and the equally specific ones in its folder. `values.yaml` is less so than `values-prod.yaml`. */
+function appSpecificFiles(files: readonly Input[], inline: readonly WrittenLayer[]): readonly Input[] {
+  const valuesFiles = files.filter(({ role }) => role === "values");
   // Without values of its own, the chart's defaults are all that an app has.
-  if (given.length === 0)
+  if (valuesFiles.length === 0)
     return inline.some(({ values }) => listLeaves(values).length > 0)
       ? []
       : files.filter(({ subchart }) => subchart === undefined);
-  const usable = given.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
+  const usable = valuesFiles.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
   const last = usable[0]?.path ?? "";
-  const isWider = (path: string) => /^values\.ya?ml$/.test(basename(path)) && !basename(last).startsWith("secret");
-  return usable.filter(({ path }) => path === last || (isWithin(path, dirname(last)) && !isWider(path)));
+  const isLessSpecific = (path: string) =>
+    /^values\.ya?ml$/.test(basename(path)) && !basename(last).startsWith("secret");
+  return usable.filter(({ path }) => path === last || (isWithin(path, dirname(last)) && !isLessSpecific(path)));
 }
 
 function inlineLayers({ input, document, prefix, node }: Written, files: readonly Input[]): readonly WrittenLayer[] {
@@ -118,13 +121,13 @@ function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<WrittenL
     const index = names.indexOf(path.join("."));
     if (value === undefined) return index === -1 ? [] : [{ path: [...prefix, index], value }];
     if (!isScalar(value)) return [];
-    const named = index === -1 ? [{ path: ["name"], value: path.join(".") }] : [];
+    const nameAssignment = index === -1 ? [{ path: ["name"], value: path.join(".") }] : [];
     // A parameter is a text. Without `forceString`, Helm makes a number of a tag such as 123.
-    const forced =
+    const forceStringAssignment =
       index === -1 && typeof value === "string" && /^\d+$/.test(value) ? [{ path: ["forceString"], value: true }] : [];
     return below(
       [...prefix, index === -1 ? items.length + count : index],
-      [...named, ...forced, { path: ["value"], value: String(value) }],
+      [...nameAssignment, ...forceStringAssignment, { path: ["value"], value: String(value) }],
     );
   };
   return {

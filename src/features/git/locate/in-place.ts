@@ -38,44 +38,47 @@ export function namesakes(all: readonly Written[], kind: string, name: string): 
 
 export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
   const all = inputs.flatMap(findObjects);
-  const own = all.filter(({ input }) => !input.isParents);
-  const parents = all.filter(({ input }) => input.isParents);
-  const workloads = namesakes(own, search.workload.kind, search.workload.name);
+  const appObjects = all.filter(({ input }) => !input.isParents);
+  const parentObjects = all.filter(({ input }) => input.isParents);
+  const workloads = namesakes(appObjects, search.workload.kind, search.workload.name);
   const definitions = [search.app.object, ...search.app.related].flatMap((object) =>
-    namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name")),
+    namesakes(parentObjects, textAt(object, "kind"), textAt(object, "metadata", "name")),
   );
   const isObject = ({ input, node }: Written) =>
     input.role !== "kustomization" && nodeText(node, "metadata", "name") !== "";
   const isOwnValues = ({ input }: Written) => !input.isParents && isValues(input);
   const settings = all.filter((written) => !isObject(written) && !isOwnValues(written));
   return [
-    ...workloads.flatMap((workload) => inWorkload(workload, goal)),
-    ...[...definitions, ...settings].flatMap((written) => byValue(written, goal)),
+    ...workloads.flatMap((workload) => workloadCandidates(workload, goal)),
+    ...[...definitions, ...settings].flatMap((written) => candidatesByValue(written, goal)),
   ];
 }
 
-function inWorkload({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+function workloadCandidates({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
   const path = pathToWrite(toJson(node), goal.path);
   if (path === null) return [];
   const found = nodeAt(node, ...path);
   const isMissing = found === undefined && goal.value !== undefined && input.role === "manifest" && !input.isBase;
-  const isThere =
+  const holdsCurrentValue =
     goal.kind === "other" && !changesScalar(goal)
       ? found !== undefined && input.role === "manifest"
       : found !== undefined &&
         (found.kind === "scalar" ? (found.value ?? undefined) : (found.block?.value ?? null)) === goal.current;
-  if (!isMissing && !isThere) return [];
+  if (!isMissing && !holdsCurrentValue) return [];
   const ownTier = isAliasAt(node, path) ? "alias" : "written";
   const isNew = goal.kind === "other" && goal.current === undefined;
   const tier = isMissing && !isNew ? "guess" : input.isBase ? "base" : ownTier;
   const assignments = below(prefix, [{ path, value: goal.value }]);
   const fit = nodeText(node, "metadata", "name") === goal.names[0] ? 20 : 18;
-  const here: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
-  if (ownTier !== "alias") return [here];
-  return [...byValue({ input, document, prefix, node }, goal).filter((other) => other.tier !== "alias"), here];
+  const direct: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
+  if (ownTier !== "alias") return [direct];
+  return [
+    ...candidatesByValue({ input, document, prefix, node }, goal).filter((other) => other.tier !== "alias"),
+    direct,
+  ];
 }
 
-function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+function candidatesByValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
   return matchesIn(listLeaves(toJson(node)), goal)
     .filter(
       ({ isUnset, leaf }) =>

@@ -16,7 +16,7 @@ import type { Renders } from "./renders.ts";
 import { type Edits, readInTree, readSource } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
 
-type Listed = RenderInput & Pick<Input, "subchart">;
+type ListedFile = RenderInput & Pick<Input, "subchart">;
 
 /** Returns the files, narrowest first, or none if the renderer can't list them. */
 export async function readInputs(
@@ -28,47 +28,47 @@ export async function readInputs(
   const { search } = renders;
   const listed = await renders.inputs(app);
   const isParents = app === search.parent;
-  // A parent that the bot can't render need not hold the value.
+  // The value may be in the app's own files, so a parent that the bot can't render is not an error.
   if (isRefusal(listed)) return isParents && listed.code === "cannot-render" ? [] : listed;
   const subcharts = isParents ? [] : await subchartDefaults(search, listed);
   if (isRefusal(subcharts)) return subcharts;
-  const known = listed.filter(
+  const listedFiles = listed.filter(
     ({ path, role }) => role !== "folder" && !subcharts.some((subchart) => subchart.path === path),
   );
   const configured = placesFor(search, goal).map(({ file }) => file);
-  const further = configured.filter(
-    (file) => reads(listed, file) && ![...known, ...subcharts].some(({ path }) => path === file),
+  const extraFiles = configured.filter(
+    (file) => reads(listed, file) && ![...listedFiles, ...subcharts].some(({ path }) => path === file),
   );
-  const files: readonly Listed[] = [
-    ...known,
+  const files: readonly ListedFile[] = [
+    ...listedFiles,
     ...subcharts,
-    ...further.map((path) => ({ path, role: "other" as const })),
+    ...extraFiles.map((path) => ({ path, role: "other" as const })),
   ];
   const isBase = await baseTest(search.trees[0].directory, app, listed);
   const inputs = await mapConcurrently(files, 8, async (file): Promise<readonly Input[] | Refusal> => {
-    const needles =
+    const searchTerms =
       configured.includes(file.path) || isValues(file)
         ? [""]
         : isParents
-          ? parentNeedles(search, file, goal)
-          : ownNeedles(search, file, goal);
-    const source = await readSource(search, file.path, edits, needles);
+          ? parentSearchTerms(search, file, goal)
+          : appSearchTerms(search, file, goal);
+    const source = await readSource(search, file.path, edits, searchTerms);
     if (source === null || isRefusal(source)) return source ?? [];
     const isChart = file.role === "defaults" && !isParents && goal.kind === "other";
-    const valuesRead = isChart ? await readByTemplates(search, file) : [];
+    const valuesRead = isChart ? await valuesReadByTemplates(search, file) : [];
     const locked = source.locked ?? checkChartIsRead(app);
     return [{ ...file, ...source, locked, isParents, isBase: isBase(file), valuesRead }];
   });
   return inputs.find(isRefusal) ?? inputs.flatMap((input) => (isRefusal(input) ? [] : input));
 }
 
-async function readByTemplates({ trees: [{ directory }] }: Search, { path, subchart }: Listed) {
+async function valuesReadByTemplates({ trees: [{ directory }] }: Search, { path, subchart }: ListedFile) {
   const files = await listFiles(directory, join(dirname(path), "templates"));
   const texts = await mapConcurrently(files, 8, async (file) => (await readInTree(directory, file))?.toString() ?? "");
   return valuesReadBy(texts, subchart === undefined ? [] : [subchart]);
 }
 
-function ownNeedles({ workload }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
+function appSearchTerms({ workload }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
   if (role === "manifest") return [workload.kind];
   return role === "patch" || role === "other"
     ? [workload.kind, soughtText(goal), ...(goal.kind === "other" ? [stepName(goal.path.at(-1) ?? "")] : [])]
@@ -76,7 +76,7 @@ function ownNeedles({ workload }: Search, { role }: RenderInput, goal: Goal): re
 }
 
 /** A parent may have a file for each of hundreds of apps. */
-function parentNeedles({ app }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
+function parentSearchTerms({ app }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
   const names = [app.object, ...app.related].map((object) => textAt(object, "metadata", "name"));
   return role === "manifest" ? names : [...names, soughtText(goal)];
 }
@@ -89,7 +89,10 @@ function checkChartIsRead({ object }: AppInCluster): string | null {
 }
 
 /** The values.yaml of each subchart in the repository, with the key below which other values override it. */
-async function subchartDefaults(search: Search, listed: readonly RenderInput[]): Promise<readonly Listed[] | Refusal> {
+async function subchartDefaults(
+  search: Search,
+  listed: readonly RenderInput[],
+): Promise<readonly ListedFile[] | Refusal> {
   const folder = listed.find(({ role }) => role === "folder")?.path;
   const chart = folder === undefined ? null : await readSource(search, join(folder, "Chart.yaml"), new Map(), [""]);
   if (folder === undefined || chart === null || isRefusal(chart)) return isRefusal(chart) ? chart : [];

@@ -9,7 +9,7 @@ import type { Candidate } from "./candidate.ts";
 import type { Written } from "./in-place.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
 
-/** The entries that name the image. */
+/** Returns a candidate for each `images` entry that names the image. */
 export function imageEntries({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
   if (goal.kind !== "image") return [];
   const from = parseImage(String(goal.current));
@@ -35,9 +35,9 @@ function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignme
 
 /** The app's outermost kustomization, and those whose folder is named after the workload. */
 export const ownKustomizations = (all: readonly Written[], goal: Goal): readonly Written[] =>
-  all.filter((overlay, index) => !overlay.input.isBase && (index === 0 || folderFit(overlay, goal) > 0));
+  all.filter((overlay, index) => !overlay.input.isBase && (index === 0 || folderMatchScore(overlay, goal) > 0));
 
-function folderFit({ input }: Written, goal: Goal): number {
+function folderMatchScore({ input }: Written, goal: Goal): number {
   const folders = dirname(input.path).split("/");
   return Math.max(0, ...folders.map((folder) => matchScore([folder], goal)));
 }
@@ -62,11 +62,11 @@ export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goa
     if (goal.kind === "replicas" && entries.some((entry) => nodeText(entry, "name") === name)) return [];
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
     const assignments = below([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
-    return [{ input, document, path: [list], assignments, tier: "override", fit: folderFit(overlay, goal) }];
+    return [{ input, document, path: [list], assignments, tier: "override", fit: folderMatchScore(overlay, goal) }];
   });
 }
 
-/** The `literals` of the generators that may make a ConfigMap. */
+/** Returns candidates in the `literals` of the generators that may produce the ConfigMap. */
 export function generatorLiterals({ input, document, node }: Written, goal: Goal): readonly Candidate[] {
   const [map, key] = goal.path;
   if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];

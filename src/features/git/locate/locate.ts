@@ -23,7 +23,7 @@ import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
 export interface OpenSearch {
-  /** The workload as the head of the branch gives it. */
+  /** Returns the workload as it is rendered from the head of the branch. */
   present(fields: readonly WantedField[]): Promise<KubeObject | Refusal>;
   locate(fields: readonly WantedField[]): Promise<Located | Refusal>;
 }
@@ -58,26 +58,26 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     last = chosen;
   }
   if (last === null) return alreadySo(search);
-  const hidden = [original, last.workload].flatMap((workload) => secretFields(workload, search));
+  const secretValues = [original, last.workload].flatMap((workload) => findSecretValues(workload, search));
   const files: FileChange[] = [];
   for (const file of last.edits.values()) {
     const after = await search.manifests.outline(file.text);
     if (isRefusal(after)) return after;
     if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
-    files.push(fileChange(file, after, hidden));
+    files.push(fileChange(file, after, secretValues));
   }
   return { files, renders: last.renders };
 }
 
 async function workloadInGit(renders: Renders, fields: readonly WantedField[]): Promise<KubeObject | Refusal> {
   const { search } = renders;
-  const workloadOf = async (app: AppInCluster): Promise<KubeObject | Refusal> => {
+  const renderWorkload = async (app: AppInCluster): Promise<KubeObject | Refusal> => {
     const objects = await renders.before(app);
     if (isRefusal(objects)) return renderFailed(search, objects);
     const found = objects.filter((object) => isNamed(object, search.workload));
     return found.length === 1 && found[0] !== undefined ? found[0] : notRendered(search, found.length);
   };
-  const workload = await workloadOf(search.app);
+  const workload = await renderWorkload(search.app);
   if (isRefusal(workload)) return workload;
   // The parent's files may be ahead of the app's definition in the cluster, for example with a value that they add.
   const mayBeAhead = (field: WantedField) => {
@@ -87,7 +87,7 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
   };
   if (!fields.some(mayBeAhead)) return workload;
   const inGit = await appInGit(renders);
-  return inGit === null ? workload : workloadOf(inGit);
+  return inGit === null ? workload : renderWorkload(inGit);
 }
 
 async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<Chosen | Refusal> {
@@ -100,8 +100,8 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   const read = await Promise.all(
     [parent ?? [], app].flat().map((reader) => readInputs(renders, reader, goal, trial.edits)),
   );
-  const unread = read.find(isRefusal);
-  if (unread !== undefined) return unread;
+  const readRefusal = read.find(isRefusal);
+  if (readRefusal !== undefined) return readRefusal;
   const inputs = read.flatMap((result) => (isRefusal(result) ? [] : result));
   const found = findCandidates(inputs, goal, search);
   const places = placesFor(search, goal);
@@ -125,7 +125,7 @@ async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
 }
 
 /** A value can have a secret name in the workload and a harmless one in the file. */
-function secretFields(workload: KubeObject, { fields }: Search): readonly string[] {
+function findSecretValues(workload: KubeObject, { fields }: Search): readonly string[] {
   const masked = maskFields(workload, redactedMask);
   return fields.flatMap((field) =>
     listLeaves(valueIn(workload, field))

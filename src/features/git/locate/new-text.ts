@@ -51,31 +51,31 @@ export const blockLines = (all: readonly Assignment[], layout: Layout): readonly
   });
 
 /** What follows a key's colon or an item's dash: the rest of that line, and the lines below it. */
-export function valueLines(given: readonly Assignment[], isItem: boolean, layout: Layout): readonly string[] {
-  const all = leafAssignments(given);
+export function valueLines(assignments: readonly Assignment[], isItem: boolean, layout: Layout): readonly string[] {
+  const all = leafAssignments(assignments);
   const value = all.find(({ path }) => path.length === 0)?.value;
   if (typeof value === "string" && layout.takesBlock(value)) {
     const lines = value.replace(/\n$/, "").split("\n");
     return [value.endsWith("\n") ? " |" : " |-", ...indented(lines, layout.mapIndent)];
   }
-  if (value !== undefined) return [` ${wholeText(value, "plain")}`];
+  if (value !== undefined) return [` ${formatValue(value, "plain")}`];
   const lines = blockLines(all, layout);
   if (isItem) return [` ${lines[0]}`, ...indented(lines.slice(1), "  ")];
   return ["", ...indented(lines, typeof all[0]?.path[0] === "number" ? layout.listIndent : layout.mapIndent)];
 }
 
 /** Formats it as JSON, which is valid in a JSON file and in YAML's flow style. */
-export function flowText(given: readonly Assignment[]): string {
-  const all = leafAssignments(given);
+export function flowText(assignments: readonly Assignment[]): string {
+  const all = leafAssignments(assignments);
   const value = all.find(({ path }) => path.length === 0)?.value;
-  if (value !== undefined) return wholeText(value, "double");
+  if (value !== undefined) return formatValue(value, "double");
   const parts = byFirstStep(all).map(([step, below]) =>
     typeof step === "number" ? flowText(below) : `${scalarText(step, "double")}: ${flowText(below)}`,
   );
   return typeof all[0]?.path[0] === "number" ? `[${parts.join(", ")}]` : `{${parts.join(", ")}}`;
 }
 
-const wholeText = (value: Json, style: "plain" | "double"): string =>
+const formatValue = (value: Json, style: "plain" | "double"): string =>
   (isScalar(value) ? scalarText(value, style) : null) ?? JSON.stringify(value);
 
 /** The keys of a map or the indexes of a list, each with its value. */

@@ -13,7 +13,7 @@ export function childOf(node: YamlNode | undefined, step: FieldStep): YamlNode |
 export const nodeAt = (node: YamlNode | undefined, ...path: readonly FieldStep[]): YamlNode | undefined =>
   path.reduce(childOf, node);
 
-/** "" where there is no scalar. */
+/** Returns "" if there is no scalar at the path. */
 export function nodeText(node: YamlNode | undefined, ...path: readonly FieldStep[]): string {
   const found = nodeAt(node, ...path);
   return found?.kind === "scalar" ? String(found.value ?? "") : "";
@@ -35,7 +35,7 @@ export function isAliasAt(node: YamlNode | undefined, path: Path): boolean {
   return found?.kind === "scalar" && found.style === "alias";
 }
 
-/** As the configuration writes it: `images.nginx.newTag`. An item without a name has its index. */
+/** Formats a path as the configuration writes it: `images.nginx.newTag`. An item without a name appears as its index. */
 export function dottedPath(root: YamlNode | undefined, path: Path): string {
   const nameAt = (index: number) => nodeText(root, ...path.slice(0, index + 1), "name");
   return path.map((step, index) => (typeof step === "number" && nameAt(index)) || step).join(".");

@@ -48,20 +48,22 @@ function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignm
     path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
     value: undefined,
   });
-  if (Array.isArray(patch)) return operationsOn(patch, goal).map(({ index, isLast }) => remove([index], isLast));
+  if (Array.isArray(patch)) return findFieldOperations(patch, goal).map(({ index, isLast }) => remove([index], isLast));
   const name = textAt(patch, "metadata", "name");
   if (textAt(patch, "kind") !== textAt(goal.object, "kind") || !goal.names[0]?.includes(name)) return [];
-  const held = valueIn(patch, goal);
-  const isDeletion = held === null || textAt(held, "$patch") === "delete";
-  const surplus = withEmptiedParents(patch, pathIn(patch, goal.path));
+  const patchValue = valueIn(patch, goal);
+  const isDeletion = patchValue === null || textAt(patchValue, "$patch") === "delete";
+  const removalPath = withEmptiedParents(patch, pathIn(patch, goal.path));
   const isLast =
-    surplus.length === 1 && Object.keys(mapAt(patch)).length <= 4 && Object.keys(mapAt(patch, "metadata")).length <= 2;
+    removalPath.length === 1 &&
+    Object.keys(mapAt(patch)).length <= 4 &&
+    Object.keys(mapAt(patch, "metadata")).length <= 2;
   // Without its entry in the patch, the field is as in the base.
-  const mayBeBases = held !== undefined && (isDeletion || goal.value === undefined);
-  return [...(mayBeBases ? [remove(surplus, isLast)] : []), ...below(prefix, mergeInto(patch, goal))];
+  const mayMatchBase = patchValue !== undefined && (isDeletion || goal.value === undefined);
+  return [...(mayMatchBase ? [remove(removalPath, isLast)] : []), ...below(prefix, mergePatchAssignments(patch, goal))];
 }
 
-/** An item of which only the name is left changes nothing. */
+/** Extends a removal to the parents that it would leave empty. An item with only its name left counts as empty. */
 function withEmptiedParents(patch: Json, path: Path): Path {
   const parent = path.slice(0, -1);
   const isItem = typeof parent.at(-1) === "number";
@@ -72,36 +74,43 @@ function withEmptiedParents(patch: Json, path: Path): Path {
 }
 
 /** Returns what a strategic merge patch needs for the field, or nothing if the path has an index, which it can't express. */
-function mergeInto(patch: Json, { path, value }: Goal): readonly Assignment[] {
+function mergePatchAssignments(patch: Json, { path, value }: Goal): readonly Assignment[] {
   if (path.some((step) => typeof step === "number")) return [];
   const last = path.at(-1);
   const newValue = value ?? (typeof last === "object" ? { name: last.name, $patch: "delete" } : null);
-  return [addition(patch, path, newValue)];
+  return [assignMissingPath(patch, path, newValue)];
 }
 
 /** Assigns the first step that `object` lacks, with all that follows it. */
-function addition(object: Json, steps: readonly FieldStep[], newValue: Json): Assignment & { readonly value: Json } {
+function assignMissingPath(
+  object: Json,
+  steps: readonly FieldStep[],
+  newValue: Json,
+): Assignment & { readonly value: Json } {
   const missing = steps.findIndex(
     (_, index) => (valueIn(object, { path: steps.slice(0, index + 1) }) ?? null) === null,
   );
-  const known = missing === -1 ? steps : steps.slice(0, missing + 1);
-  const named = (step: FieldStep | undefined, inner: Json): Json =>
+  const pathToAssign = missing === -1 ? steps : steps.slice(0, missing + 1);
+  const withItemName = (step: FieldStep | undefined, inner: Json): Json =>
     typeof step === "object" ? { name: step.name, ...mapAt(inner) } : inner;
   const nested = steps
-    .slice(known.length)
-    .reduceRight((inner, step) => (typeof step === "string" ? { [step]: inner } : [named(step, inner)]), newValue);
-  const path = pathIn(object, known).map((step, _, all) =>
+    .slice(pathToAssign.length)
+    .reduceRight(
+      (inner, step) => (typeof step === "string" ? { [step]: inner } : [withItemName(step, inner)]),
+      newValue,
+    );
+  const path = pathIn(object, pathToAssign).map((step, _, all) =>
     step === -1 ? listAt(object, ...all.slice(0, -1)).length : step,
   );
-  return { path, value: named(known.at(-1), nested) };
+  return { path, value: withItemName(pathToAssign.at(-1), nested) };
 }
 
 /** Finds the operations of a JSON patch that name the field, either directly or in the test before them. */
-function operationsOn(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
+function findFieldOperations(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
   const name = stepName(goal.path.at(-1) ?? "");
   const namesField = (operation: Json | undefined) =>
     listLeaves(operation).some(
-      ({ value, labels }) => labels.includes(name) || String(value).split("/").at(-1) === escaped(name),
+      ({ value, labels }) => labels.includes(name) || String(value).split("/").at(-1) === escapePointerStep(name),
     );
   const changing = [...patch.keys()].filter((index) => textAt(patch[index], "op") !== "test");
   return changing
@@ -118,31 +127,34 @@ function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
   const { object } = goal;
   const [kind, name] = [textAt(object, "kind"), nameWithin(kustomization, goal)];
   const header = Object.entries({ apiVersion: textAt(object, "apiVersion"), kind, metadata: { name } });
-  const merging = mergeInto({}, goal).map((change) => [
+  const merging = mergePatchAssignments({}, goal).map((change) => [
     ...header.map(([key, value]) => ({ path: [key], value })),
     change,
   ]);
   const layout = withoutBlocks(detectLayout(kustomization.input.text));
-  return [...merging, [{ path: [], value: operationsFor(goal) }]].map((patch) => ({
+  return [...merging, [{ path: [], value: buildPatchOperations(goal) }]].map((patch) => ({
     path: ["patches", nodeItems(kustomization.node, "patches").length],
     value: { target: { kind, name }, patch: blockLines(patch, layout).join("\n") },
   }));
 }
 
-const escaped = (step: Path[number]): string => String(step).replaceAll("~", "~0").replaceAll("/", "~1");
-const pointer = (path: Path): string => path.map((step) => `/${escaped(step)}`).join("");
+const escapePointerStep = (step: Path[number]): string => String(step).replaceAll("~", "~0").replaceAll("/", "~1");
+const toJsonPointer = (path: Path): string => path.map((step) => `/${escapePointerStep(step)}`).join("");
 
 /** Adds a `test` operation for each named item, so that the build fails if a base moves it. */
-function operationsFor({ object, path: steps, value, current }: Goal): readonly Json[] {
+function buildPatchOperations({ object, path: steps, value, current }: Goal): readonly Json[] {
   const indexed = pathIn(object, steps);
   const tests = steps.flatMap((step, index) =>
     typeof step === "object" && indexed[index] !== -1
-      ? [{ op: "test", path: pointer([...indexed.slice(0, index + 1), "name"]), value: step.name }]
+      ? [{ op: "test", path: toJsonPointer([...indexed.slice(0, index + 1), "name"]), value: step.name }]
       : [],
   );
-  if (value === undefined) return [...tests, { op: "remove", path: pointer(indexed) }];
-  if (current !== undefined) return [...tests, { op: "replace", path: pointer(indexed), value }];
-  const added = addition(object, steps, value);
+  if (value === undefined) return [...tests, { op: "remove", path: toJsonPointer(indexed) }];
+  if (current !== undefined) return [...tests, { op: "replace", path: toJsonPointer(indexed), value }];
+  const added = assignMissingPath(object, steps, value);
   const isItem = !isJsonObject(at(object, ...added.path.slice(0, -1)));
-  return [...tests, { op: "add", path: pointer(isItem ? added.path.with(-1, "-") : added.path), value: added.value }];
+  return [
+    ...tests,
+    { op: "add", path: toJsonPointer(isItem ? added.path.with(-1, "-") : added.path), value: added.value },
+  ];
 }

@@ -33,12 +33,12 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
   const { app, parent, others } = renders.search;
   const readsEdit = (cluster: AppInCluster) => renders.mayRead(cluster, trial.edits);
   const parents = parent !== null && (await readsEdit(parent)) ? [parent] : [];
-  // The other apps' inputs are listed while the program runs.
-  const [own, isReader] = await Promise.all([
-    proveOwn(renders, trial, parents[0]),
+  // The other apps' inputs are listed while the renderer runs.
+  const [appProof, isReader] = await Promise.all([
+    proveForApp(renders, trial, parents[0]),
     mapConcurrently(others, 16, readsEdit),
   ]);
-  if (own.kind === "failed") return own;
+  if (appProof.kind === "failed") return appProof;
   const readers = others.filter((_, index) => isReader[index]);
   if (readers.length > maxOtherApps) return doesMore(`is in a file that more than ${maxOtherApps} other apps read`);
   const changed: AppRender[] = [];
@@ -46,31 +46,36 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
     const result = await compareRenders(renders, other, await renders.after(other, trial.edits), []);
     if (result === null)
       return doesMore(`may change ${formatTitle(other)}, which can't be rendered or gets other objects`);
-    const foreign = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
-    if (foreign.length > 0 && !trial.isConfigured) return doesMore(`also changes ${formatTitle(other)}`);
-    if (foreign.some((pair) => definesApp(pair.after, others)))
+    const unrelatedChanges = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
+    if (unrelatedChanges.length > 0 && !trial.isConfigured) return doesMore(`also changes ${formatTitle(other)}`);
+    if (unrelatedChanges.some((pair) => definesApp(pair.after, others)))
       return doesMore(`changes another app's definition in ${formatTitle(other)}`);
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
   const parentRenders = changed.filter((render) => render.app === parent);
-  return { ...own, renders: [...parentRenders, ...own.renders, ...changed.slice(parentRenders.length)] };
+  return { ...appProof, renders: [...parentRenders, ...appProof.renders, ...changed.slice(parentRenders.length)] };
 }
 
 /** `parent` is given if it reads an edited file. The app is then rendered from the definition that the parent gives. */
-async function proveOwn(renders: Renders, trial: Trial, parent: AppInCluster | undefined): Promise<Proved | Failed> {
+async function proveForApp(renders: Renders, trial: Trial, parent: AppInCluster | undefined): Promise<Proved | Failed> {
   const { search } = renders;
   const { app } = search;
   const old = parent === undefined ? app : await appInGit(renders);
-  const now = parent === undefined ? app : definedBy(await renders.after(parent, trial.edits), app);
-  if (old === null || now === null)
+  const updated = parent === undefined ? app : definedBy(await renders.after(parent, trial.edits), app);
+  if (old === null || updated === null)
     return misses(`can't be checked, because ${formatTitle(parent ?? app)} does not render the app with it`);
-  if (!changesOnlySettings(old, now)) return misses("changes the app's source");
-  const after = await renders.after(now, trial.edits);
+  if (!changesOnlySettings(old, updated)) return misses("changes the app's source");
+  const after = await renders.after(updated, trial.edits);
   if (isRefusal(after))
     return misses(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
-  const own = await checkRender(after, () => compareRenders(renders, old, after, search.fields), search, trial.fields);
-  if (own.kind === "failed") return own;
-  const { extras, comparison, workload } = own;
+  const appProof = await checkRender(
+    after,
+    () => compareRenders(renders, old, after, search.fields),
+    search,
+    trial.fields,
+  );
+  if (appProof.kind === "failed") return appProof;
+  const { extras, comparison, workload } = appProof;
   if (extras[0] !== undefined && !trial.isConfigured)
     return doesMore(`also changes ${app.title === null ? "another field" : describe(extras[0])}`);
   if (extras.some((extra) => definesApp(extra.after, search.others)))
@@ -87,8 +92,9 @@ async function compareRenders(
 ): Promise<Comparison | null> {
   const before = await renders.before(app);
   if (isRefusal(before) || isRefusal(after)) return null;
-  const plain = compare(before, before, after);
-  if (plain !== null && unwantedDifferences(plain, { ...renders.search, fields }).length === 0) return plain;
-  const again = await renders.again(app);
-  return isRefusal(again) ? null : compare(before, again, after);
+  const comparison = compare(before, before, after);
+  if (comparison !== null && unwantedDifferences(comparison, { ...renders.search, fields }).length === 0)
+    return comparison;
+  const secondRender = await renders.again(app);
+  return isRefusal(secondRender) ? null : compare(before, secondRender, after);
 }

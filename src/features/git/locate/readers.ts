@@ -33,22 +33,22 @@ export function appFolders(app: RenderedApp): readonly string[] {
 export function pathsNamedBy(app: RenderedApp): readonly string[] {
   const words = JSON.stringify(at(app.object, "spec") ?? null).match(/[\w$./@+{}-]+/g) ?? [];
   const paths = words.filter((word) => /\w.*\/|\/.*\w|\.(ya?ml|json)$/.test(word) && !word.startsWith("//"));
-  const fixed = paths.map((word) => word.replace(/^\$[\w-]+\//, "/").replace(/[^/]*[${].*/, ""));
-  return fixed.flatMap((word) =>
+  const literalPaths = paths.map((word) => word.replace(/^\$[\w-]+\//, "/").replace(/[^/]*[${].*/, ""));
+  return literalPaths.flatMap((word) =>
     [...(word === "" ? [] : ["."]), ...appFolders(app)].map((folder) => cleanPath(join(folder, word))),
   );
 }
 
-/** All that the app can reach: its folders, the paths in its definition, and every `../` and link in those, to any depth. */
+/** Lists all that the app can reach: its folders, the paths in its definition, and every `../` and link in those, recursively. */
 export async function possibleInputs(directory: string, app: RenderedApp): Promise<readonly RenderInput[]> {
-  const reached = await reachedFrom(directory, [...appFolders(app), ...pathsNamedBy(app)]);
+  const reached = await reachablePaths(directory, [...appFolders(app), ...pathsNamedBy(app)]);
   return reached.map((path) => ({ path, role: "folder" }));
 }
 
 const maxFiles = 5_000;
-const upwards = /(?:\.\.\/)+[\w./@+-]*|(?<![\w./])\.\.(?![\w./])/g;
+const parentPathPattern = /(?:\.\.\/)+[\w./@+-]*|(?<![\w./])\.\.(?![\w./])/g;
 
-async function reachedFrom(directory: string, start: readonly string[]): Promise<readonly string[]> {
+async function reachablePaths(directory: string, start: readonly string[]): Promise<readonly string[]> {
   const reached = new Set(start.filter((path) => !path.startsWith("..")));
   const seen = new Set<string>();
   for (const path of reached) {
@@ -66,9 +66,9 @@ async function findReferences(directory: string, path: string): Promise<readonly
   if (real !== path) return real === null ? [] : [real];
   const text = /\.md$/i.test(path) ? "" : ((await readInTree(directory, path))?.toString("utf8") ?? "");
   // A variable may complete the path, so only its whole folders count.
-  const whole = ({ 0: found, index }: RegExpExecArray) =>
+  const completePart = ({ 0: found, index }: RegExpExecArray) =>
     /[{$*]/.test(text[index + found.length] ?? "") ? found.replace(/[^/]*$/, "") : found;
-  return [...text.matchAll(upwards)].map((found) => cleanPath(join(dirname(path), whole(found))));
+  return [...text.matchAll(parentPathPattern)].map((found) => cleanPath(join(dirname(path), completePart(found))));
 }
 
 /** Returns nothing for a link, or for a path that is not a folder. */

@@ -12,7 +12,7 @@ function placeName({ input, document, path }: Candidate, { app, parent }: Search
   return oneLine(`${input.path} at ${dottedPath(document, path)}`, 200);
 }
 
-function hintFor(goal: Goal): string {
+function manualChangeHint(goal: Goal): string {
   if (goal.kind === "other") return "Make this change in the repository yourself.";
   return `Make this change in the repository yourself, or ask an admin to name the file and the path under the repository's \`places\` in the configuration.`;
 }
@@ -46,12 +46,16 @@ export const renderFailed = (search: Search, refusal: Refusal): Refusal =>
 export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected<Candidate>[], note: string): Refusal {
   const lines = describeRejected(rejected, (candidate) => placeName(candidate, search));
   const message = [`No place in Git changes only ${fieldName(goal, search)}.`, note, ...lines];
-  return refuse("no-place-in-git", message.filter(Boolean).join(" "), hintFor(goal));
+  return refuse("no-place-in-git", message.filter(Boolean).join(" "), manualChangeHint(goal));
 }
 
-export function severalPlaces(search: Search, goal: Goal, both: readonly Candidate[]): Refusal {
-  const places = both.map((candidate) => placeName(candidate, search)).join(", and ");
-  return refuse("no-place-in-git", `Two places in Git can set ${fieldName(goal, search)}: ${places}.`, hintFor(goal));
+export function severalPlaces(search: Search, goal: Goal, rivals: readonly Candidate[]): Refusal {
+  const places = rivals.map((candidate) => placeName(candidate, search)).join(", and ");
+  return refuse(
+    "no-place-in-git",
+    `Two places in Git can set ${fieldName(goal, search)}: ${places}.`,
+    manualChangeHint(goal),
+  );
 }
 
 export function refuseAutomated(search: Search, goal: Goal, automation: string, candidate: Candidate | null): Refusal {

@@ -19,13 +19,13 @@ export function membersOf(parent: YamlMap | YamlList, text: string): readonly Me
   const column = columnAt(text, parent.start);
   const dashBefore = (offset: number): number => {
     const start = lineStart(text, offset);
-    const isHere = /^[ -]*-$/.test(text.slice(start, start + column + 1));
-    return isHere || start <= parent.start ? start + column : dashBefore(start - 1);
+    const hasDash = /^[ -]*-$/.test(text.slice(start, start + column + 1));
+    return hasDash || start <= parent.start ? start + column : dashBefore(start - 1);
   };
   return parent.items.map((item) => member(item, parent.isFlow ? item.start : dashBefore(item.start)));
 }
 
-const cut = (offset: number, end: number): Splice => ({ offset, length: end - offset, text: "" });
+const deletion = (offset: number, end: number): Splice => ({ offset, length: end - offset, text: "" });
 
 export const beginsLine = (text: string, offset: number): boolean =>
   text.slice(lineStart(text, offset), offset).trim() === "";
@@ -33,35 +33,49 @@ export const beginsLine = (text: string, offset: number): boolean =>
 /** Also removes the line end before the lines, so that adding a line and removing it cancel out. */
 export function removeLines(text: string, start: number, end: number): Splice {
   const first = lineStart(text, start);
-  return cut(text[first - 1] === "\n" ? lineEnd(text, first - 1) : first, lineEnd(text, end));
+  return deletion(text[first - 1] === "\n" ? lineEnd(text, first - 1) : first, lineEnd(text, end));
 }
 
-export function removeFromBlock(text: string, all: readonly Member[], gone: readonly Member[]): readonly Splice[] {
-  const [first] = all;
-  const lines = (some: readonly Member[]) => some.map(({ start, end }) => removeLines(text, start, end));
-  if (first === undefined || !gone.includes(first) || beginsLine(text, first.start)) return lines(gone);
+export function removeFromBlock(
+  text: string,
+  members: readonly Member[],
+  removed: readonly Member[],
+): readonly Splice[] {
+  const [first] = members;
+  const removeMemberLines = (selected: readonly Member[]) =>
+    selected.map(({ start, end }) => removeLines(text, start, end));
+  if (first === undefined || !removed.includes(first) || beginsLine(text, first.start))
+    return removeMemberLines(removed);
   // The first member shares its line with a dash, so the next member moves up, unless a comment is between them.
-  const next = all.findIndex((member) => !gone.includes(member));
-  const [kept, before] = [all[next], all.slice(0, next)];
+  const next = members.findIndex((member) => !removed.includes(member));
+  const [kept, before] = [members[next], members.slice(0, next)];
   const isCommented = before.some(({ end }, index) =>
-    text.slice(lineEnd(text, end), all[index + 1]?.start).includes("#"),
+    text.slice(lineEnd(text, end), members[index + 1]?.start).includes("#"),
   );
-  if (kept === undefined || isCommented) return [cut(first.start, lineEnd(text, first.end)), ...lines(gone.slice(1))];
-  return [cut(first.start, kept.start), ...lines(gone.slice(next))];
+  if (kept === undefined || isCommented)
+    return [deletion(first.start, lineEnd(text, first.end)), ...removeMemberLines(removed.slice(1))];
+  return [deletion(first.start, kept.start), ...removeMemberLines(removed.slice(next))];
 }
 
 /** Each member is removed with one comma: the one before it, or the one after it if nothing stays before it. */
-export function removeFromFlow(text: string, all: readonly Member[], gone: readonly Member[]): readonly Splice[] {
-  return gone.flatMap((member) => {
-    const index = all.indexOf(member);
-    const isLeading = all.slice(0, index).every((other) => gone.includes(other));
+export function removeFromFlow(
+  text: string,
+  members: readonly Member[],
+  removed: readonly Member[],
+): readonly Splice[] {
+  return removed.flatMap((member) => {
+    const index = members.indexOf(member);
+    const isLeading = members.slice(0, index).every((other) => removed.includes(other));
     const [from, to] = isLeading
-      ? [member.end, all[index + 1]?.start]
-      : [all[index - 1]?.end ?? member.start, member.start];
+      ? [member.end, members[index + 1]?.start]
+      : [members[index - 1]?.end ?? member.start, member.start];
     if (to !== undefined && !text.slice(from, to).includes("#"))
-      return [cut(Math.min(from, member.start), Math.max(to, member.end))];
+      return [deletion(Math.min(from, member.start), Math.max(to, member.end))];
     const comma = /^(?:\s|#.*\n)*,/.exec(text.slice(from, to))?.[0].length;
-    return [cut(member.start, member.end), ...(comma === undefined ? [] : [cut(from + comma - 1, from + comma)])];
+    return [
+      deletion(member.start, member.end),
+      ...(comma === undefined ? [] : [deletion(from + comma - 1, from + comma)]),
+    ];
   });
 }
 
@@ -75,8 +89,9 @@ export function withoutLeadingBlank(text: string, splices: readonly Splice[]): r
     return true;
   });
   const [next, ...rest] = splices.slice(leading.length);
-  const feed = /^\r?\n/.exec(text.slice(end, end + 2))?.[0].length;
-  if (leading.length === 0 || feed === undefined) return splices;
-  if (next?.offset === end) return [{ ...cut(start, end + next.length), text: next.text.slice(feed) }, ...rest];
-  return [cut(start, end + feed), ...splices.slice(leading.length)];
+  const newlineLength = /^\r?\n/.exec(text.slice(end, end + 2))?.[0].length;
+  if (leading.length === 0 || newlineLength === undefined) return splices;
+  if (next?.offset === end)
+    return [{ ...deletion(start, end + next.length), text: next.text.slice(newlineLength) }, ...rest];
+  return [deletion(start, end + newlineLength), ...splices.slice(leading.length)];
 }

@@ -25,9 +25,9 @@ export function openRenders(search: Search): Renders {
   const { renderer, trees } = search;
   const job = (app: AppInCluster): RenderJob => ({ app, trees, cluster: app.cluster });
   const inputs = memoizeWeak((app: AppInCluster) => renderer.inputs(job(app)));
-  const possible = memoizeWeak((app: AppInCluster) => possibleInputs(trees[0].directory, app));
+  const cachedPossibleInputs = memoizeWeak((app: AppInCluster) => possibleInputs(trees[0].directory, app));
   const isUnused = unusedTest(trees[0].directory);
-  const withEdits = memoizeWeak((edits: Edits) => {
+  const rendererWithEdits = memoizeWeak((edits: Edits) => {
     const edited = new Map([...edits].map(([path, { text }]) => [path, text]));
     return memoizeWeak((app: AppInCluster) => renderer.render({ ...job(app), edited }));
   });
@@ -37,12 +37,12 @@ export function openRenders(search: Search): Renders {
     async mayRead(app, edits) {
       const listed = await inputs(app);
       const files = [...edits.keys()];
-      if (isRefusal(listed)) return possible(app).then((all) => files.some((file) => reads(all, file)));
+      if (isRefusal(listed)) return cachedPossibleInputs(app).then((all) => files.some((file) => reads(all, file)));
       const read = files.filter((file) => reads(listed, file));
       return (await Promise.all(read.map((file) => isUnused(app, listed, file)))).includes(false);
     },
     before: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
     again: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
-    after: (app, edits) => withEdits(edits)(app),
+    after: (app, edits) => rendererWithEdits(edits)(app),
   };
 }

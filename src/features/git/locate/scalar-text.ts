@@ -2,16 +2,16 @@
 import type { YamlScalar } from "../../../core/ports/yaml-outline.ts";
 import type { Scalar } from "../../../kubernetes/locate/assignments.ts";
 
-const harmless = /^(?:[\w/]|-{1,2}\w)[\w./:@+=-]*(?: [\w./@+=-]+)*$/;
-const otherWord = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
+const plainPattern = /^(?:[\w/]|-{1,2}\w)[\w./:@+=-]*(?: [\w./@+=-]+)*$/;
+const keywordPattern = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
 /** Numbers in any base, also base 60, and dates. */
-const otherNumber =
+const numberOrDatePattern =
   /^-?(?:0_*[xob][\da-f_]+|\d[\d_]*(?:\.[\d_]*)?(?:e[-+_\d]+)?|\d[\d_]*(?::\d+)+(?:\.\d*)?|\d{4}-\d\d?-\d\d?(?:[t ].*)?)$/i;
 
 const isPlain = (text: string): boolean =>
-  harmless.test(text) && !/:( |$)/.test(text) && !otherWord.test(text) && !otherNumber.test(text);
+  plainPattern.test(text) && !/:( |$)/.test(text) && !keywordPattern.test(text) && !numberOrDatePattern.test(text);
 
-/** null if the style can't hold the value. */
+/** Returns null if the style can't hold the value. */
 export function scalarText(value: Scalar, style: YamlScalar["style"]): string | null {
   if (style === "fixed") return null;
   if (style === "block") return typeof value === "string" && /^[!-~]([ -~]*[!-~])?$/.test(value) ? value : null;

@@ -27,13 +27,13 @@ export type Edits = ReadonlyMap<string, EditedFile>;
 
 const maxFileBytes = 5 * 2 ** 20;
 
-/** Follows links. null for what is missing or outside the tree. */
+/** Follows links. Returns null for a path that is missing or outside the tree. */
 export async function realPathIn(directory: string, path: string): Promise<string | null> {
   const [root, real] = await Promise.all([realpath(directory), realpath(join(directory, path)).catch(() => "")]);
   return `${real}/`.startsWith(`${root}/`) ? real.slice(root.length + 1) || "." : null;
 }
 
-/** null for a link, a folder, a missing file or one that is too large. */
+/** Returns null for a link, a folder, a missing file or a file that is too large. */
 export async function readInTree(directory: string, path: string): Promise<Buffer | null> {
   const found = (await realPathIn(directory, path)) === path ? await stat(join(directory, path)) : null;
   return found?.isFile() && found.size <= maxFileBytes ? readFile(join(directory, path)) : null;

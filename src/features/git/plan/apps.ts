@@ -1,4 +1,4 @@
-// Reads the app that deploys a workload, the app above it, and all other apps that follow the same branch.
+// Reads the app that deploys a workload, its parent app, and all other apps that follow the same branch.
 
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { appKinds, gitRepositories, maxApps } from "../../../core/kube/gitops-app.ts";
@@ -50,8 +50,8 @@ type Related = Pick<App, "related" | "absent">;
 
 /** Objects that can't be read are left out. The renderer then refuses the app, and names what it lacks. */
 async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> {
-  const named = isArgo(app) ? null : sourceName(app);
-  const source = named === null ? null : await readIfPossible(cluster, { ...named, group: sourceGroup });
+  const sourceRef = isArgo(app) ? null : sourceName(app);
+  const source = sourceRef === null ? null : await readIfPossible(cluster, { ...sourceRef, group: sourceGroup });
   return withConfigMaps(cluster, app, source === null ? [] : [source.object]);
 }
 
@@ -79,17 +79,17 @@ export async function readFollowers(clusters: Clusters, branch: Branch): Promise
       .filter(({ name }) => reaches(branch.repository, name))
       .map(({ name }) => {
         const [bot, person] = [asBot.get(name), clusters.get(name)];
-        return bot === null || person === null ? [] : findFollowers({ bot, person }, branch);
+        return bot === null || person === null ? [] : findAppsOnBranch({ bot, person }, branch);
       }),
   );
   const refusal = found.find(isRefusal);
   if (refusal === undefined) return found.flatMap((result) => (isRefusal(result) ? [] : result));
   const message = `The bot can't tell which other apps read ${branch.repository.settings.name}: ${refusal.message}`;
-  const rights = "The bot's admin must apply the output of `countersign rbac` again.";
-  return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rights }) };
+  const rbacHint = "The bot's admin must apply the output of `countersign rbac` again.";
+  return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rbacHint }) };
 }
 
-async function findFollowers(
+async function findAppsOnBranch(
   { bot, person }: Readonly<Record<"bot" | "person", Cluster>>,
   branch: Branch,
 ): Promise<readonly App[] | Refusal> {
@@ -104,10 +104,10 @@ async function findFollowers(
   const refusal = lists.find(isRefusal);
   if (refusal !== undefined) return refusal;
   const [sources = [], ...apps] = lists.map((result) => (isRefusal(result) ? [] : result));
-  const byName = new Map(sources.map(({ object }) => [formatFluxName(toFluxName(object)), object]));
+  const sourcesByName = new Map(sources.map(({ object }) => [formatFluxName(toFluxName(object)), object]));
   const following = apps.flat().flatMap((app) => {
-    const named = isArgo(app.object) ? null : sourceName(app.object);
-    const source = named === null ? undefined : byName.get(formatFluxName(named));
+    const sourceRef = isArgo(app.object) ? null : sourceName(app.object);
+    const source = sourceRef === null ? undefined : sourcesByName.get(formatFluxName(sourceRef));
     const follower = { ...app, related: source === undefined ? [] : [source] };
     return followedBy(follower, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision))
       ? [follower]

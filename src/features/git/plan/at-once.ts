@@ -17,12 +17,12 @@ import type { PlannedCommit } from "./commit.ts";
 import { commitDraft } from "./draft.ts";
 import { readDeployed } from "./own-sync.ts";
 
-interface Planned extends PlannedCommit {
+interface RollbackCommit extends PlannedCommit {
   readonly cluster: Cluster;
   readonly app: App;
 }
 
-export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned): Promise<DryRunDraft | Refusal> {
+export async function atOnce(input: OwnerInput & DryRunDraft, planned: RollbackCommit): Promise<DryRunDraft | Refusal> {
   const { app, change: commit, mergeWithinMs } = planned;
   if (commit.apps.length > 1)
     return refuse(
@@ -56,7 +56,7 @@ export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned):
   const afterMs = hourMs + (commit.delivery === "commit" ? 0 : mergeWithinMs);
   const { draft } = commitDraft(input, planned);
   const changes = [suspension, ...input.changes, commit];
-  const ends = `${app.ref.name} stays suspended until it has the commit. Without the commit, it deploys the bad release again after ${formatDuration(afterMs)}.`;
+  const suspensionNote = `${app.ref.name} stays suspended until it has the commit. Without the commit, it deploys the bad release again after ${formatDuration(afterMs)}.`;
   return {
     changes,
     draft: {
@@ -64,7 +64,7 @@ export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned):
       title: `${input.draft.title} now, and then in Git`,
       changes,
       end: { ...method, afterMs, before: at(app.object, ...method.field) ?? null },
-      highlights: [...(draft.highlights ?? []), ends],
+      highlights: [...(draft.highlights ?? []), suspensionNote],
       alsoDecidedAs: [
         draft.alsoDecidedAs ?? [],
         { verb: "suspend", args: { target: exactName(app.ref) } },

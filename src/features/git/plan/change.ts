@@ -58,20 +58,28 @@ export async function buildCommitChange(
     if (obstacle !== null) return obstacle;
     // The app's own object only carries the values from its parent, and the file's diff shows those.
     const changed = render.changed.filter(({ after }) => app !== parent || !isAppObject(input.app, after));
-    const own = await previewChanges(clusters, render, changed, input.startsFromGit ? changeFromGit : liveChange);
-    if (isRefusal(own)) return own;
-    objects.push(...own);
-    const more = isSyncedByBot(app) ? await findWaitingChanges(app, { renderer: deps.renderer, trees, branch }) : null;
-    if (isRefusal(more)) return more;
-    const theirs = await previewChanges(clusters, render, more?.changes ?? [], liveChange);
-    if (isRefusal(theirs))
-      return { ...theirs, message: `The sync would also deploy what waits in Git. ${theirs.message}` };
-    waiting.push(...theirs);
-    commits.push(theirs.length === 0 ? [] : (more?.commits ?? []));
+    const committedChanges = await previewChanges(
+      clusters,
+      render,
+      changed,
+      input.startsFromGit ? changeFromGit : liveChange,
+    );
+    if (isRefusal(committedChanges)) return committedChanges;
+    objects.push(...committedChanges);
+    const pending = isSyncedByBot(app)
+      ? await findWaitingChanges(app, { renderer: deps.renderer, trees, branch })
+      : null;
+    if (isRefusal(pending)) return pending;
+    const pendingChanges = await previewChanges(clusters, render, pending?.changes ?? [], liveChange);
+    if (isRefusal(pendingChanges))
+      return { ...pendingChanges, message: `The sync would also deploy what waits in Git. ${pendingChanges.message}` };
+    waiting.push(...pendingChanges);
+    commits.push(pendingChanges.length === 0 ? [] : (pending?.commits ?? []));
   }
-  const isTyped = ({ object }: PreviewedChange) => fullName(object) === fullName(direct.object);
-  const typed = objects.find(isTyped);
-  if (typed === undefined) return refuse("already-so", `The commit would not change ${fullName(direct.object)}.`, "");
+  const isTarget = ({ object }: PreviewedChange) => fullName(object) === fullName(direct.object);
+  const targetChange = objects.find(isTarget);
+  if (targetChange === undefined)
+    return refuse("already-so", `The commit would not change ${fullName(direct.object)}.`, "");
   const { repository } = branch;
   return {
     kind: "commit",
@@ -88,7 +96,10 @@ export async function buildCommitChange(
       fingerprint: fingerprintOf(all, digestKey),
     })),
     // The verb's call says which right the same change takes in the cluster.
-    objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((object) => object !== typed)],
+    objects: [
+      { ...targetChange, call: { ...direct.call, body: null } },
+      ...objects.filter((object) => object !== targetChange),
+    ],
     waiting: { commits: [...new Map(commits.flat().map((commit) => [commit.id, commit])).values()], objects: waiting },
     rendered: hashRenderedParts(renders, digestKey),
   };

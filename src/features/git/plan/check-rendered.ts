@@ -14,7 +14,7 @@ import { readApp } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { withTrees } from "./trees.ts";
 
-/** `edited` replaces files of the commit. Refuses with `plan-drifted` where a render differs, and with another code where it can't be made. */
+/** `edited` replaces files of the commit. Refuses with `plan-drifted` if a render differs, or with another code if it fails. */
 export async function checkRendered(
   { deps, clusters }: ExecutionContext,
   { id, plan, digestKey }: Request,
@@ -29,16 +29,16 @@ export async function checkRendered(
   const hint = `See what was approved: \`/ops request ${id}\``;
   if (change === undefined || repository === undefined)
     return refuse("target-unreachable", "The repository is no longer configured.", hint);
-  const main = await repository.head("");
-  if (isRefusal(main)) return main;
-  const branch = { repository, branch: change.branch, commit, isDefault: main?.branch === change.branch };
-  let earlier: readonly KubeObject[] = [];
+  const defaultHead = await repository.head("");
+  if (isRefusal(defaultHead)) return defaultHead;
+  const branch = { repository, branch: change.branch, commit, isDefault: defaultHead?.branch === change.branch };
+  let parentObjects: readonly KubeObject[] = [];
   for (const { app: ref, fingerprint } of change.apps) {
     const [cluster, live] = [requireCluster(clusters, ref.cluster), await readLive(clusters, ref)];
     const read = isRefusal(cluster) ? cluster : isRefusal(live) ? live : await readApp(cluster, live);
     if (isRefusal(read)) return read;
     // A parent comes first, and its commit may not have reached the child's object yet.
-    const app = definedBy(earlier, read) ?? read;
+    const app = definedBy(parentObjects, read) ?? read;
     const isApproved = (objects: readonly KubeObject[]) => fingerprintOf(objects, digestKey) === fingerprint;
     const objects = await withTrees({ branch, app, repositories }, (trees) =>
       stableRender(deps, { app, trees, edited, cluster: app.cluster }, isApproved),
@@ -46,7 +46,7 @@ export async function checkRendered(
     if (isRefusal(objects)) return objects;
     if (!isApproved(objects))
       return refuse("plan-drifted", `At ${commit.slice(0, 7)}, ${ref.name} renders more than was approved.`, hint);
-    earlier = objects;
+    parentObjects = objects;
   }
   return null;
 }

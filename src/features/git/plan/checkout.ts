@@ -32,7 +32,7 @@ export interface Checkout {
   declaredAt(commit: string): Promise<KubeObject | Refusal>;
 }
 
-/** Refuses where Git's present values can't be read. The files last until `use` has ended. */
+/** Refuses if Git's current values can't be read. The checked-out files exist until `use` has ended. */
 export async function withCheckout<T>(
   deps: Deps,
   input: OwnerInput & Deployed,
@@ -43,11 +43,11 @@ export async function withCheckout<T>(
   if (isRefusal(branch)) return branch;
   const followers = await readFollowers(input.clusters, branch);
   if (isRefusal(followers)) return followers;
-  const follows = (other: App) =>
+  const followsBranch = (other: App) =>
     followedBy(other, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
-  const parent = input.parent !== null && follows(input.parent) ? input.parent : null;
-  const own = parent === null ? [app] : [app, parent];
-  const others = followers.filter(({ ref }) => !own.some((other) => fullName(other.ref) === fullName(ref)));
+  const parent = input.parent !== null && followsBranch(input.parent) ? input.parent : null;
+  const appAndParent = parent === null ? [app] : [app, parent];
+  const others = followers.filter(({ ref }) => !appAndParent.some((other) => fullName(other.ref) === fullName(ref)));
   const { cluster, namespace, name, kind } = input.edits.object;
   const places = branch.repository.settings.places.filter(
     (place) => place.workload === `${cluster}:${namespace}/${name}`,
@@ -55,18 +55,18 @@ export async function withCheckout<T>(
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
   const { renderer, manifests } = deps;
   const repositories = deps.systems.repositories();
-  const searchIn = (trees: RenderJob["trees"]) =>
+  const openSearchIn = (trees: RenderJob["trees"]) =>
     openSearch({ renderer, manifests, trees, app, parent, others, workload, places });
   const declaredAt = (commit: string) =>
     withTrees({ branch: { ...branch, commit }, app, repositories }, (trees) =>
-      searchIn(trees).present(fieldsToRead(input)),
+      openSearchIn(trees).present(fieldsToRead(input)),
     );
   return withTrees({ branch, app, repositories }, async (trees) => {
-    const search = searchIn(trees);
+    const search = openSearchIn(trees);
     const object = await search.present(fieldsToRead(input));
     if (isRefusal(object)) return object;
     const declared = { object, isAhead: !hasDeployed(source.app, branch.commit) };
-    const apps = [...own, ...others];
+    const apps = [...appAndParent, ...others];
     return use({ branch, trees, parent, apps, isAtPlace: places.length > 0, search, declared, declaredAt });
   });
 }

@@ -54,32 +54,32 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
     git.apps.filter((app) => app === render.app).map((app) => ({ ...render, app })),
   );
   const { branch, trees, parent, isAtPlace } = git;
-  const wanted = { ...input, direct, parent, startsFromGit: fromGit };
-  const change = await buildCommitChange(deps, wanted, { files: located.files, renders, branch, trees });
+  const changeInput = { ...input, direct, parent, startsFromGit: fromGit };
+  const change = await buildCommitChange(deps, changeInput, { files: located.files, renders, branch, trees });
   if (isRefusal(change)) return change;
-  const syncs = await ownSyncs(deps, input, renders);
+  const syncs = await planBotSyncs(deps, input, renders);
   if (isRefusal(syncs)) return syncs;
-  const replicasInGit = findThirdCount(edits, live);
+  const replicasInGit = findDifferentGitReplicas(edits, live);
   const sameAs = [
     ...equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters),
     ...(await commandsForNewValues(deps, input, git, { edits, objects: change.objects })),
   ];
-  const counted = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
+  const replicaRisks = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
   return {
     change: { ...change, asked, sameAs, ...(fromGit && { startsFromGit: true }) },
     mergeWithinMs: branch.repository.settings.mergeWithinMs,
-    risks: [...riskFactsOf(syncs), ...counted],
+    risks: [...riskFactsOf(syncs), ...replicaRisks],
   };
 }
 
 /** Returns Git's replica count if the cluster has neither it nor the new one. The policy is then asked about both changes. */
-function findThirdCount(edits: readonly Edit[], { object }: Live): number | undefined {
+function findDifferentGitReplicas(edits: readonly Edit[], { object }: Live): number | undefined {
   const { before, after } = edits.find(({ path }) => startsWith(path, replicasPath)) ?? {};
   const inCluster = valueAt(object, replicasPath) ?? 1;
   return typeof before === "number" && before !== inCluster && after !== inCluster ? before : undefined;
 }
 
-async function ownSyncs(
+async function planBotSyncs(
   deps: Deps,
   { commandContext }: Input,
   renders: Found["renders"],

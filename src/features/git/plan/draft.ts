@@ -15,12 +15,12 @@ import type { PlannedCommit } from "./commit.ts";
 const syncWithinMs = 15 * minuteMs;
 
 export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCommit): DryRunDraft {
-  const [typed, ...others] = change.objects;
-  const committed = asCommitted(draft, typed, change.delivery);
+  const [targetChange, ...others] = change.objects;
+  const committed = asCommitted(draft, targetChange, change.delivery);
   const waiting = change.waiting.objects.filter(
     ({ object }) => !change.objects.some((other) => fullName(other.object) === fullName(object)),
   );
-  const more = [...others, ...waiting];
+  const extraChanges = [...others, ...waiting];
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
   const lines = synced.map(
     (name) => `The bot then syncs ${name}: all of its objects, with its hooks. Nothing is pruned.`,
@@ -30,8 +30,8 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
     draft: {
       ...committed,
       changes: [change],
-      goals: [{ kind: "commit", afterwards: [...draft.goals, ...more.flatMap(commitGoals)] }],
-      ...(others.length + change.waiting.objects.length > 0 && typedOnlyFields(draft, change)),
+      goals: [{ kind: "commit", afterwards: [...draft.goals, ...extraChanges.flatMap(commitGoals)] }],
+      ...(others.length + change.waiting.objects.length > 0 && scopeToTarget(draft, change)),
       risks: [...committed.risks, ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs,
@@ -40,18 +40,18 @@ export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCo
 }
 
 /** Adds the delivery to the draft's title, and drops the warnings that apply only to a direct change. */
-export function asCommitted(draft: Draft, typed: PreviewedChange | undefined, delivery: Delivery): Draft {
-  const isOfTyped = (name: string | undefined) => typed !== undefined && name === fullName(typed.object);
+export function asCommitted(draft: Draft, targetChange: PreviewedChange | undefined, delivery: Delivery): Draft {
+  const isTarget = (name: string | undefined) => targetChange !== undefined && name === fullName(targetChange.object);
   return {
     ...draft,
     title: `${draft.title}, by ${delivery === "commit" ? "commit" : "pull request"}`,
-    risks: draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isOfTyped(object)),
+    risks: draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isTarget(object)),
     byCommit: delivery,
   };
 }
 
-/** The verb wrote its notes and its undo for one object, and the commit changes more. */
-function typedOnlyFields(
+/** Limits the verb's notes and undo to its own target, because the commit also changes other objects. */
+function scopeToTarget(
   { notes, undo }: Draft,
   { objects, waiting }: PlannedCommit["change"],
 ): Pick<Draft, "notes" | "undo"> {
@@ -63,7 +63,7 @@ function typedOnlyFields(
   };
 }
 
-/** The card shortens a long list of changes, and this must not be lost there. */
+/** This is a line of its own, because the card may cut the waiting changes from a long list. */
 function waitingLine({ waiting: { objects } }: PlannedCommit["change"]): readonly string[] {
   return objects.length === 0
     ? []

@@ -31,19 +31,19 @@ export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Prom
   if (isRefusal(live)) return live;
   const owner = await readOwner(cluster, live);
   if (owner === null || isRefusal(owner)) return owner;
-  const above = await readOwner(cluster, owner);
-  if (isRefusal(above)) return above;
+  const ownerParent = await readOwner(cluster, owner);
+  if (isRefusal(ownerParent)) return ownerParent;
   if (ignoresEdits(owner, edits)) return null;
   const held = await pastChangesPort(deps).held();
   // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
   const isHeld = ({ ref }: App) =>
     held.some(({ object }) => object.uid === ref.uid && fullName(object) === fullName(ref));
-  const marked = (candidate: App): App =>
+  const markSuspended = (candidate: App): App =>
     isSuspended(candidate.object) || isHeld(candidate) ? { ...candidate, isSuspended: true } : candidate;
-  const app = marked(owner);
+  const app = markSuspended(owner);
   // A sync of the parent would end the app's suspension.
-  const parent = above !== null && app.isSuspended ? marked(above) : above;
-  // The values of a HelmRelease are in the files of the app above it.
+  const parent = ownerParent !== null && app.isSuspended ? markSuspended(ownerParent) : ownerParent;
+  // The values of a HelmRelease are in the files of its parent app.
   const order = app.object.kind === "HelmRelease" ? [parent, app] : [app, parent];
   const [source] = order.flatMap((candidate) =>
     candidate ? followedBy(candidate, repositories).map((followed) => ({ ...followed, app: candidate })) : [],

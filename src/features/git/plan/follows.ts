@@ -14,7 +14,7 @@ export interface Followed {
   readonly index: number;
 }
 
-/** The app's sources in configured repositories. One with values comes first, as it is narrower than a chart. */
+/** Returns the app's sources in configured repositories. A source of values comes first, as it is more specific than a chart. */
 export function followedBy(app: RenderedApp, repositories: readonly GitRepository[]): readonly Followed[] {
   return listSources(app)
     .map((source, index) => ({ ...source, index }))
@@ -65,10 +65,10 @@ export const isOnBranch = ({ branch, isDefault }: Branch, revision: string): boo
 /** The branch that would get the commit. */
 export async function resolveBranch({ repository, revision }: Followed, app: JsonObject): Promise<Branch | Refusal> {
   const { name, branches } = repository.settings;
-  const main = await repository.head("");
-  if (isRefusal(main)) return main;
-  const isDefault = ["", main?.branch].includes(branchNamed(revision));
-  const head = isDefault ? main : await repository.head(branchNamed(revision));
+  const defaultHead = await repository.head("");
+  if (isRefusal(defaultHead)) return defaultHead;
+  const isDefault = ["", defaultHead?.branch].includes(branchNamed(revision));
+  const head = isDefault ? defaultHead : await repository.head(branchNamed(revision));
   if (isRefusal(head)) return head;
   if (head === null)
     return refuse(

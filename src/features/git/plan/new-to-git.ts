@@ -46,7 +46,7 @@ export const formatNewValues = (change: CommitChange): readonly string[] =>
   hasNewValues(change) ? [`${sideEffect}. They may have been set by hand.`] : [];
 
 async function isNewToGit(deps: Deps, input: Input, git: Checkout, edits: readonly Edit[]): Promise<boolean> {
-  // A request commits the same values however often it is planned, while the cluster and the app's history move on.
+  // An approved request keeps its first answer: its values stay the same, while the cluster and the app's history change.
   const approved = findCommit(input.commandContext.approved ?? []);
   if (approved !== undefined) return hasNewValues(approved);
   if (!edits.some((edit) => isApplied(input.live.object, edit))) return false;

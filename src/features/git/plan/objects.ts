@@ -39,25 +39,25 @@ export async function liveChange(cluster: Cluster, rendered: RenderedChange): Pr
   const before = normalizeObject(live);
   const expected = mapAt(mergeValue(before, rendered.before ?? undefined, rendered.after));
   const change = previewChange({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
-  const tried = await cluster.preview({ ...change.call, body: buildMergePatch(before, expected) });
+  const dryRun = await cluster.preview({ ...change.call, body: buildMergePatch(before, expected) });
   // The verb's role may patch only its own target, or only its scale. The app has the rights for the rest.
-  if (isRefusal(tried)) return tried.code === "cluster-forbids" ? change : tried;
-  return tried === null ? change : { ...change, after: normalizeObject(tried) };
+  if (isRefusal(dryRun)) return dryRun.code === "cluster-forbids" ? change : dryRun;
+  return dryRun === null ? change : { ...change, after: normalizeObject(dryRun) };
 }
 
 /**
- * Where the cluster has a new value already, the change starts from Git's. So the card, the policy and the digest see
- * the same change whether or not the cluster got there first.
+ * If the cluster already has a new value, the change starts from the value in Git. So the card, the policy and the digest
+ * see the same change whether or not the cluster was changed first.
  */
 export async function changeFromGit(cluster: Cluster, rendered: RenderedChange): Promise<PreviewedChange | Refusal> {
   const change = await liveChange(cluster, rendered);
   if (isRefusal(change) || change.before === null || rendered.before === null || isSecret(rendered.after))
     return change;
   const { before, after } = change;
-  const back = editsBetween(rendered.after, rendered.before).filter(({ path }) =>
+  const reverseEdits = editsBetween(rendered.after, rendered.before).filter(({ path }) =>
     isSameValue(path, valueAt(before, path), valueAt(after, path)),
   );
-  return { ...change, before: applyEdits(before, back) };
+  return { ...change, before: applyEdits(before, reverseEdits) };
 }
 
 /** The app makes the call, so it has no body. */

@@ -1,4 +1,4 @@
-// Checks that a person has the right in the cluster for a commit that nobody approved, so that the bot's token gives no more.
+// Checks that the requester of an unapproved commit may make the same change in the cluster, so the bot's token adds no rights.
 
 import { committedObjects, findCommit } from "../../../core/records/git.ts";
 import { activeBreakGlassUse, type Request } from "../../../core/records/request.ts";
@@ -14,9 +14,9 @@ export async function checkOwnRight(deps: Deps, request: Request): Promise<Refus
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   for (const { object, call } of committedObjects(commit)) {
     const cluster = clusters.get(object.cluster);
-    const lacking = cluster === null ? noCluster(object.cluster) : await cluster.mayWrite(call);
-    if (lacking === null) continue;
-    if (lacking.code !== "cluster-forbids") return lacking;
+    const refusal = cluster === null ? refuseUnknownCluster(object.cluster) : await cluster.mayWrite(call);
+    if (refusal === null) continue;
+    if (refusal.code !== "cluster-forbids") return refusal;
     return refuse(
       "cluster-forbids",
       `A commit without an approval needs your own right to change ${object.kind.kind} ${object.name} in the cluster, and you don't have it.`,
@@ -33,5 +33,5 @@ function isApprovedByVotes(request: Request): boolean {
   return requirement !== null && activeBreakGlassUse(request) === null;
 }
 
-const noCluster = (name: string): Refusal =>
+const refuseUnknownCluster = (name: string): Refusal =>
   refuse("no-such-cluster", `Cluster “${name}” is no longer configured.`, "Clusters: `/ops status`");

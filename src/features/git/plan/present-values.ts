@@ -18,7 +18,7 @@ import { editsByManifest, isApplied, isSameValue, valueAt } from "../../../kuber
 import { shortImage } from "../../../kubernetes/images.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-/** A commit that an earlier version planned from the cluster's values is planned again in that way, and keeps its digest. */
+/** A commit that an earlier version of the bot planned from the cluster's values is planned that way again, to keep its digest. */
 export function startsFromGit({ direct, commandContext }: Pick<OwnerInput, "direct" | "commandContext">): boolean {
   const approved = findCommit(commandContext.approved ?? []);
   return approved === undefined || approved.startsFromGit === true || isRefusal(direct);
@@ -43,8 +43,8 @@ export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
   return fields.length > 0 && fields.every((edit) => isApplied(live.object, edit));
 }
 
-const maxNamed = 3;
-const alreadyInCluster =
+const maxListedFields = 3;
+const alreadyInClusterNote =
   "The cluster has the new values already. The commit makes them last. Its risks compare with Git, not with what runs.";
 
 /** Returns lines for the card, or none if Git and the cluster agree. */
@@ -55,11 +55,11 @@ export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }:
   const heading = isAhead ? "Git is ahead of the cluster" : "Git and the cluster differ";
   return [
     visible(`${heading}: ${formatFields(differing, live)}.`),
-    ...(isInCluster(decided, live) ? [alreadyInCluster] : []),
+    ...(isInCluster(decided, live) ? [alreadyInClusterNote] : []),
   ];
 }
 
-/** A rollback names a whole revision, and commits only the fields in which the cluster differs from that. */
+/** Lists the fields that keep Git's value, since a rollback commits only those in which the cluster differs from the revision. */
 export function formatKeptInGit({ draft }: DryRunDraft, live: Live, declared: Declared): readonly string[] {
   if (draft.restores === undefined) return [];
   const edited = (draft.edits?.fields ?? []).map(({ path }) => path);
@@ -71,8 +71,8 @@ export function formatKeptInGit({ draft }: DryRunDraft, live: Live, declared: De
 }
 
 function formatFields(edits: readonly Edit[], live: Live): string {
-  const named = edits.slice(0, maxNamed).map((edit) => formatField(edit, valueAt(live.object, edit.path)));
-  return [...named, ...(edits.length > maxNamed ? [`${edits.length - maxNamed} more`] : [])].join("; ");
+  const listed = edits.slice(0, maxListedFields).map((edit) => formatField(edit, valueAt(live.object, edit.path)));
+  return [...listed, ...(edits.length > maxListedFields ? [`${edits.length - maxListedFields} more`] : [])].join("; ");
 }
 
 /** Any value but an image or a count may be a secret. */

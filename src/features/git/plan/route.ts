@@ -22,16 +22,16 @@ import { formatNewValues } from "./new-to-git.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
 
 type Input = OwnerInput & Deployed;
-type Routed = DryRunDraft | Refusal | null;
+type RouteResult = DryRunDraft | Refusal | null;
 
-export async function routeViaGit(deps: Deps, given: OwnerInput): Promise<Routed> {
-  const { direct, commandContext } = given;
-  const deployed = mayCommit(given) ? await findApp(deps, given) : null;
+export async function routeViaGit(deps: Deps, ownerInput: OwnerInput): Promise<RouteResult> {
+  const { direct, commandContext } = ownerInput;
+  const deployed = mayCommit(ownerInput) ? await findApp(deps, ownerInput) : null;
   if (deployed === null || isRefusal(deployed)) return deployed;
-  const input = { ...given, ...deployed };
+  const input = { ...ownerInput, ...deployed };
   const { app, source } = deployed;
   if (commandContext.suspendedAhead?.includes(fullName(app.ref))) return null;
-  if (app.isSuspended && !mayCommitWhileSuspended(given)) return withCommitHint(deps, input);
+  if (app.isSuspended && !mayCommitWhileSuspended(ownerInput)) return withCommitHint(deps, input);
   if (commandContext.suspendedAhead !== undefined && !isRefusal(direct)) {
     const [change] = objectChanges(direct.changes);
     // A step that changes nothing today is still planned as a commit, since it may change something when it runs.
@@ -44,15 +44,15 @@ export async function routeViaGit(deps: Deps, given: OwnerInput): Promise<Routed
   return { ...direct, message: `${direct.message} Git may have something else: ${read.message}` };
 }
 
-/** A request keeps the route that was approved. Ahead of a run, an earlier step may suspend the app or change the value. */
+/** A request keeps its approved route. For a step planned in advance, an earlier step may suspend the app or change the value. */
 function mayCommit({ direct, commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
   if (isAhead === true && (suspendedAhead === undefined || isRefusal(direct))) return false;
   return approved === undefined || findCommit(approved) !== undefined;
 }
 
 /**
- * People suspend an app to change the cluster directly, so only what the cluster has already is committed. That may
- * also be so for a rollback whose previous revision is bad. A run's approvers were told that its step stays direct.
+ * People suspend an app to change the cluster directly, so only values that the cluster already has are committed. That is
+ * possible if the verb refused, or if a rollback targets a bad revision. A runbook's step stays direct, as its approvers saw it.
  */
 function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }: OwnerInput): boolean {
   if (isStep === true || isAhead === true) return false;
@@ -61,7 +61,7 @@ function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }
 }
 
 /** Says how to commit later, except for a step, which nobody repeats, and a rollback, which may then go further back. */
-function withCommitHint({ verbs }: Deps, { direct, app, invocation, commandContext }: Input): Routed {
+function withCommitHint({ verbs }: Deps, { direct, app, invocation, commandContext }: Input): RouteResult {
   const { isStep, isAhead } = commandContext;
   if (isRefusal(direct) || isStep === true || isAhead === true || direct.draft.restores !== undefined) return null;
   const line = `${app.ref.name} is suspended, so only the cluster changes. To commit it afterwards, repeat the command.`;
@@ -77,16 +77,16 @@ function withCommitHint({ verbs }: Deps, { direct, app, invocation, commandConte
   return { ...direct, draft: { ...draft, offer } };
 }
 
-async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Routed> {
+async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<RouteResult> {
   const { direct, app, live, cluster } = input;
   const decided = await decideFromGit(input, live, git.declared);
   if (isRefusal(decided)) return decided;
-  const isThere = isInCluster(decided, live);
-  if (app.isSuspended && !isThere) return null;
+  const isAlreadyInCluster = isInCluster(decided, live);
+  if (app.isSuspended && !isAlreadyInCluster) return null;
   const commit = await planCommit(deps, { ...input, decided }, git);
   if (isRefusal(commit)) {
     const message = `The cluster has this already, and Git does not. ${commit.message}`;
-    return withoutCommit(input, isThere && commit.code !== "already-so" ? { ...commit, message } : commit);
+    return withoutCommit(input, isAlreadyInCluster && commit.code !== "already-so" ? { ...commit, message } : commit);
   }
   const highlights = [
     ...(decided.draft.highlights ?? []),
@@ -95,20 +95,20 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
     ...formatNewValues(commit.change),
   ];
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
-  if (isRefusal(direct) || isThere || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
+  if (isRefusal(direct) || isAlreadyInCluster || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
     return commitDraft(planned, commit);
-  const both = await atOnce({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app });
-  return isRefusal(both) ? withoutCommit(input, both) : both;
+  const immediate = await atOnce({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app });
+  return isRefusal(immediate) ? withoutCommit(input, immediate) : immediate;
 }
 
-function withoutCommit({ direct, app, commandContext }: Input, why: Refusal): Routed {
-  if (commandContext.owner === "git") return { ...why, isOfCommit: true };
-  if (isRefusal(direct)) return why;
+function withoutCommit({ direct, app, commandContext }: Input, refusal: Refusal): RouteResult {
+  if (commandContext.owner === "git") return { ...refusal, isOfCommit: true };
+  if (isRefusal(direct)) return refusal;
   const { draft } = direct;
   // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
   const mayBeDirect = draft.restores !== undefined || !syncsByItself(app.object);
-  if (!mayBeDirect || commandContext.approved !== undefined) return withNextStep(why, app);
-  return { ...direct, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${why.message}`] } };
+  if (!mayBeDirect || commandContext.approved !== undefined) return withNextStep(refusal, app);
+  return { ...direct, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${refusal.message}`] } };
 }
 
 function withNextStep(refusal: Refusal, app: App): Refusal {

@@ -10,7 +10,7 @@ import type { SameAs } from "../../../core/records/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 
-interface Reach {
+interface CommitScope {
   /** The bot's own syncs. A sync runs hooks, and undoes manual changes in all of an app's objects. */
   readonly syncs: readonly PreviewedChange[];
   /** The configuration names the place. Only then can the commit change more than follows from the typed command. */
@@ -21,30 +21,31 @@ interface Reach {
 
 export function equivalentCommands(
   { objects, waiting }: Pick<CommitChange, "objects" | "waiting">,
-  { syncs, isAtPlace, replicasInGit }: Reach,
+  { syncs, isAtPlace, replicasInGit }: CommitScope,
   clusters: Clusters,
 ): readonly SameAs[] {
   const placesOf = (change: PreviewedChange) =>
     placesOfChange(change, clusters.get(change.object.cluster)?.info.environment ?? "");
-  const applied = [...objects.filter((object) => isAtPlace && !isOnlyRelease(object)), ...waiting.objects].map(
-    (change) => {
-      const { cluster, namespace } = change.object;
-      return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(change) };
-    },
-  );
-  const synced = syncs.flatMap((sync) => [
+  const applyCommands = [
+    ...objects.filter((object) => isAtPlace && !changesOnlyReleaseFields(object)),
+    ...waiting.objects,
+  ].map((change) => {
+    const { cluster, namespace } = change.object;
+    return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(change) };
+  });
+  const syncCommands = syncs.flatMap((sync) => [
     { verb: "sync", args: { target: exactName(sync.object) }, places: placesOf(sync) },
     { verb: "apply", args: { cluster: sync.object.cluster }, places: placesOf(sync) },
   ]);
-  const scaled = objects.slice(0, 1).flatMap((typed) => {
+  const scaleCommands = objects.slice(0, 1).flatMap((typed) => {
     if (replicasInGit === undefined) return [];
     const before = { ...typed.before, spec: { ...mapAt(typed.before, "spec"), replicas: replicasInGit } };
     const args = { target: exactName(typed.object), replicas: String(numberAt(typed.after, 0, "spec", "replicas")) };
     return [{ verb: "scale", args, places: placesOf({ ...typed, before }) }];
   });
-  return [...applied, ...synced, ...scaled];
+  return [...applyCommands, ...syncCommands, ...scaleCommands];
 }
 
 /** Images and replicas are decided as `set image` and `scale` anyway. */
-const isOnlyRelease = ({ before, after }: PreviewedChange): boolean =>
+const changesOnlyReleaseFields = ({ before, after }: PreviewedChange): boolean =>
   fieldDifferences(before, after).every(isReleaseField);

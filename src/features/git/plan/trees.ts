@@ -17,7 +17,7 @@ export async function withTrees<T>(
   use: (trees: RenderJob["trees"]) => Promise<T | Refusal>,
 ): Promise<T | Refusal> {
   const { repository } = branch;
-  const further = followedBy(app, repositories).filter(
+  const otherSources = followedBy(app, repositories).filter(
     (source) =>
       source.repository.settings.name !== repository.settings.name ||
       source.repository.system !== repository.system ||
@@ -25,11 +25,11 @@ export async function withTrees<T>(
   );
   return repository.withTree(branch.commit, (directory) => {
     const first = openTree(repository, directory, (revision) => isOnBranch(branch, revision));
-    return withFurther(further, (trees) => use([first, ...trees]));
+    return withOtherTrees(otherSources, (trees) => use([first, ...trees]));
   });
 }
 
-async function withFurther<T>(
+async function withOtherTrees<T>(
   [next, ...rest]: readonly Followed[],
   use: (trees: readonly Tree[]) => Promise<T | Refusal>,
 ): Promise<T | Refusal> {
@@ -37,14 +37,18 @@ async function withFurther<T>(
   const { repository, revision } = next;
   const head = /^[0-9a-f]{40}$/.test(revision) ? { commit: revision } : await repository.head(branchNamed(revision));
   if (isRefusal(head)) return head;
-  if (head === null) return withFurther(rest, use);
+  if (head === null) return withOtherTrees(rest, use);
   return repository.withTree(head.commit, (directory) =>
-    withFurther(rest, (trees) => use([openTree(repository, directory, (other) => other === revision), ...trees])),
+    withOtherTrees(rest, (trees) => use([openTree(repository, directory, (other) => other === revision), ...trees])),
   );
 }
 
-const openTree = (repository: GitRepository, directory: string, isMeant: (revision: string) => boolean): Tree => ({
+const openTree = (
+  repository: GitRepository,
+  directory: string,
+  matchesRevision: (revision: string) => boolean,
+): Tree => ({
   directory,
-  matches: (url, revision) => repository.matches(url) && isMeant(revision),
+  matches: (url, revision) => repository.matches(url) && matchesRevision(revision),
   allowedRemotes: repository.settings.allowedRemotes,
 });

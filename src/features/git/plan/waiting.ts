@@ -26,7 +26,7 @@ interface WaitingQuery {
   readonly branch: Branch;
 }
 
-const nothing: Waiting = { commits: [], changes: [] };
+const noWaitingChanges: Waiting = { commits: [], changes: [] };
 
 export async function findWaitingChanges(
   app: App,
@@ -34,26 +34,29 @@ export async function findWaitingChanges(
 ): Promise<Waiting | Refusal> {
   const { repository } = branch;
   const source = followedBy(app, [repository]).find(({ revision }) => isOnBranch(branch, revision));
-  const synced = syncedRevisions(app.object).at(-1)?.split(",")[source?.index ?? -1];
-  if (synced === undefined || !/^[0-9a-f]{40}(?:[0-9a-f]{24})?$/.test(synced)) return unknownRevision(app);
-  if (synced === branch.commit) return nothing;
+  const syncedCommit = syncedRevisions(app.object).at(-1)?.split(",")[source?.index ?? -1];
+  if (syncedCommit === undefined || !/^[0-9a-f]{40}(?:[0-9a-f]{24})?$/.test(syncedCommit))
+    return refuseUnknownRevision(app);
+  if (syncedCommit === branch.commit) return noWaitingChanges;
   const [first, ...rest] = trees;
   const render = (directory: string) =>
     renderer.render({ app, cluster: app.cluster, trees: [{ ...first, directory }, ...rest] });
-  const [old, now] = await Promise.all([repository.withTree(synced, render), render(first.directory)]);
+  const [old, current] = await Promise.all([repository.withTree(syncedCommit, render), render(first.directory)]);
   if (isRefusal(old)) return { ...old, message: `What ${app.ref.name} has synced can't be rendered: ${old.message}` };
-  if (isRefusal(now)) return now;
-  const suspects = changesBetween(old, now);
-  if (suspects.length === 0) return nothing;
+  if (isRefusal(current)) return current;
+  const candidates = changesBetween(old, current);
+  if (candidates.length === 0) return noWaitingChanges;
   // A chart may generate a new password in each render. That is not a waiting change.
-  const again = await render(first.directory);
-  if (isRefusal(again)) return again;
-  const unstable = new Map(changesBetween(again, now).map((change) => [objectKey(change.after), changedPaths(change)]));
-  const changes = suspects.filter((change) =>
+  const secondRender = await render(first.directory);
+  if (isRefusal(secondRender)) return secondRender;
+  const unstable = new Map(
+    changesBetween(secondRender, current).map((change) => [objectKey(change.after), changedPaths(change)]),
+  );
+  const changes = candidates.filter((change) =>
     changedPaths(change).some((path) => !unstable.get(objectKey(change.after))?.includes(path)),
   );
-  if (changes.length === 0) return nothing;
-  const listed = await repository.commitsBetween(synced, branch.commit);
+  if (changes.length === 0) return noWaitingChanges;
+  const listed = await repository.commitsBetween(syncedCommit, branch.commit);
   if (isRefusal(listed)) return listed;
   const commits = listed.commits.map(({ id, message, author }) => ({
     id,
@@ -74,14 +77,14 @@ const changedPaths = ({ before, after }: RenderedChange): readonly string[] =>
   fieldDifferences(before, after).map(({ path }) => path);
 
 /** Leaves out removed objects, because the bot's sync prunes nothing. */
-function changesBetween(old: readonly KubeObject[], now: readonly KubeObject[]): readonly RenderedChange[] {
+function changesBetween(old: readonly KubeObject[], current: readonly KubeObject[]): readonly RenderedChange[] {
   const oldByKey = new Map(old.map((object) => [objectKey(object), object]));
-  return now
+  return current
     .map((after) => ({ before: oldByKey.get(objectKey(after)) ?? null, after }))
     .filter(({ before, after }) => canonicalJson(before) !== canonicalJson(after));
 }
 
-function unknownRevision({ object, ref }: App): Refusal {
+function refuseUnknownRevision({ object, ref }: App): Refusal {
   return refuse(
     "no-history",
     `${appTitle(object)} has no full sync of this branch in its history, so the bot can't tell what its sync would deploy.`,

@@ -29,8 +29,8 @@ export async function argoState(app: JsonObject, { follows, contains, token }: A
   const hasCommit = async (holder: Json | undefined): Promise<boolean> => {
     if (!follows.includes(true)) return isDeepStrictEqual(argoSources(holder), argoSources(app.spec));
     const revisions = formatRevision(holder).split(",");
-    for (const [index, isOwn] of follows.entries())
-      if (isOwn && !(await contains(revisions[index] ?? ""))) return false;
+    for (const [index, followsBranch] of follows.entries())
+      if (followsBranch && !(await contains(revisions[index] ?? ""))) return false;
     return true;
   };
   const last = mapAt(app, "status", "operationState");

@@ -34,7 +34,7 @@ export async function approvedHead(
   return refuse("plan-drifted", message, formatRequestAgainHint(execution.deps.verbs, request));
 }
 
-/** The plan's earlier changes are made, so the verb finds nothing left to plan. The files and the render are compared instead. */
+/** After the plan's earlier changes, the verb finds nothing left to plan, so this compares the files and the render instead. */
 async function headAfterChanges(
   execution: ExecutionContext,
   run: Run,

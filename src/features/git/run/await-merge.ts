@@ -30,7 +30,7 @@ export async function awaitMerge(execution: ExecutionContext, run: Run, signal: 
     const polled = awaitsMerge(request)
       ? await pollPullRequest(execution, run, request)
       : ({ kind: "merged" } as const);
-    // This also runs after a crash, when an earlier holder took the lock.
+    // This also frees a lock that an earlier holder took before a crash.
     const isFree = await freeBranch(run);
     if (polled.kind === "failed") return polled.message;
     if (polled.kind === "merged") return null;
@@ -67,14 +67,15 @@ async function pollPullRequest(execution: ExecutionContext, run: Run, request: R
       message: `Pull request #${number} was not merged in time. ${result?.message ?? request.says}`,
     };
   if (result !== null || isRefusal(pull)) return result ?? { kind: "waits", message: "" };
-  const stopped = await checkNotStopped(run, request);
-  const answer = stopped === null ? await merge(execution, run, pull) : ({ kind: "denied", refusal: stopped } as const);
+  const stopRefusal = await checkNotStopped(run, request);
+  const answer =
+    stopRefusal === null ? await merge(execution, run, pull) : ({ kind: "denied", refusal: stopRefusal } as const);
   if (answer.kind === "done") return { kind: "merged" };
   if (answer.kind === "not-merged")
     return { kind: "tried", message: `The merge did not succeed yet: ${answer.message}` };
   const { refusal } = answer;
   if (!mayPass(refusal)) return { kind: "failed", message: `Not merged: ${refusal.message} ${refusal.hint}` };
-  const isCheap = stopped !== null || refusal.code === "busy";
+  const isCheap = stopRefusal !== null || refusal.code === "busy";
   return { kind: isCheap ? "waits" : "tried", message: `The merge waits: ${refusal.message}` };
 }
 

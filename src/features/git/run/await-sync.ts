@@ -36,7 +36,7 @@ interface SyncContext {
   readonly suspended: Set<CommittedApp>;
 }
 
-/** While it is waiting, the result is `aborted`, and its message says for what. */
+/** While the poll has to wait, the result is `aborted`, and its message says what it waits for. */
 type PollResult = GoalOutcome | null;
 
 /** Returns null once all is synced. */
@@ -50,11 +50,11 @@ export async function awaitSync(
   if (landed === undefined) return { kind: "aborted", message: "The commit is not in its branch." };
   const readApp = appReader(run, execution.clusters, landed.id);
   const [rendered, suspended] = [new Set(landed.isExact ? [landed.id] : []), new Set<CommittedApp>()];
-  const following = { acting: execution, run, commit: landed, readApp, rendered, suspended };
+  const context = { acting: execution, run, commit: landed, readApp, rendered, suspended };
   for (const startedAt = clock.now(); isSynced !== true; ) {
     const request = await storedRequest(run);
     suspended.clear();
-    const polled = await pollApps(following, request);
+    const polled = await pollApps(context, request);
     const progress: CommitProgress = { isSynced: true, ...(suspended.size > 0 && { isSuspended: true }) };
     if (polled === null && !isRefusal(await record(run, { progress, says: "" }))) break;
     if (polled?.kind === "failed") return polled;
@@ -71,14 +71,14 @@ async function pollApps(context: SyncContext, request: Request): Promise<PollRes
   const { acting, run, commit } = context;
   const [first] = run.change.apps;
   // The check before the bot's sync covers the commit too.
-  const differs = first?.isSyncedByBot === true ? null : await checkOnce(context, request, commit.id);
-  if (differs !== null) return stoppedBy(context, differs);
+  const earlyRefusal = first?.isSyncedByBot === true ? null : await checkRenderOnce(context, request, commit.id);
+  if (earlyRefusal !== null) return refusalOutcome(context, earlyRefusal);
   for (const app of run.change.apps) {
     const result = await pollApp(context, request, app);
     if (result !== null) return result;
   }
-  const late = await checkOnce(context, request, commit.id);
-  if (late !== null) return stoppedBy(context, late);
+  const lateRefusal = await checkRenderOnce(context, request, commit.id);
+  if (lateRefusal !== null) return refusalOutcome(context, lateRefusal);
   const difference = await formatDifference(acting, request);
   return difference === null ? null : waitingOutcome(difference);
 }
@@ -86,12 +86,12 @@ async function pollApps(context: SyncContext, request: Request): Promise<PollRes
 async function pollApp(context: SyncContext, request: Request, planned: CommittedApp): Promise<PollResult> {
   const { acting, run, commit, readApp } = context;
   const app = await readApp(planned.app);
-  if (isRefusal(app)) return app.code === "no-such-target" ? stoppedBy(context, app) : waitingOutcome(app.message);
+  if (isRefusal(app)) return app.code === "no-such-target" ? refusalOutcome(context, app) : waitingOutcome(app.message);
   const { state, object } = app;
   const title = appTitle(object);
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
     return { kind: "failed", message: `Somebody deleted ${title} and created it again.` };
-  if (request.plan.end !== undefined && !syncsByItself(object)) return resume(context, app);
+  if (request.plan.end !== undefined && !syncsByItself(object)) return endSuspension(context, app);
   // A suspended app syncs nothing, though Argo CD calls it synced once Git has the hot fix that the cluster has.
   if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
     context.suspended.add(planned);
@@ -103,13 +103,13 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
   if (!planned.isSyncedByBot || !isArgo(object)) await askToRefresh(acting, run, app);
   else if (isSyncDue(request, app)) {
     const refusal = await syncIfAllowed(context, request, app);
-    if (refusal !== null) return stoppedBy(context, refusal);
+    if (refusal !== null) return refusalOutcome(context, refusal);
   }
   return waitingOutcome(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
 }
 
 /** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
-async function resume({ acting, run }: SyncContext, app: SeenApp): Promise<PollResult> {
+async function endSuspension({ acting, run }: SyncContext, app: SeenApp): Promise<PollResult> {
   const { deps, id } = run;
   if (!(await app.hasFetched())) {
     await askToRefresh(acting, run, app);
@@ -128,11 +128,11 @@ async function syncIfAllowed(context: SyncContext, request: Request, app: SeenAp
   const { deps } = run;
   if (deps.clock.now() > (commitProgress(request).landed?.at ?? 0) + request.plan.verifyWithinMs)
     return refuse("expired", "The time for the sync is over.", `Sync it: \`/ops sync ${fullName(app.ref)}\``);
-  const stopped = await checkNotStopped(run, request);
-  if (stopped !== null) return stopped;
+  const stopRefusal = await checkNotStopped(run, request);
+  if (stopRefusal !== null) return stopRefusal;
   const spec = `${fullName(app.ref)} ${canonicalJson(app.object.spec ?? null)}`;
   // After a render, the next poll reads the app again.
-  if (!rendered.has(spec)) return checkOnce(context, request, spec);
+  if (!rendered.has(spec)) return checkRenderOnce(context, request, spec);
   refreshIdentities(deps, request);
   const execution = await actAs(context.acting, request);
   if (isRefusal(execution)) return execution;
@@ -140,7 +140,7 @@ async function syncIfAllowed(context: SyncContext, request: Request, app: SeenAp
   return refusal ?? syncToCommit(execution, run, app);
 }
 
-async function checkOnce(
+async function checkRenderOnce(
   { acting, commit, rendered }: SyncContext,
   request: Request,
   key: string,
@@ -150,7 +150,7 @@ async function checkOnce(
   return refusal;
 }
 
-function stoppedBy({ run, commit }: SyncContext, refusal: Refusal): GoalOutcome {
+function refusalOutcome({ run, commit }: SyncContext, refusal: Refusal): GoalOutcome {
   if (mayPass(refusal)) return waitingOutcome(`The sync waits: ${refusal.message}`);
   const summary = `Commit ${shortId(commit.id)} is in ${run.change.branch}, but the bot stops here.`;
   return { kind: "failed", message: `${summary} ${refusal.message} ${refusal.hint}` };

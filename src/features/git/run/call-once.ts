@@ -21,24 +21,24 @@ export type CallResult<T> =
   | { readonly kind: "not-done" | "unknown" | "lost"; readonly message: string }
   | { readonly kind: "left" };
 
-export async function callOnce<T>(run: Run, step: CommitStep, once: Once<T>): Promise<CallResult<T>> {
-  let last = "";
+export async function callOnce<T>(run: Run, step: CommitStep, steps: Once<T>): Promise<CallResult<T>> {
+  let lastFailure = "";
   for (let attempt = 1; ; attempt += 1) {
     const request = await storedRequest(run);
     const mayExist = attempt > 1 || typeof commitProgress(request).sentAt === "number";
-    const found = mayExist ? await lookUp(run, step, { request, find: once.find }) : null;
+    const found = mayExist ? await findEarlierResult(run, step, { request, find: steps.find }) : null;
     if (found !== null) return found;
     if (attempt > maxAttempts)
-      return { kind: "not-done", message: `${maxAttempts} attempts failed. The last one: ${last}` };
+      return { kind: "not-done", message: `${maxAttempts} attempts failed. The last one: ${lastFailure}` };
     if (step.mustLeave()) return { kind: "left" };
-    const call = await once.prepare(request);
+    const call = await steps.prepare(request);
     if (isRefusal(call)) return refusedResult(call);
     const refusal = await step.maySend(request);
     if (refusal !== null) return refusedResult(refusal);
     const answer = await sendToHost(run, call);
     if (answer.kind === "done") return { ...answer, isFound: false };
     if (answer.kind === "refused") return refusedResult(answer.refusal);
-    last = answer.message;
+    lastFailure = answer.message;
   }
 }
 
@@ -48,19 +48,19 @@ const refusedResult = (refusal: Refusal): CallResult<never> => ({
 });
 
 /** Returns null if nothing has landed, and nothing can land any more. */
-async function lookUp<T>(
+async function findEarlierResult<T>(
   run: Run,
   { mustLeave }: CommitStep,
   { request, find }: Pick<Once<T>, "find"> & { readonly request: Request },
 ): Promise<CallResult<T> | null> {
   const progress = commitProgress(request);
   for (; !mustLeave(); await run.deps.clock.wait(pollMs)) {
-    const isLast = !isUnsettled(run, progress);
+    const isFinalLookup = !isUnsettled(run, progress);
     const found = await find(request);
     if (isRefusal(found)) {
-      if (isLast) return { kind: progress.sentAt ? "unknown" : "not-done", message: found.message };
+      if (isFinalLookup) return { kind: progress.sentAt ? "unknown" : "not-done", message: found.message };
     } else if (found !== null) return { kind: "done", value: found, isFound: true };
-    else if (isLast) return null;
+    else if (isFinalLookup) return null;
   }
   return { kind: "left" };
 }

@@ -24,9 +24,9 @@ export async function cleanUp(
   const pull = await readPullRequest(run, progress);
   if (isRefusal(pull)) return pull;
   if (mayStillLand && pull?.state !== "merged") return "again";
-  const isOwn = await isOwnBranch(run, progress);
-  if (isOwn !== true) return isOwn === false ? finish(run, {}) : isOwn;
-  const begun = progress.cleanUp === undefined ? await begin(run, progress, pull) : request;
+  const isBotBranch = await isOwnBranch(run, progress);
+  if (isBotBranch !== true) return isBotBranch === false ? finishCleanUp(run, {}) : isBotBranch;
+  const begun = progress.cleanUp === undefined ? await beginCleanUp(run, progress, pull) : request;
   if (isRefusal(begun)) return begun;
   // Only the next read shows whether a merge came first.
   if (pull?.state === "open") return toResult(await repository.closePullRequest(pull.number)) ?? "again";
@@ -34,9 +34,9 @@ export async function cleanUp(
     if (!isMerged(pull)) return "again";
     await onLateMerge(pull);
   }
-  const closed = pull?.state === "closed" ? `Pull request #${pull.number} is closed without a merge. ` : "";
-  const event = { code: "pull-request.closed", says: `${closed}Branch ${branch} is deleted.` } as const;
-  return toResult(await repository.deleteBranch(branch)) ?? finish(run, { event });
+  const closedNote = pull?.state === "closed" ? `Pull request #${pull.number} is closed without a merge. ` : "";
+  const event = { code: "pull-request.closed", says: `${closedNote}Branch ${branch} is deleted.` } as const;
+  return toResult(await repository.deleteBranch(branch)) ?? finishCleanUp(run, { event });
 }
 
 /** The request may have ended after the call that opened it, and before the answer. */
@@ -52,13 +52,17 @@ async function readPullRequest(
 async function isOwnBranch(run: Run, { commit, cleanUp, parent = "" }: CommitProgress): Promise<boolean | Refusal> {
   if (commit !== undefined || cleanUp !== undefined) return true;
   const head = await run.repository.head(branchName(run));
-  const own = head === null || isRefusal(head) || head.commit === parent ? head : await findCommit(run, parent);
-  return isRefusal(own) ? own : own !== null;
+  const botCommit = head === null || isRefusal(head) || head.commit === parent ? head : await findCommit(run, parent);
+  return isRefusal(botCommit) ? botCommit : botCommit !== null;
 }
 
-async function begin(run: Run, { pullRequest }: CommitProgress, pull: PullRequest | null): Promise<Request | Refusal> {
-  const closes = pull?.state === "open" ? `closes pull request #${pull.number} and ` : "";
-  const message = `The request has ended, so the bot ${closes}deletes branch ${branchName(run)}.`;
+async function beginCleanUp(
+  run: Run,
+  { pullRequest }: CommitProgress,
+  pull: PullRequest | null,
+): Promise<Request | Refusal> {
+  const closeClause = pull?.state === "open" ? `closes pull request #${pull.number} and ` : "";
+  const message = `The request has ended, so the bot ${closeClause}deletes branch ${branchName(run)}.`;
   const mayBeOwnMerge = pull?.state === "merged" && pullRequest !== undefined;
   const progress: CommitProgress = {
     cleanUp: "begun",
@@ -70,7 +74,7 @@ async function begin(run: Run, { pullRequest }: CommitProgress, pull: PullReques
   );
 }
 
-async function finish(run: Run, entry: Entry): Promise<Result> {
+async function finishCleanUp(run: Run, entry: Entry): Promise<Result> {
   const recorded = await record(run, {
     ...entry,
     progress: { sentAt: null, cleanUp: "done" },

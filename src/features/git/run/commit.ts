@@ -37,10 +37,10 @@ export async function makeCommit(
   const isSent = typeof commitProgress(request).sentAt === "number";
   if (isRefusal(run)) return stop(subject, { kind: isSent ? "unknown" : "not-done", message: run.message });
   const renew = () => transition(deps, request.id, { kind: "heartbeat", ...step.holder, leaseMs });
-  const alive = await renew();
-  if (isRefusal(alive)) return { kind: "lost", message: alive.message };
+  const renewed = await renew();
+  if (isRefusal(renewed)) return { kind: "lost", message: renewed.message };
   const controller = new AbortController();
-  const beating = (async () => {
+  const heartbeat = (async () => {
     for (
       await deps.clock.wait(leaseMs / 3, controller.signal);
       !controller.signal.aborted;
@@ -49,29 +49,29 @@ export async function makeCommit(
       await renew().catch(() => deps.log.warn("the lease of a commit was not renewed", { request: request.id }));
   })();
   try {
-    const pushed = commitProgress(alive).commit === undefined ? await push(execution, run, step) : null;
+    const pushed = commitProgress(renewed).commit === undefined ? await push(execution, run, step) : null;
     if (pushed !== null && (pushed.kind !== "stepped" || run.change.delivery === "commit")) return pushed;
     return await openPullRequest(run, step);
   } finally {
     controller.abort();
-    await beating;
+    await heartbeat;
   }
 }
 
 async function push(execution: ExecutionContext, run: Run, step: CommitStep): Promise<CommitOutcome> {
   const { deps, change, repository } = run;
-  const called = await callOnce(run, step, {
+  const result = await callOnce(run, step, {
     find: (request) => findCommit(run, commitProgress(request).parent ?? change.base),
     prepare: (request) => prepareCommit(execution, run, request),
   });
-  if (called.kind !== "done") return stop(run, called);
-  const { id, parents } = called.value;
+  if (result.kind !== "done") return stop(run, result);
+  const { id, parents } = result.value;
   const commit = { id, url: repository.commitUrl(id) };
   if (change.delivery === "pullRequest") return recordStep(run, { progress: { commit, sentAt: null } });
   const isExact = parents[0] === commitProgress(await storedRequest(run)).parent;
   return recordStep(run, {
     event: { code: "write.done", says: `Committed ${id} to ${change.branch}.` },
-    step: called.isFound ? "found-done" : "written",
+    step: result.isFound ? "found-done" : "written",
     progress: { commit, sentAt: null, landed: { ...commit, at: deps.clock.now(), isExact } },
   });
 }
@@ -100,7 +100,7 @@ async function prepareCommit(
 async function openPullRequest(run: Run, step: CommitStep): Promise<CommitOutcome> {
   const { deps, change, repository } = run;
   const [branch, base] = [branchName(run), change.branch];
-  const called = await callOnce<PullRequest>(run, step, {
+  const result = await callOnce<PullRequest>(run, step, {
     find: () => repository.findPullRequest(branch),
     async prepare(request) {
       const { title, body } = await commitText(run, request);
@@ -108,8 +108,8 @@ async function openPullRequest(run: Run, step: CommitStep): Promise<CommitOutcom
       return { message: `Open a pull request from ${branch} into ${base}.`, entry: {}, send };
     },
   });
-  if (called.kind !== "done") return stop(run, called);
-  const { number, url } = called.value;
+  if (result.kind !== "done") return stop(run, result);
+  const { number, url } = result.value;
   const { undoes } = await storedRequest(run);
   const mergeBy = Math.min(deps.clock.now() + repository.settings.mergeWithinMs, undoes?.until ?? Infinity);
   return recordStep(run, {
@@ -130,17 +130,17 @@ async function recordStep(subject: Subject, entry: Entry): Promise<CommitOutcome
   return isRefusal(request) ? { kind: "lost", message: request.message } : { kind: "stepped", request };
 }
 
-/** Whatever became of a pull request's branch, nothing is merged, and a job cleans up. */
-async function stop(subject: Subject, called: Exclude<CallResult<never>, { kind: "done" }>): Promise<CommitOutcome> {
-  if (called.kind === "left") return called;
-  if (called.kind === "lost") return { kind: "lost", message: called.message };
+/** Records the failure. With a pull request the result is never unknown: nothing is merged, and a job deletes the branch. */
+async function stop(subject: Subject, result: Exclude<CallResult<never>, { kind: "done" }>): Promise<CommitOutcome> {
+  if (result.kind === "left") return result;
+  if (result.kind === "lost") return { kind: "lost", message: result.message };
   const { repository, branch, delivery } = subject.change;
-  const isUnknown = called.kind === "unknown" && delivery === "commit";
+  const isUnknown = result.kind === "unknown" && delivery === "commit";
   const message = isUnknown
-    ? `It is not known whether ${branch} of ${repository} has the commit. ${called.message} Check it before you request it again.`
-    : `Branch ${branch} of ${repository} is unchanged. ${called.message}`;
+    ? `It is not known whether ${branch} of ${repository} has the commit. ${result.message} Check it before you request it again.`
+    : `Branch ${branch} of ${repository} is unchanged. ${result.message}`;
   const recorded = await recordStep(subject, {
-    event: { code: "write.failed", says: called.message, known: isUnknown ? "unknown" : "not-written" },
+    event: { code: "write.failed", says: result.message, known: isUnknown ? "unknown" : "not-written" },
     step: isUnknown ? "unknown" : "refused",
   });
   return recorded.kind === "lost" ? recorded : { kind: "stopped", outcome: isUnknown ? "unknown" : "failed", message };

@@ -23,8 +23,8 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (executio
   if (merged.undoes !== undefined) await interrupt(execution, merged);
   goal.startTimer();
   if (awaitsMerge(request) && merged.afterChange !== undefined) execution.checks.start(merged, signal);
-  const unsynced = await awaitSync(execution, run, signal);
-  if (unsynced !== null) return unsynced;
+  const syncFailure = await awaitSync(execution, run, signal);
+  if (syncFailure !== null) return syncFailure;
   const outcome = combineOutcomes(await Promise.all(goal.afterwards.map(goal.watch)));
   if (outcome.kind !== "reached") return outcome;
   // The rollout that has ended may be that of somebody's later change.
@@ -34,11 +34,11 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (executio
   const where = isSuspended
     ? `in ${run.change.branch}. The app is suspended, and the cluster has the values`
     : "synced";
-  const synced = `Commit ${shortId(landed?.id ?? "")} is ${where}`;
-  const typed = run.change.objects[0]?.after;
-  const blocker = typed && goal.afterwards[0]?.kind === "present" ? rolloutBlocker(typed) : null;
-  if (blocker !== null) return { kind: "aborted", message: `${synced}, but the pods don't run it. ${blocker}` };
-  return { kind: "reached", message: `${synced}: ${outcome.message}` };
+  const summary = `Commit ${shortId(landed?.id ?? "")} is ${where}`;
+  const targetAfter = run.change.objects[0]?.after;
+  const blocker = targetAfter && goal.afterwards[0]?.kind === "present" ? rolloutBlocker(targetAfter) : null;
+  if (blocker !== null) return { kind: "aborted", message: `${summary}, but the pods don't run it. ${blocker}` };
+  return { kind: "reached", message: `${summary}: ${outcome.message}` };
 };
 
 function combineOutcomes(outcomes: readonly GoalOutcome[]): GoalOutcome {

@@ -31,10 +31,10 @@ export async function formatDifference(
     if (live === null) return `${name} does not exist.`;
     const unstable = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
     // A plan has `***` in place of secret values, so those can't be compared.
-    const hidden = fieldDifferences(change.before, change.after).flatMap(({ path, after }) =>
+    const maskedPaths = fieldDifferences(change.before, change.after).flatMap(({ path, after }) =>
       JSON.stringify(after ?? null).includes("***") ? [path] : [],
     );
-    const paths = pathsChangedSince(change, live, [...unstable, ...hidden]);
+    const paths = pathsChangedSince(change, live, [...unstable, ...maskedPaths]);
     if (paths.length > 0) return `${name} does not have the planned value at ${paths.join(", ")}.`;
   }
   return null;

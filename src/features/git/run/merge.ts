@@ -34,14 +34,14 @@ export async function merge(execution: ExecutionContext, run: Run, pull: PullReq
 }
 
 async function prepareMerge(
-  before: ExecutionContext,
+  earlierContext: ExecutionContext,
   run: Run,
   pull: PullRequest,
 ): Promise<HostCall<string> | Refusal> {
   const { deps, repository, change } = run;
   const request = await storedRequest(run);
   refreshIdentities(deps, request);
-  const execution = await actAs(before, request);
+  const execution = await actAs(earlierContext, request);
   if (isRefusal(execution)) return execution;
   const approved = await approvedHead(execution, run, request);
   if (isRefusal(approved)) return approved;
@@ -56,7 +56,7 @@ async function prepareMerge(
     message: `Merge pull request #${pull.number} at ${pull.head} into ${change.branch}, on ${shortId(approved.head)}.`,
     entry: {
       progress: { parent: approved.head },
-      // The pods may be others than when the pull request was opened.
+      // The pods may have been replaced since the pull request was opened.
       ...(afterChange !== null && request.plan.changes.length === 1 && { afterChange }),
       also: (tx) => checkSamePolicy(since, tx),
     },
@@ -74,10 +74,11 @@ async function checkBranches({ repository, change }: Run, pull: PullRequest, pla
       `The pull request adds other commits than the bot's to ${change.branch}.`,
       "Request the change again.",
     );
-  const [now, head] = await Promise.all([repository.pullRequest(pull.number), repository.head(change.branch)]);
-  if (isRefusal(now)) return now;
+  const [latest, head] = await Promise.all([repository.pullRequest(pull.number), repository.head(change.branch)]);
+  if (isRefusal(latest)) return latest;
   if (isRefusal(head)) return head;
-  const isSame = head?.commit === planned && now.state === "open" && now.base === pull.base && now.blockedBy === null;
+  const isSame =
+    head?.commit === planned && latest.state === "open" && latest.base === pull.base && latest.blockedBy === null;
   return isSame ? null : refuse("busy", "The branch or the pull request changed just now.", "The bot checks it again.");
 }
 
@@ -99,9 +100,9 @@ async function lockBranch(run: Run): Promise<Refusal | null> {
 export function freeBranch(run: Subject): Promise<boolean> {
   return run.deps.store.transact(async (tx) => {
     const request = await tx.requests.get(run.id);
-    const isOwn =
+    const ownsLock =
       request !== null && (run.holder === null || (!isOver(request) && request.execution?.fence === run.holder.fence));
-    if (!isOwn || isUnsettled(run, commitProgress(request))) return false;
+    if (!ownsLock || isUnsettled(run, commitProgress(request))) return false;
     await tx.locks.free(run.id);
     return true;
   });

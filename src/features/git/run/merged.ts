@@ -8,14 +8,14 @@ import { commitProgress, type Run, shortId } from "./run.ts";
 
 export type MergedPullRequest = PullRequest & { readonly mergedAs: string };
 
-interface Merged {
+interface MergeRecord {
   readonly message: string;
   /** The bot's own commit went into the approved branch. */
   readonly isAsApproved: boolean;
   readonly entry: Entry;
 }
 
-export function readMerged(run: Run, request: Request, pull: MergedPullRequest): Merged {
+export function readMerged(run: Run, request: Request, pull: MergedPullRequest): MergeRecord {
   const { commit, sentAt, pullRequest } = commitProgress(request);
   const { number, base, head, mergedAs: id } = pull;
   const isInBranch = base === run.change.branch;

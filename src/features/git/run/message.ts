@@ -41,11 +41,11 @@ function formatCommitText(title: string, lines: readonly string[]): CommitText {
 }
 
 /** The special characters of `[skip ci]`, `***NO_CI***`, mentions, references, HTML and code fences. */
-const signs = /[[\]*@#<>&`]|[!%$~](?=[\w"])/g;
+const specialCharacters = /[[\]*@#<>&`]|[!%$~](?=[\w"])/g;
 /** The offset from a printable ASCII character to its full-width form, which reads the same but triggers nothing on a host. */
 const fullWidthOffset = 0xfee0;
 /** These words close an issue that follows as an address, `GH-1` or a Jira key. */
-const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?\s*(?:issues?\s+)?\S*\d)/gi;
+const closingKeywords = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?\s*(?:issues?\s+)?\S*\d)/gi;
 
 /**
  * Flattens the text to one line, so that it can't start a quick action or a trailer. Each line of a message begins with
@@ -53,7 +53,7 @@ const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?
  */
 function neutralize(text: string, maxLength: number): string {
   return visible(oneLine(text, maxLength))
-    .replace(signs, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))
-    .replace(closing, "“$&”")
+    .replace(specialCharacters, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))
+    .replace(closingKeywords, "“$&”")
     .replace(/(skip-checks|request-checks):/gi, "$1：");
 }

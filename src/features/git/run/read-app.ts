@@ -33,27 +33,27 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
   const cache = new Map([[commit, true]]);
   let defaultBranch: string | undefined;
   return async (ref) => {
-    const main = defaultBranch === undefined ? await repository.head("") : { branch: defaultBranch };
-    if (isRefusal(main)) return main;
-    defaultBranch = main?.branch;
+    const defaultHead = defaultBranch === undefined ? await repository.head("") : { branch: defaultBranch };
+    if (isRefusal(defaultHead)) return defaultHead;
+    defaultBranch = defaultHead?.branch;
     const app = await readLive(clusters, ref);
     if (isRefusal(app)) return app;
     const { object } = app;
-    const [cluster, named] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceName(object)];
-    const related = cluster && named && (await readIfPossible(cluster, { ...named, group: sourceGroup }));
+    const [cluster, sourceRef] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceName(object)];
+    const related = cluster && sourceRef && (await readIfPossible(cluster, { ...sourceRef, group: sourceGroup }));
     const branch = { repository, commit, branch: change.branch, isDefault: defaultBranch === change.branch };
     const followed = followedBy({ object, related: related ? [related.object] : [] }, [repository])
       .filter(({ revision }) => isOnBranch(branch, revision))
       .map(({ index }) => index);
     const follows = argoSources(object.spec).map((_, index) => followed.includes(index));
     const source = followed.length > 0 ? related : null;
-    const unanswered: Refusal[] = [];
+    const hostErrors: Refusal[] = [];
     const contains: Contains = async (revision) => {
       if (!/^[0-9a-f]{7,64}$/.test(revision)) return false;
       const missing = cache.has(revision) ? null : await repository.commitsBetween(revision, commit);
       if (!isRefusal(missing)) cache.set(revision, cache.get(revision) ?? missing?.commits.length === 0);
       // A revision that the host does not have, as after a forced push, is not after the commit.
-      else if (missing.code === "target-unreachable") unanswered.push(missing);
+      else if (missing.code === "target-unreachable") hostErrors.push(missing);
       return cache.get(revision) === true;
     };
     const state = await (isArgo(object)
@@ -65,7 +65,7 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
           .filter((_, index) => follows[index])
       : [parseCommit(textAt(source?.object, "status", "artifact", "revision"))];
     const hasFetched = async () => (await Promise.all(fetched.map(contains))).every(Boolean);
-    return unanswered[0] ?? { ...app, state, follows, source, hasFetched };
+    return hostErrors[0] ?? { ...app, state, follows, source, hasFetched };
   };
 }
 

@@ -40,7 +40,7 @@ export interface Entry {
   readonly also?: InTransition;
 }
 
-/** Only the holder of a running request records anything. An intent also needs a live lease, and no halt. */
+/** Only the replica that holds a running request may record. Recording an intent also needs a valid lease and no halt. */
 export async function record(subject: Subject, entry: Entry): Promise<Request | Refusal> {
   const { deps, id, holder } = subject;
   const recorded = await deps.store.transact(async (tx): Promise<Request | Refusal> => {
@@ -62,7 +62,7 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
       throw new Error(`request ${id} changed within its own transaction`);
     const audited = entry.event ? [{ kind: "audit", event: buildEvent(subject, next, entry.event) } as const] : [];
     await writeEffects(deps, tx, next, isOver(next) ? audited : [...audited, { kind: "card" }]);
-    // The effect would post the result of an ended request again.
+    // The card is put directly, because the `card` effect would post the result of an ended request again.
     if (isOver(next) && !isApprovedWithRun(next)) await tx.outbox.put(buildCard(deps, next, { halted: null }));
     return next;
   });

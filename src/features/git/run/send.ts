@@ -39,18 +39,18 @@ export async function sendToHost<T>(subject: Subject, { message, entry, send }: 
   const intended = await record(subject, { ...entry, progress, event: { code: "write.intended", says: message } });
   if (isRefusal(intended)) return { kind: "refused", refusal: intended };
   const refusal = await checkNotStopped(subject, intended);
-  const late = { kind: "moved", message: "The bot was too slow to send the call." } as const;
+  const tooLate = { kind: "moved", message: "The bot was too slow to send the call." } as const;
   const answer: HostAnswer<T> =
     refusal !== null
       ? { kind: "refused", refusal }
       : clock.now() > sentAt + sendWithinMs
-        ? late
+        ? tooLate
         : await send(hostDeadlineMs);
   if (answer.kind === "done") return answer;
-  const why = answer.kind === "refused" ? answer.refusal.message : answer.message;
+  const failure = answer.kind === "refused" ? answer.refusal.message : answer.message;
   const isUnknown = answer.kind === "unknown";
   await record(subject, {
-    event: { code: "write.failed", says: why, known: isUnknown ? "unknown" : "not-written" },
+    event: { code: "write.failed", says: failure, known: isUnknown ? "unknown" : "not-written" },
     progress: { sentAt: isUnknown ? sentAt : null },
   });
   return answer;

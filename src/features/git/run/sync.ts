@@ -46,7 +46,7 @@ export async function askToRefresh({ clusters }: ExecutionContext, run: Run, app
 
 const lastOperationDigest = (app: JsonObject): string => digestOf(at(app, "status", "operationState") ?? null);
 
-/** A sync that lands replaces the last operation. So it is sent again only while that is the same. */
+/** A sync that arrives replaces the app's last operation, so an unanswered sync is resent only if that is unchanged. */
 export function isSyncDue(request: Request, { ref, object }: SeenApp): boolean {
   const sent = commitProgress(request).syncs?.find(({ app }) => fullName(app) === fullName(ref));
   return sent === undefined || (!sent.isAnswered && sent.after === lastOperationDigest(object));

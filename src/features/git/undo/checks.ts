@@ -16,13 +16,13 @@ import { readLive } from "../../../kubernetes/live/live.ts";
 import { checkLinesUntouched } from "./history.ts";
 
 export function commitUndos(repositories: readonly GitRepository[]): CommitUndos {
-  const find = (change: CommitChange): GitRepository | Refusal =>
+  const findRepository = (change: CommitChange): GitRepository | Refusal =>
     repositories.find(
       ({ identity, settings }) => identity === change.identity && settings.name === change.repository,
     ) ?? refuse("no-such-system", `The repository ${change.repository} is no longer configured.`, "");
   return {
     async checkPossible(clusters, change, windowMs) {
-      const repository = find(change);
+      const repository = findRepository(change);
       if (isRefusal(repository)) return repository;
       const obstacle = change.delivery === "commit" ? null : await repository.mergeObstacle(change.branch, windowMs);
       const where = `${change.branch} of ${change.repository}`;
@@ -36,14 +36,14 @@ export function commitUndos(repositories: readonly GitRepository[]): CommitUndos
       return other?.code === "plan-drifted" ? noExactUndo(other.message) : other;
     },
     async checkUntouched(clusters, change, landed) {
-      const repository = find(change);
+      const repository = findRepository(change);
       if (isRefusal(repository)) return repository;
       return (await checkLinesUntouched(repository, change, landed)) ?? checkSyncsNothingElse(clusters, change);
     },
   };
 }
 
-/** A halt or a running sync can put minutes between the undo's commit and its sync. null for any other request. */
+/** Checks again before an undo's sync, which a halt or a running sync can delay by minutes. Returns null for other requests. */
 export async function checkUndoMaySync(
   clusters: Clusters,
   { undoes, plan, execution }: Request,
@@ -58,16 +58,16 @@ export async function checkUndoMaySync(
 
 /** A sync applies all of an app's objects, so it would also revert what somebody has changed in the cluster. */
 async function checkSyncsNothingElse(clusters: Clusters, { apps, objects }: CommitChange): Promise<Refusal | null> {
-  const own = objects.map(({ object }) => `${object.kind.kind} ${object.namespace ?? ""} ${object.name}`);
+  const committedKeys = objects.map(({ object }) => `${object.kind.kind} ${object.namespace ?? ""} ${object.name}`);
   // A parent's sync changes the definition of its child.
-  const defined = apps.map(({ app }) => `${app.kind.kind} ${app.namespace} ${app.name}`);
+  const appKeys = apps.map(({ app }) => `${app.kind.kind} ${app.namespace} ${app.name}`);
   for (const { app: ref } of apps.filter(({ isSyncedByBot }) => isSyncedByBot)) {
     const app = await readLive(clusters, ref);
     if (isRefusal(app)) return app;
     const other = listAt(app.object, "status", "resources").find((resource) => {
       const key = ["kind", "namespace", "name"].map((field) => textAt(resource, field)).join(" ");
       const isApplied = textAt(resource, "status") === "OutOfSync" && at(resource, "requiresPruning") !== true;
-      return isApplied && ![...own, ...defined].includes(key);
+      return isApplied && ![...committedKeys, ...appKeys].includes(key);
     });
     if (other === undefined) continue;
     const name = oneLine(`${textAt(other, "kind")} ${textAt(other, "name")}`, 120);

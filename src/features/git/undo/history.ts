@@ -16,47 +16,47 @@ const hint = "Look at the branch, and revert the commit there if it is still nee
 export async function checkLinesUntouched(
   repository: GitRepository,
   change: Pick<CommitChange, "branch" | "files">,
-  landed: string,
+  landedCommit: string,
 ): Promise<Refusal | null> {
-  const later = await commitsSince(repository, change.branch, landed);
+  const later = await commitsSince(repository, change.branch, landedCommit);
   if (isRefusal(later)) return later;
   for (const file of later.length === 0 ? [] : change.files) {
-    const written = await repository.readFile(landed, file.path);
+    const written = await repository.readFile(landedCommit, file.path);
     if (isRefusal(written)) return written;
     if (written === null || createHash("sha256").update(written).digest("hex") !== file.after)
-      return changedBy(landed, file);
+      return refuseChangedLines(landedCommit, file);
     for (const id of later) {
       const text = await repository.readFile(id, file.path);
       if (isRefusal(text)) return text;
-      if (text === null || touchesSplices(file, written, text)) return changedBy(id, file);
+      if (text === null || touchesSplices(file, written, text)) return refuseChangedLines(id, file);
     }
   }
   return null;
 }
 
-const changedBy = (commit: string, { path }: FileChange): Refusal =>
+const refuseChangedLines = (commit: string, { path }: FileChange): Refusal =>
   refuse(
     "stale-object",
     `Somebody has changed the same lines of ${path} since, in commit ${commit.slice(0, 7)}.`,
     hint,
   );
 
-/** Lists the branch's heads since `landed`, oldest first. The commits of a merged branch may be older than `landed`. */
+/** Lists the branch's heads since `landedCommit`, oldest first. The commits of a merged branch may be older than `landedCommit`. */
 async function commitsSince(
   repository: GitRepository,
   branch: string,
-  landed: string,
+  landedCommit: string,
 ): Promise<readonly string[] | Refusal> {
   const head = await repository.head(branch);
   if (isRefusal(head)) return head;
-  if (head?.commit === landed) return [];
-  const listed = head && (await repository.commitsBetween(landed, head.commit));
+  if (head?.commit === landedCommit) return [];
+  const listed = head && (await repository.commitsBetween(landedCommit, head.commit));
   if (isRefusal(listed)) return listed;
   const byId = new Map<string | undefined, CommitInfo>(listed?.commits.map((commit) => [commit.id, commit]));
   const ids: string[] = [];
   for (let next = byId.get(head?.commit); next && ids.length < maxCommits; next = byId.get(next.parents[0])) {
     ids.unshift(next.id);
-    if (next.parents[0] === landed) return ids;
+    if (next.parents[0] === landedCommit) return ids;
   }
   const why = `${branch} was rewritten, or has over ${maxCommits} new commits`;
   return refuse("stale-object", `The bot can't tell what has changed in Git since: ${why}.`, hint);

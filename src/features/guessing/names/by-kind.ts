@@ -21,7 +21,7 @@ export interface VerbChoice {
 
 const workloads = ["workload", "rollout"] as const;
 
-const status: readonly VerbChoice[] = [
+const statusChoices: readonly VerbChoice[] = [
   { kinds: [...workloads, "namespace", "cluster"], verb: "status" },
   { kinds: ["dataset"], verb: "quality" },
   { kinds: ["job", "cronjob", "node"], verb: "diagnose" },
@@ -35,7 +35,7 @@ const status: readonly VerbChoice[] = [
   { kinds: ["schedule"], verb: "schedules" },
 ];
 
-const logs: readonly VerbChoice[] = [
+const logsChoices: readonly VerbChoice[] = [
   { kinds: [...workloads, "job"], verb: "logs" },
   { kinds: ["cronjob", "dataset"], verb: "logs", of: "newest Job" },
   { kinds: ["spark"], verb: "spark logs" },
@@ -45,7 +45,7 @@ const logs: readonly VerbChoice[] = [
   { kinds: ["resource"], verb: "resource get" },
 ];
 
-const history: readonly VerbChoice[] = [
+const historyChoices: readonly VerbChoice[] = [
   { kinds: workloads, verb: "history" },
   { kinds: ["dataset"], verb: "quality" },
   { kinds: ["job", "cronjob"], verb: "events" },
@@ -59,7 +59,7 @@ const history: readonly VerbChoice[] = [
   { kinds: ["request", "canary"], verb: "request" },
 ];
 
-const run: readonly VerbChoice[] = [
+const runChoices: readonly VerbChoice[] = [
   { kinds: ["runbook"], verb: "run runbook", isSame: true },
   { kinds: ["cronjob", "dataset"], verb: "run", isSame: true },
   { kinds: ["job"], verb: "run", of: "CronJob", note: "A Job runs once. Its CronJob starts a new one." },
@@ -67,19 +67,21 @@ const run: readonly VerbChoice[] = [
   { kinds: ["resource"], verb: "resource rerun" },
 ];
 
-const rerun = run.map((choice): VerbChoice => (choice.verb.endsWith(" rerun") ? { ...choice, isSame: true } : choice));
+const rerunChoices = runChoices.map(
+  (choice): VerbChoice => (choice.verb.endsWith(" rerun") ? { ...choice, isSame: true } : choice),
+);
 
 /** Drops `isSame`, for a typed verb that only comes close to the meaning of these choices. */
 const asUncertain = (choices: readonly VerbChoice[]): readonly VerbChoice[] =>
   choices.map(({ isSame: _, ...choice }) => choice);
 
-const rollback: readonly VerbChoice[] = [
+const rollbackChoices: readonly VerbChoice[] = [
   { kinds: workloads, verb: "rollback", isSame: true },
   { kinds: ["release"], verb: "helm rollback", isSame: true },
   { kinds: ["app"], verb: "sync", needs: "to" },
 ];
 
-const pause: readonly VerbChoice[] = [
+const pauseChoices: readonly VerbChoice[] = [
   { kinds: workloads, verb: "pause", note: "It pauses the rollout. The pods keep running." },
   {
     kinds: ["cronjob", "dataset"],
@@ -92,7 +94,7 @@ const pause: readonly VerbChoice[] = [
   { kinds: ["node"], verb: "cordon", note: "The node takes no new pods. Its pods keep running." },
 ];
 
-const resume: readonly VerbChoice[] = [
+const resumeChoices: readonly VerbChoice[] = [
   { kinds: workloads, verb: "resume" },
   { kinds: ["cronjob", "dataset"], verb: "resume", isSame: true },
   { kinds: ["spark"], verb: "spark resume", isSame: true },
@@ -100,11 +102,11 @@ const resume: readonly VerbChoice[] = [
   { kinds: ["node"], verb: "uncordon" },
 ];
 
-/** `stop` never maps to `scale`, `delete` or `spark kill`, and always needs a button. */
-const stop: readonly VerbChoice[] = [
+/** `stopChoices` never maps to `scale`, `delete` or `spark kill`, and always needs a button. */
+const stopChoices: readonly VerbChoice[] = [
   { kinds: ["rollout"], verb: "abort" },
   { kinds: ["app"], verb: "sync", adds: "terminate" },
-  ...asUncertain(pause),
+  ...asUncertain(pauseChoices),
   { kinds: ["runbook"], verb: "stop run", of: "active runs", note: "The run undoes its steps." },
   { kinds: ["run"], verb: "stop run", note: "The run undoes its steps." },
   { kinds: ["schedule"], verb: "unschedule" },
@@ -115,31 +117,31 @@ const stop: readonly VerbChoice[] = [
 
 /** The typed verb → the commands that it can mean. If one object has two kinds, the first counts. */
 export const choicesByVerb: ReadonlyMap<string, readonly VerbChoice[]> = new Map([
-  ["status", status],
-  ["logs", logs],
-  ["history", history],
+  ["status", statusChoices],
+  ["logs", logsChoices],
+  ["history", historyChoices],
   [
     "restart",
-    [{ kinds: workloads, verb: "restart" }, ...asUncertain(run.filter(({ verb }) => verb !== "run runbook"))],
+    [{ kinds: workloads, verb: "restart" }, ...asUncertain(runChoices.filter(({ verb }) => verb !== "run runbook"))],
   ],
   ["scale", [{ kinds: workloads, verb: "scale" }]],
-  ["rollback", rollback],
-  ["undo", [{ kinds: ["rollout"], verb: "undo" }, ...asUncertain(rollback)]],
-  ["run", run],
-  ["rerun", [...rerun, { kinds: ["rollout"], verb: "retry" }]],
-  ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...asUncertain(run)]],
-  ["pause", pause],
+  ["rollback", rollbackChoices],
+  ["undo", [{ kinds: ["rollout"], verb: "undo" }, ...asUncertain(rollbackChoices)]],
+  ["run", runChoices],
+  ["rerun", [...rerunChoices, { kinds: ["rollout"], verb: "retry" }]],
+  ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...asUncertain(runChoices)]],
+  ["pause", pauseChoices],
   [
     "suspend",
-    pause.map((choice): VerbChoice => (choice.verb === "spark suspend" ? { ...choice, isSame: true } : choice)),
+    pauseChoices.map((choice): VerbChoice => (choice.verb === "spark suspend" ? { ...choice, isSame: true } : choice)),
   ],
-  ["resume", resume],
-  ["unsuspend", resume],
-  ["stop", stop],
+  ["resume", resumeChoices],
+  ["unsuspend", resumeChoices],
+  ["stop", stopChoices],
 ]);
 
 /** For the reads that take any object, a thing that is not a cluster object gets its status. */
-const nonObjectStatus = status.filter(({ kinds }) =>
+const nonObjectStatus = statusChoices.filter(({ kinds }) =>
   kinds.some((kind) => ["release", "runbook", "resource", "request", "run", "schedule", "cluster"].includes(kind)),
 );
 

@@ -32,10 +32,10 @@ export async function chooseVerb(
   { verb, options }: { readonly verb: string; readonly options: readonly Option[] },
   found: Found,
 ): Promise<Reading | Refusal | null> {
-  const fitting = found.names.flatMap((named) =>
-    options.filter((option) => fits(option, named)).map((option) => ({ ...option, named })),
+  const matching = found.names.flatMap((named) =>
+    options.filter((option) => acceptsName(option, named)).map((option) => ({ ...option, named })),
   );
-  const all = (await Promise.all(fitting.map((option) => candidateCommands(asker, option)))).flat();
+  const all = (await Promise.all(matching.map((option) => candidateCommands(asker, option)))).flat();
   const { deps } = asker.handling;
   const candidates = keepPreferred(all);
   const allowed = candidates.filter(({ action }) => checkEverAllowed(deps, action, asker.person) === null);
@@ -43,14 +43,14 @@ export async function chooseVerb(
   if (first === undefined) {
     const [denied] = candidates;
     if (denied !== undefined) return checkEverAllowed(deps, denied.action, asker.person);
-    const hasBadArguments = fitting.some(({ parsed, way }) => parsed === null || way.of === undefined);
-    return hasBadArguments ? null : refuseNoVerb(verb, found.names, fitting[0]?.way);
+    const hasBadArguments = matching.some(({ parsed, way }) => parsed === null || way.of === undefined);
+    return hasBadArguments ? null : refuseNoVerb(verb, found.names, matching[0]?.way);
   }
   const targets = new Set(
     found.names.map(({ kind, typed }) => (kind === "dataset" ? `cronjob ${typed}` : `${kind} ${typed}`)),
   );
   const isMenu = new Set(allowed.map(({ named }) => named.typed)).size > 1;
-  const note = isMenu ? "" : notesOn(verb, allowed);
+  const note = isMenu ? "" : formatNotes(verb, allowed);
   return toReading(
     allowed.map(({ command }) => command),
     {
@@ -61,7 +61,7 @@ export async function chooseVerb(
   );
 }
 
-function fits({ way, action }: Option, named: Named): boolean {
+function acceptsName({ way, action }: Option, named: Named): boolean {
   const slot = findSlot(action);
   return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || takes(slot, named));
 }
@@ -74,15 +74,15 @@ async function candidateCommands(
   if (parsed === null || (way.needs !== undefined && parsed.typed[way.needs] === undefined)) return [];
   const key = nameParam(action);
   const { [key]: _, ...others } = parsed.typed;
-  const added = { ...parsed, typed: { ...parsed.typed, ...(way.adds === undefined ? {} : { [way.adds]: "" }) } };
+  const withSwitch = { ...parsed, typed: { ...parsed.typed, ...(way.adds === undefined ? {} : { [way.adds]: "" }) } };
   const commands =
     way.of === "nothing"
       ? [{ ...parsed, typed: others }]
-      : (await relatedTo(asker, named, way.of)).map((related) => withName(added, key, related));
+      : (await relatedTo(asker, named, way.of)).map((related) => withName(withSwitch, key, related));
   // The verb's own form or refusal asks for what is missing.
-  const given = Object.entries(action.params).filter(([name]) => !isOwn || parsed.typed[name] !== undefined);
+  const paramsToCheck = Object.entries(action.params).filter(([name]) => !isOwn || parsed.typed[name] !== undefined);
   return commands
-    .filter(({ typed }) => hasValidArgs({ ...action, params: Object.fromEntries(given) }, typed))
+    .filter(({ typed }) => hasValidArgs({ ...action, params: Object.fromEntries(paramsToCheck) }, typed))
     .map((command) => ({ ...option, command }));
 }
 
@@ -100,7 +100,7 @@ function keepPreferred(all: readonly Candidate[]): readonly Candidate[] {
   return best.filter((candidate) => candidate.named.kind !== "cronjob" || !isDataset(candidate));
 }
 
-function notesOn(verb: string, chosen: readonly Candidate[]): string {
+function formatNotes(verb: string, chosen: readonly Candidate[]): string {
   const notes = chosen.flatMap(({ way, named, action }) =>
     named.object !== undefined && findSlot(action)?.spec?.scope === "place"
       ? `${named.name} is a workload. Access is given to all of its namespace, ${named.namespace}.`
@@ -122,8 +122,9 @@ function stopNote(named: Named | undefined): readonly string[] {
 function refuseNoVerb(verb: string, names: readonly Named[], way: VerbChoice | undefined): Refusal | null {
   const [named] = names;
   const kind = named?.kind === "dataset" ? "cronjob" : named?.kind;
-  const isOne = names.every(({ name }) => name === named?.name);
-  if (named === undefined || kind === undefined || kind === "object" || !isOne || !choicesByVerb.has(verb)) return null;
+  const isSingleName = names.every(({ name }) => name === named?.name);
+  if (named === undefined || kind === undefined || kind === "object" || !isSingleName || !choicesByVerb.has(verb))
+    return null;
   const title = named.object?.kind.kind ?? kindTitles[kind];
   const status = `Its state: \`/ops status ${kind === "release" ? named.name : named.typed}\``;
   if (way?.of !== undefined)

@@ -72,8 +72,8 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
   const action = !isRefusal(parsed) && verb === "run" ? parsed.action : verbs.get(verb);
   const isOtherSyntax = action === undefined || asTypedParam(action) !== null || proseParam(action) !== null;
   if (!isRefusal(parsed) && (isOtherSyntax || action !== parsed.action)) {
-    const own = proseParam(parsed.action) === null ? parsed : parse(slackText, verbs);
-    const as = (candidate: AnyAction) => (candidate === parsed.action && !isRefusal(own) ? own : null);
+    const verbatim = proseParam(parsed.action) === null ? parsed : parse(slackText, verbs);
+    const as = (candidate: AnyAction) => (candidate === parsed.action && !isRefusal(verbatim) ? verbatim : null);
     return { verb: parsed.action.name, action: parsed.action, as, isExact: true };
   }
   if (action === undefined ? !choicesByVerb.has(verb) : isOtherSyntax) return null;
@@ -108,12 +108,12 @@ function splitVerb(
 function inSamePlace(parsed: Parsed | null, placed: Parsed): Parsed | null {
   if (parsed === null) return null;
   const [cluster, namespace] = [placeIn(placed, "cluster"), placeIn(placed, "namespace")];
-  const own = Object.entries({ cluster, namespace }).filter(([flag]) => parsed.typed[flag] !== undefined);
+  const typedFlags = Object.entries({ cluster, namespace }).filter(([flag]) => parsed.typed[flag] !== undefined);
   return {
     ...parsed,
     cluster: parsed.cluster && cluster,
     namespace: parsed.namespace && namespace,
-    typed: { ...parsed.typed, ...Object.fromEntries(own.map(([flag, name]) => [flag, name ?? ""])) },
+    typed: { ...parsed.typed, ...Object.fromEntries(typedFlags.map(([flag, name]) => [flag, name ?? ""])) },
   };
 }
 
@@ -121,30 +121,32 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
   // A person who may never use the verb must not learn from it what exists.
   const isOwn =
     first.action === line.action && checkEverAllowed(asker.handling.deps, first.action, asker.person) === null;
-  const asIs = isOwn ? toReading([first], { isExact: line.isExact }) : null;
-  if (line.verb === "silence") return isOwn ? ((await silencesReading(asker, first)) ?? asIs) : null;
+  const unchanged = isOwn ? toReading([first], { isExact: line.isExact }) : null;
+  if (line.verb === "silence") return isOwn ? ((await silencesReading(asker, first)) ?? unchanged) : null;
   if (line.verb === "metrics" && first.typed.target === undefined)
-    return isOwn ? ((await metricsReading(asker, first)) ?? asIs) : null;
+    return isOwn ? ((await metricsReading(asker, first)) ?? unchanged) : null;
   const resolved = isOwn ? await resolvedAsIs(asker, first) : null;
-  if (resolved !== null) return line.isExact || first.action.kind === "read" ? asIs : toReading([resolved]);
+  if (resolved !== null) return line.isExact || first.action.kind === "read" ? unchanged : toReading([resolved]);
   const slot = findSlot(first.action, first.typed);
   const typed = slot === null ? first.typed[nameParam(first.action)] : slotWord(first, slot);
   for (const word of typed === undefined ? serviceNames(asker, first) : [typed]) {
     const options = listOptions(asker, line, { word, first });
-    const kinds = [...options.flatMap(({ way }) => way.kinds), ...(choicesByVerb.has(line.verb) ? everyKind : [])];
+    const kinds = [...options.flatMap(({ way }) => way.kinds), ...(choicesByVerb.has(line.verb) ? allKinds : [])];
     const found = await findNamed(asker, { word, kinds, kindAliases: slot?.kindAliases ?? [], parsed: first });
     const names = found.names.filter(({ name }) => word === typed || word.endsWith(name));
     const isExact = found.isExact && word === typed;
     const chosen = await chooseVerb(asker, { verb: line.verb, options }, { names, isExact: isExact && line.isExact });
     if (chosen === null) continue;
     // The name is a plain word that was already correct, in the place that was typed.
-    const isRight = isOwn && isExact && slot?.spec === undefined && isInPlace(first, asker);
-    return isRight && !isRefusal(chosen) && chosen.commands[0].startsWith(first.action.name) ? asIs : chosen;
+    const isAlreadyCorrect = isOwn && isExact && slot?.spec === undefined && hasNeededNamespace(first, asker);
+    return isAlreadyCorrect && !isRefusal(chosen) && chosen.commands[0].startsWith(first.action.name)
+      ? unchanged
+      : chosen;
   }
   if (!isOwn) return null;
   const other = line.verb === "metrics" ? await metricsReading(asker, first) : tracesOfService(asker, first);
   // No button is offered for a target that does not exist.
-  return other ?? (line.isExact || first.action.kind === "read" ? asIs : null);
+  return other ?? (line.isExact || first.action.kind === "read" ? unchanged : null);
 }
 
 /** In an incident's channel, a name that is left out is the incident's service, in its namespace or in another. */
@@ -157,11 +159,11 @@ function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly
 }
 
 /** All kinds are searched, so that the exact name of another kind is not taken as a prefix for this kind. */
-const everyKind = [...nameKinds, "resource", "request"] as const;
+const allKinds = [...nameKinds, "resource", "request"] as const;
 
-function isInPlace(parsed: Parsed, { context }: Asker): boolean {
-  const isPlaced = "namespace" in parsed.action.params && parsed.action.params.namespace?.isTypedOnly !== true;
-  return !isPlaced || (placeIn(parsed, "namespace") ?? context.namespace) !== null;
+function hasNeededNamespace(parsed: Parsed, { context }: Asker): boolean {
+  const takesNamespace = "namespace" in parsed.action.params && parsed.action.params.namespace?.isTypedOnly !== true;
+  return !takesNamespace || (placeIn(parsed, "namespace") ?? context.namespace) !== null;
 }
 
 /**
@@ -180,8 +182,8 @@ async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed
     key,
     param.target ? param : { ...param, read: () => null },
   ]);
-  const alone = { ...parsed, action: { ...action, params: Object.fromEntries(params) } };
-  const invoked = await invoke(handling.portsFor(person, action).clusters, alone, context);
+  const targetOnly = { ...parsed, action: { ...action, params: Object.fromEntries(params) } };
+  const invoked = await invoke(handling.portsFor(person, action).clusters, targetOnly, context);
   if (isRefusal(invoked)) return invoked.code === "ambiguous-target" ? parsed : null;
   const found = invoked.targets[slot.key];
   if (found?.kind !== "object") return parsed;
@@ -208,11 +210,11 @@ function listOptions(asker: Asker, line: Line, { word, first }: { word: string; 
   const { action } = line;
   const kinds = action && findSlot(action, first.typed)?.kinds;
   if (action === undefined || kinds === undefined) return others;
-  const same = others.filter((option) => option.action === action && option.way.of === undefined);
-  const rest = kinds.filter((kind) => !same.some(({ way }) => way.kinds.includes(kind)));
-  const own = { way: { kinds: rest, verb: action.name }, action, parsed: as(action), isOwn: true };
-  // `run` is the own verb of both CronJobs and runbooks.
+  const sameVerbOptions = others.filter((option) => option.action === action && option.way.of === undefined);
+  const rest = kinds.filter((kind) => !sameVerbOptions.some(({ way }) => way.kinds.includes(kind)));
+  const typedOption = { way: { kinds: rest, verb: action.name }, action, parsed: as(action), isOwn: true };
+  // For both CronJobs and runbooks, `run` counts as the verb that was typed.
   const isOwn = (option: Option): boolean =>
-    same.includes(option) || (line.verb === "run" && option.way.isSame === true);
-  return [own, ...others.map((option) => ({ ...option, isOwn: isOwn(option) }))];
+    sameVerbOptions.includes(option) || (line.verb === "run" && option.way.isSame === true);
+  return [typedOption, ...others.map((option) => ({ ...option, isOwn: isOwn(option) }))];
 }

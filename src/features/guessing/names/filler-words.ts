@@ -9,11 +9,11 @@ const beforeDuration = /^(for|to|(--)?(since|every|last|past)|--for)$/i;
 export function withExactDurations(text: string): string {
   const words = text.match(/(?:"[^"]*"|'[^']*'|[^ ])+/g) ?? [];
   let isChanged = false;
-  for (let at = 0; at < words.length && words[at]?.toLowerCase() !== "because"; at += 1) {
-    const spoken = beforeDuration.test(words[at] ?? "") ? readSpokenDuration(words.slice(at + 1)) : null;
+  for (let index = 0; index < words.length && words[index]?.toLowerCase() !== "because"; index += 1) {
+    const spoken = beforeDuration.test(words[index] ?? "") ? readSpokenDuration(words.slice(index + 1)) : null;
     // `90m` is a duration already, and is not respelled.
-    if (spoken === null || (spoken.length === 1 && /^(\d+[dhms])+$/.test(words[at + 1] ?? ""))) continue;
-    words.splice(at + 1, spoken.length, spoken.value);
+    if (spoken === null || (spoken.length === 1 && /^(\d+[dhms])+$/.test(words[index + 1] ?? ""))) continue;
+    words.splice(index + 1, spoken.length, spoken.value);
     isChanged = true;
   }
   return isChanged ? words.join(" ") : text;
@@ -24,30 +24,35 @@ const replicaNoun = /^(replicas?|pods?|workers?|instances?)$/i;
 /** Returns the words after the verb, with each filler word replaced by the flag that it means for this verb. */
 export function withFlags({ params }: AnyAction, words: readonly string[]): readonly string[] {
   if (Object.values(params).some(({ place }) => place === "rest")) return words;
-  const isOpen = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");
-  const isOwn = (word: string): boolean => Object.values(params).some(({ after }) => after === word);
-  const to = ["to", "revision", "replicas"].find(isOpen);
+  const acceptsFlag = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");
+  const isParamKeyword = (word: string): boolean => Object.values(params).some(({ after }) => after === word);
+  const toParam = ["to", "revision", "replicas"].find(acceptsFlag);
   const collected: string[] = [];
-  for (let at = 0; at < words.length; at += 1) {
-    const word = words[at]?.toLowerCase() ?? "";
-    const rest = words.slice(at + 1);
-    if (word === "because") return [...collected, ...words.slice(at)];
-    const since = isOpen("since") ? parseSince(words.slice(at)) : null;
+  for (let index = 0; index < words.length; index += 1) {
+    const word = words[index]?.toLowerCase() ?? "";
+    const rest = words.slice(index + 1);
+    if (word === "because") return [...collected, ...words.slice(index)];
+    const since = acceptsFlag("since") ? parseSince(words.slice(index)) : null;
     if (since !== null) {
       collected.push("--since", since.value);
-      at += since.length - 1;
-    } else if (["to", "--to", "--to-revision"].includes(word) && to !== undefined && rest.length > 0) {
-      const skipped = to !== "replicas" && rest.length > 1 && /^rev(ision)?$/i.test(rest[0] ?? "") ? 1 : 0;
+      index += since.length - 1;
+    } else if (["to", "--to", "--to-revision"].includes(word) && toParam !== undefined && rest.length > 0) {
+      const skipped = toParam !== "replicas" && rest.length > 1 && /^rev(ision)?$/i.test(rest[0] ?? "") ? 1 : 0;
       const number = readSpokenNumber(rest.slice(skipped));
       const length = skipped + (number?.length ?? 1);
-      collected.push(`--${to}`, String(number?.value ?? rest[skipped]));
-      at += length + (to === "replicas" && replicaNoun.test(rest[length] ?? "") ? 1 : 0);
-    } else if (["for", "every", "from", "until"].includes(word) && isOpen(word) && !isOwn(word) && rest.length > 0) {
+      collected.push(`--${toParam}`, String(number?.value ?? rest[skipped]));
+      index += length + (toParam === "replicas" && replicaNoun.test(rest[length] ?? "") ? 1 : 0);
+    } else if (
+      ["for", "every", "from", "until"].includes(word) &&
+      acceptsFlag(word) &&
+      !isParamKeyword(word) &&
+      rest.length > 0
+    ) {
       collected.push(`--${word}`);
     } else {
-      const number = to === "replicas" && at > 0 ? readSpokenNumber(words.slice(at)) : null;
-      collected.push(String(number?.value ?? words[at]));
-      if (number !== null) at += number.length - (replicaNoun.test(words[at + number.length] ?? "") ? 0 : 1);
+      const number = toParam === "replicas" && index > 0 ? readSpokenNumber(words.slice(index)) : null;
+      collected.push(String(number?.value ?? words[index]));
+      if (number !== null) index += number.length - (replicaNoun.test(words[index + number.length] ?? "") ? 0 : 1);
     }
   }
   return collected;

@@ -35,16 +35,16 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
     kindAliases: middle === undefined ? kindAliases : [...kindAliases, middle],
     prefix,
   });
-  const ofKind = all.filter(({ kind, object }) =>
+  const kindMatches = all.filter(({ kind, object }) =>
     object === undefined ? kind === "namespace" && meansNamespace(middle ?? "") : isKindWord(object.kind, middle ?? ""),
   );
-  const hasKind = middle !== undefined && (parts.length === 3 || isBuiltInKind(middle) || ofKind.length > 0);
+  const hasKind = middle !== undefined && (parts.length === 3 || isBuiltInKind(middle) || kindMatches.length > 0);
   const typedName = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
   // Match against all names, since `prod:` and `shop/` must mean the same whatever else matches.
-  const matches = matchNames(inPlace(hasKind ? ofKind : all, parsed, asker, typedName), typedName);
-  const isWhole = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
-  const meant = matches.filter((match) => mayBePrefix(prefix) || isWhole(match));
-  const names = nearest(withoutGenerated(meant), asker);
+  const matches = matchNames(filterByPlace(hasKind ? kindMatches : all, parsed, asker, typedName), typedName);
+  const isWholeName = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
+  const plausible = matches.filter((match) => mayBePrefix(prefix) || isWholeName(match));
+  const names = preferChannelNamespace(withoutGenerated(plausible), asker);
   const isSpelledOut = (named: Named): boolean =>
     named.name === prefix &&
     [cluster, ""].includes(cluster && `${named.cluster}:`) &&
@@ -53,7 +53,7 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
 }
 
 /** Keeps the names in the typed place, and in the channel's cluster unless the word may name another cluster. */
-function inPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word: string): readonly Named[] {
+function filterByPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word: string): readonly Named[] {
   const cluster = placeIn(parsed, "cluster") ?? (/[:/]/.test(word) ? null : context.cluster);
   const namespace = placeIn(parsed, "namespace");
   const { workspace } = parsed.typed;
@@ -68,13 +68,15 @@ function inPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word
 
 /** Drops generated names: the Jobs and pods of `checkout` all begin with `checkout-`. */
 function withoutGenerated(names: readonly Named[]): readonly Named[] {
-  const own = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
-  const hasOwnerPrefix = (named: Named): boolean => own.some(({ name }) => named.name.startsWith(`${name}-`));
-  return names.filter((name) => own.includes(name) || !hasOwnerPrefix(name));
+  const owners = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
+  const hasOwnerPrefix = (named: Named): boolean => owners.some(({ name }) => named.name.startsWith(`${name}-`));
+  return names.filter((name) => owners.includes(name) || !hasOwnerPrefix(name));
 }
 
 /** Prefers the names in the channel's namespace, if there are any. */
-function nearest(names: readonly Named[], { context }: Asker): readonly Named[] {
-  const here = names.filter(({ cluster, namespace }) => cluster === context.cluster && namespace === context.namespace);
-  return context.namespace !== null && here.length > 0 ? here : names;
+function preferChannelNamespace(names: readonly Named[], { context }: Asker): readonly Named[] {
+  const inNamespace = names.filter(
+    ({ cluster, namespace }) => cluster === context.cluster && namespace === context.namespace,
+  );
+  return context.namespace !== null && inNamespace.length > 0 ? inNamespace : names;
 }

@@ -54,8 +54,8 @@ export async function lookUpNames(
     if (kind === "runbook") return [Promise.resolve(runbookNames(context))];
     return kind === "resource" ? resourceNames(context) : all.map((cluster) => listNames(cluster, kind, context));
   });
-  const done = new AbortController();
-  const timeout = deps.clock.wait(waitMs, done.signal).then(() => null);
+  const cancelTimeout = new AbortController();
+  const timeout = deps.clock.wait(waitMs, cancelTimeout.signal).then(() => null);
   try {
     const found = await Promise.all(lists.map((list) => Promise.race([list, timeout])));
     return {
@@ -63,7 +63,7 @@ export async function lookUpNames(
       isComplete: found.every((names) => names !== null && (!isRefusal(names) || names.code === "cluster-forbids")),
     };
   } finally {
-    done.abort();
+    cancelTimeout.abort();
   }
 }
 
@@ -101,16 +101,16 @@ function resourceNames({ deps, asker, prefix }: LookupContext): readonly Promise
 async function listNames(client: Cluster, kind: AnyKind, context: LookupContext): Promise<Names> {
   const { deps, asker, prefix } = context;
   const { name: cluster, environment } = client.info;
-  const here = { kind, cluster, environment, namespace: null };
+  const commonFields = { kind, cluster, environment, namespace: null };
   // The clusters' names are the bot's configuration: refusals show them to everybody.
-  if (kind === "cluster") return [{ ...here, name: cluster, typed: `${cluster}:` }];
+  if (kind === "cluster") return [{ ...commonFields, name: cluster, typed: `${cluster}:` }];
   if (kind === "release") return releaseNames(client, context);
   if (kind === "namespace") {
     const all = await client.namespaces();
     if (isRefusal(all)) return all;
     return all
       .filter((name) => name.startsWith(prefix) && mayShow(deps, asker, { kind, cluster, namespace: name }))
-      .map((name) => ({ ...here, name, typed: `${cluster}:${name}/` }));
+      .map((name) => ({ ...commonFields, name, typed: `${cluster}:${name}/` }));
   }
   if (kind !== "object" && !isObjectKind(kind)) return [];
   const found = await listObjects(client, kind, context);
@@ -121,7 +121,13 @@ async function listNames(client: Cluster, kind: AnyKind, context: LookupContext)
       : mayShow(deps, asker, { kind: "object", object });
   return found
     .filter((object) => object.name.startsWith(prefix) && isShown(object))
-    .map((object) => ({ ...here, name: object.name, namespace: object.namespace, typed: typedName(object), object }));
+    .map((object) => ({
+      ...commonFields,
+      name: object.name,
+      namespace: object.namespace,
+      typed: typedName(object),
+      object,
+    }));
 }
 
 const isObjectKind = (kind: AnyKind): kind is ObjectKind => Object.hasOwn(objectKinds, kind);
@@ -133,13 +139,13 @@ async function listObjects(
 ): Promise<readonly ObjectRef[] | Refusal> {
   const cached = kind === "workload" ? await client.loadOverview({ kind: "cluster" }) : null;
   if (cached !== null) return isRefusal(cached) ? cached : cached.workloads.map(({ object }) => object);
-  const served = await client.kinds();
-  if (isRefusal(served)) return served;
+  const servedKinds = await client.kinds();
+  if (isRefusal(servedKinds)) return servedKinds;
   const words: readonly string[] = kind === "object" ? kindAliases : objectKinds[kind].resources;
   const kinds = words.flatMap((word) => {
     // `nodes` is also a resource of the metrics API.
-    const exact = served.filter((servedKind) => resourceName({ kind: servedKind }) === word);
-    return exact.length > 0 ? exact : served.filter((servedKind) => isKindWord(servedKind, word));
+    const exact = servedKinds.filter((servedKind) => resourceName({ kind: servedKind }) === word);
+    return exact.length > 0 ? exact : servedKinds.filter((servedKind) => isKindWord(servedKind, word));
   });
   if (kinds.length === 0) return [];
   // `find` fetches only names, but it can't filter by label and stops at fifty.
@@ -147,9 +153,9 @@ async function listObjects(
     return client.find({ name: prefix }, [...new Set(kinds.map((servedKind) => resourceName({ kind: servedKind })))]);
   const list = await createLister({ ...client, list: client.shared.list }, null);
   if (isRefusal(list)) return list;
-  const only = { keep: () => ({}), ...(kind === "dataset" ? { labelSelector: qualityLabel } : {}) };
+  const listOptions = { keep: () => ({}), ...(kind === "dataset" ? { labelSelector: qualityLabel } : {}) };
   const resources = new Set(kinds.map(({ resource, group }) => `${resource}.${group}`));
-  const lists = await Promise.all([...resources].map((resource) => list(resource, only)));
+  const lists = await Promise.all([...resources].map((resource) => list(resource, listOptions)));
   return lists.flatMap(({ items }) => items.map(({ ref }) => ref));
 }
 
@@ -170,11 +176,11 @@ async function releaseNames(client: Cluster, { deps, asker, prefix }: LookupCont
     (await client.mayRead({ verb: "list", group: "", resource: "secrets", namespace })) === false
       ? null
       : helm.releases(namespace);
-  const everywhere = await list(null);
-  if (isRefusal(everywhere) && everywhere.code !== "cluster-forbids") return everywhere;
-  const namespaces = everywhere === null || isRefusal(everywhere) ? await client.namespaces() : [];
-  const each = (isRefusal(namespaces) ? [] : namespaces).filter(mayList).slice(0, maxNamespaces);
-  return [everywhere, ...(await Promise.all(each.map(list)))]
+  const clusterWide = await list(null);
+  if (isRefusal(clusterWide) && clusterWide.code !== "cluster-forbids") return clusterWide;
+  const namespaces = clusterWide === null || isRefusal(clusterWide) ? await client.namespaces() : [];
+  const readableNamespaces = (isRefusal(namespaces) ? [] : namespaces).filter(mayList).slice(0, maxNamespaces);
+  return [clusterWide, ...(await Promise.all(readableNamespaces.map(list)))]
     .flatMap((heads) => (heads === null || isRefusal(heads) ? [] : heads))
     .filter(({ name, namespace, revision }) => {
       if (!name.startsWith(prefix) || !mayList(namespace)) return false;

@@ -52,20 +52,21 @@ const longForm = (word: string): string => shortForms.get(word.toLowerCase()) ??
 export function matchNames<N extends Matchable>(names: readonly N[], word: string): readonly N[] {
   const [, cluster, first, last = ""] = /^(?:([^:/]+):)?(?:([^/]+)\/)?(.*)$/s.exec(word.toLowerCase()) ?? [];
   if (last === "" && first !== undefined)
-    return bestMatches(within(names, cluster, "cluster"), first, ({ kind }) => kind === "namespace");
+    return bestMatches(filterByPlace(names, cluster, "cluster"), first, ({ kind }) => kind === "namespace");
   if (last === "" && cluster !== undefined) return bestMatches(names, cluster, ({ kind }) => kind === "cluster");
-  const inCluster = within(names, cluster, "cluster");
-  const inNamespace = within(inCluster, first, "namespace");
+  const inCluster = filterByPlace(names, cluster, "cluster");
+  const inNamespace = filterByPlace(inCluster, first, "namespace");
   // The first part may also be a cluster, as in `prod/checkout`.
-  const inPlace = inNamespace.length === 0 && cluster === undefined ? within(names, first, "cluster") : inNamespace;
+  const inPlace =
+    inNamespace.length === 0 && cluster === undefined ? filterByPlace(names, first, "cluster") : inNamespace;
   return bestMatches(inPlace, last, ({ kind }) => kind !== "cluster" || word === "" || last === word.toLowerCase());
 }
 
-function within<N extends Matchable>(all: readonly N[], word: string | undefined, key: "cluster" | "namespace") {
+function filterByPlace<N extends Matchable>(all: readonly N[], word: string | undefined, key: "cluster" | "namespace") {
   if (word === undefined) return all;
   const places = new Map(all.map((entry) => [entry[key], { ...entry, kind: key, name: entry[key] ?? "" }]));
-  const meant = new Set(bestMatches([...places.values()], word, () => true).map(({ name }) => name));
-  return all.filter((entry) => meant.has(entry[key] ?? ""));
+  const placeNames = new Set(bestMatches([...places.values()], word, () => true).map(({ name }) => name));
+  return all.filter((entry) => placeNames.has(entry[key] ?? ""));
 }
 
 function bestMatches<N extends Matchable>(
@@ -81,8 +82,8 @@ function bestMatches<N extends Matchable>(
     ({ kind, environment }) => kind === "cluster" && environment !== undefined && longForm(environment) === long,
     ({ name }) => name.toLowerCase().startsWith(word),
   ];
-  for (const fits of matchers) {
-    const found = names.filter(fits);
+  for (const matches of matchers) {
+    const found = names.filter(matches);
     if (found.length > 0) return found;
   }
   return [];
@@ -91,6 +92,6 @@ function bestMatches<N extends Matchable>(
 /** Accepts kubectl's spellings: `deploy`, `deployment`, `deployments.apps`. */
 export function isKindWord({ resource, singular, kind, shortNames, group, version }: Kind, word: string): boolean {
   const [first = "", ...others] = word.toLowerCase().split(".");
-  const isOfGroup = others.length === 0 || others.join(".") === (group || version);
-  return isOfGroup && [resource, singular, kind.toLowerCase(), ...shortNames].includes(first);
+  const matchesGroup = others.length === 0 || others.join(".") === (group || version);
+  return matchesGroup && [resource, singular, kind.toLowerCase(), ...shortNames].includes(first);
 }

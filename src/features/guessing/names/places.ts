@@ -23,16 +23,16 @@ export async function withExactPlaces(asker: Asker, parsed: Parsed): Promise<rea
 
 async function withExactNamespace(asker: Asker, parsed: Parsed): Promise<readonly Parsed[]> {
   const [word, cluster] = [placeIn(parsed, "namespace"), placeIn(parsed, "cluster") ?? asker.context.cluster];
-  if (word === null || (await exists(asker, word))) return [parsed];
+  if (word === null || (await namespaceExists(asker, word))) return [parsed];
   const { names } = await lookUp(asker, { kinds: ["namespace"], prefix: word.toLowerCase() });
   const inCluster = names.filter((name) => name.cluster === (cluster ?? name.cluster));
-  const meant = matchNames(inCluster, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
-  const all = [...new Set(meant.map(({ name }) => name))];
+  const matches = matchNames(inCluster, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
+  const all = [...new Set(matches.map(({ name }) => name))];
   return all.length === 0 ? [parsed] : all.map((name) => withPlace(parsed, "namespace", name));
 }
 
 /** Uses the bot's rights: a namespace that the person may not see must not be taken as a prefix of another. */
-async function exists({ handling }: Asker, namespace: string): Promise<boolean> {
+async function namespaceExists({ handling }: Asker, namespace: string): Promise<boolean> {
   const clusters = handling.deps.clusters.as({ kind: "bot" });
   const lists = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.namespaces()));
   return lists.some((names) => names !== undefined && !isRefusal(names) && names.includes(namespace));
@@ -41,12 +41,12 @@ async function exists({ handling }: Asker, namespace: string): Promise<boolean> 
 /** Rewrites `in shop` and `on prod` as flags if the word names a place. Returns the same array if none does. */
 export async function withPlaceFlags(asker: Asker, words: readonly string[]): Promise<readonly string[]> {
   const remaining = [...words];
-  for (let at = 0; at < remaining.length - 1 && remaining[at]?.toLowerCase() !== "because"; at += 1) {
-    const word = remaining[at + 1] ?? "";
-    if (!/^(in|on)$/i.test(remaining[at] ?? "") || !mayBePrefix(word)) continue;
+  for (let index = 0; index < remaining.length - 1 && remaining[index]?.toLowerCase() !== "because"; index += 1) {
+    const word = remaining[index + 1] ?? "";
+    if (!/^(in|on)$/i.test(remaining[index] ?? "") || !mayBePrefix(word)) continue;
     const { names } = await lookUp(asker, { kinds: ["cluster", "namespace"], prefix: word.toLowerCase() });
     const kinds = new Set(matchNames(names, word).map(({ kind }) => kind));
-    if (kinds.size === 1) remaining[at] = kinds.has("cluster") ? "--cluster" : "--namespace";
+    if (kinds.size === 1) remaining[index] = kinds.has("cluster") ? "--cluster" : "--namespace";
   }
-  return remaining.every((word, at) => word === words[at]) ? words : remaining;
+  return remaining.every((word, index) => word === words[index]) ? words : remaining;
 }

@@ -12,7 +12,7 @@ import type { VerbChoice } from "./by-kind.ts";
 import type { AnyKind, Named } from "./name.ts";
 import { type Asker, lookUp } from "./resolution.ts";
 
-const idNamed = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
+const idTarget = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
 
 /**
  * Returns null if the word is not an id. A private request's subject is not revealed, because the verbs on requests
@@ -22,24 +22,24 @@ export async function namedById({ handling: { deps }, person }: Asker, word: str
   const [, first, number = ""] = /^(r-\w{7})(-\d+)?$/i.exec(word) ?? [];
   const id = first === undefined ? null : parseRequestId(first);
   if (id === null) return null;
-  if (number !== "") return idNamed("run", `${id}${number}`);
+  if (number !== "") return idTarget("run", `${id}${number}`);
   const { store } = deps;
   const isPrivate = (await store.incidents.privateIncidentsFor([id])).size > 0;
-  if (isPrivate || !mayRead(deps, person, { verb: "request", places: [] })) return idNamed("request", id);
+  if (isPrivate || !mayRead(deps, person, { verb: "request", places: [] })) return idTarget("request", id);
   const [schedule, run, temporary] = await Promise.all([
     store.schedules.get(id),
     store.runs.get(id),
     store.temporaryChanges.get(id),
   ]);
-  if (schedule !== null) return idNamed("schedule", id);
-  if (run !== null) return idNamed("run", id);
-  return idNamed(temporary?.canary !== undefined && temporary.outcome === null ? "canary" : "request", id);
+  if (schedule !== null) return idTarget("schedule", id);
+  if (run !== null) return idTarget("run", id);
+  return idTarget(temporary?.canary !== undefined && temporary.outcome === null ? "canary" : "request", id);
 }
 
-export async function relatedTo(asker: Asker, named: Named, of: VerbChoice["of"]): Promise<readonly Named[]> {
-  if (of === "active runs") return activeRuns(asker, named.name);
-  if (named.object === undefined || of === undefined || of === "nothing") return [named];
-  return of === "newest Job" ? newestJob(asker, named.object) : findCronJob(asker, named.object);
+export async function relatedTo(asker: Asker, named: Named, relation: VerbChoice["of"]): Promise<readonly Named[]> {
+  if (relation === "active runs") return activeRuns(asker, named.name);
+  if (named.object === undefined || relation === undefined || relation === "nothing") return [named];
+  return relation === "newest Job" ? newestJob(asker, named.object) : findCronJob(asker, named.object);
 }
 
 const maxActiveRuns = 50;
@@ -47,12 +47,12 @@ const maxActiveRuns = 50;
 async function activeRuns({ handling: { deps }, person }: Asker, runbook: string): Promise<readonly Named[]> {
   if (!mayRead(deps, person, { verb: "runs", places: [] })) return [];
   const runs = await deps.store.runs.list({ states: activeRunStates, limit: maxActiveRuns });
-  const hidden = await deps.store.incidents.privateIncidentsFor(runs.map(({ request }) => request));
+  const privateRequests = await deps.store.incidents.privateIncidentsFor(runs.map(({ request }) => request));
   const found: Named[] = [];
-  for (const run of runs.filter(({ request }) => !hidden.has(request))) {
+  for (const run of runs.filter(({ request }) => !privateRequests.has(request))) {
     const request = await deps.store.requests.get(run.request);
     if (request !== null && findRunbookChange(request.plan)?.runbook?.name === runbook)
-      found.push(idNamed("run", run.id));
+      found.push(idTarget("run", run.id));
   }
   return found;
 }

@@ -20,7 +20,7 @@ import { mayBeName } from "./workload-readings.ts";
  * The refusals that a wrong name or filler word can cause. A name in the wrong place is often one that the person may
  * not read.
  */
-const codes: ReadonlySet<RefusalCode> = new Set([
+const guessableCodes: ReadonlySet<RefusalCode> = new Set([
   ...(["no-such-verb", "missing-argument", "bad-argument", "unknown-flag", "too-many-words", "wrong-kind"] as const),
   ...(["no-such-cluster", "no-such-namespace", "no-such-kind", "no-such-target", "no-such-system"] as const),
   ...(["cluster-forbids", "denied-by-policy", "no-rule", "no-metrics"] as const),
@@ -37,7 +37,7 @@ export function looksInexact(parsed: Parsed): boolean {
   return /[A-Z]/.test(placeIn(parsed, "namespace") ?? "");
 }
 
-interface Failed {
+interface FailedLine {
   readonly input: CommandInput;
   readonly parsed: Parsed | Refusal;
   readonly code: RefusalCode;
@@ -48,10 +48,10 @@ interface Failed {
 }
 
 /** Returns null if the line has no other meaning, so that its refusal is shown. */
-export async function replyByNames(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
+export async function replyByNames(commandDeps: CommandDeps, failed: FailedLine): Promise<Reply | null> {
   const { input, parsed, code, run } = failed;
   const { verbs } = commandDeps.deps;
-  if (!mayGuess(input) || input.document !== null || !codes.has(code)) return null;
+  if (!mayGuess(input) || input.document !== null || !guessableCodes.has(code)) return null;
   const asker = await askerAt(commandDeps, input.origin);
   const reading = asker === null ? null : await exactCommands(asker, input.text);
   if (reading === null) return null;
@@ -60,28 +60,28 @@ export async function replyByNames(commandDeps: CommandDeps, failed: Failed): Pr
   const [command, fallback] = reading.commands;
   if (!isRefusal(parsed) && command === formatParsed(parsed)) return null;
   const text = escapedText(command);
-  const meant = parse(text, verbs);
-  if (isRefusal(meant) || (isRefusal(parsed) && !hasValidWords(meant))) return null;
+  const guessed = parse(text, verbs);
+  if (isRefusal(guessed) || (isRefusal(parsed) && !hasValidWords(guessed))) return null;
   // In `run nightly pipeline`, the second word is not a runbook parameter.
-  if (meant.typed.values?.split(" ")[0]?.includes("=") === false) return null;
-  if (reading.isMenu) return { kind: "refusal", refusal: menu(reading) };
+  if (guessed.typed.values?.split(" ")[0]?.includes("=") === false) return null;
+  if (reading.isMenu) return { kind: "refusal", refusal: menuRefusal(reading) };
   // An object that the person may not list could have the same name.
-  if (reading.isExact && code !== "cluster-forbids" && meant.action.kind !== "read") {
-    const reply = await run({ ...input, text }, { ...meant, typedWord: typedVerbIn(input.text, verbs) });
+  if (reading.isExact && code !== "cluster-forbids" && guessed.action.kind !== "read") {
+    const reply = await run({ ...input, text }, { ...guessed, typedWord: typedVerbIn(input.text, verbs) });
     return reply.kind === "message" ? { ...reply, ran: command } : reply;
   }
   const context = { verbs, input, code, run };
   const reply = await replyToGuess(context, reading);
-  const hasNothing = reply.kind === "refusal" && reply.refusal.code === "no-metrics";
-  return hasNothing && fallback !== undefined ? replyToGuess(context, { commands: [fallback], isSure: true }) : reply;
+  const hasNoMetrics = reply.kind === "refusal" && reply.refusal.code === "no-metrics";
+  return hasNoMetrics && fallback !== undefined ? replyToGuess(context, { commands: [fallback], isSure: true }) : reply;
 }
 
 function hasValidWords({ action, typed }: Parsed): boolean {
-  const given = Object.entries(action.params).filter(([key]) => typed[key] !== undefined);
-  return hasValidArgs({ ...action, params: Object.fromEntries(given) }, typed);
+  const typedParams = Object.entries(action.params).filter(([key]) => typed[key] !== undefined);
+  return hasValidArgs({ ...action, params: Object.fromEntries(typedParams) }, typed);
 }
 
-function menu({ commands }: Reading): Refusal {
+function menuRefusal({ commands }: Reading): Refusal {
   const more = commands.length > maxChoices ? ` The first ${maxChoices} are listed.` : "";
   return refuse(
     "ambiguous-target",

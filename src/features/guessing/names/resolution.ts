@@ -55,11 +55,11 @@ export const formatParsed = (parsed: Parsed): string =>
   commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
 
 /** Returns null if there is no command. */
-export function toReading(all: readonly Parsed[], more: Partial<Omit<Reading, "commands">> = {}): Reading | null {
+export function toReading(all: readonly Parsed[], options: Partial<Omit<Reading, "commands">> = {}): Reading | null {
   const [first, ...others] = new Set(all.map(formatParsed));
   if (first === undefined) return null;
   const isSure = others.length === 0;
-  return { isSure, ...more, commands: [first, ...others], isExact: isSure && more.isExact === true };
+  return { isSure, ...options, commands: [first, ...others], isExact: isSure && options.isExact === true };
 }
 
 /** Shorter prefixes, kind names and everyday words would match by chance. */

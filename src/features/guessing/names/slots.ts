@@ -20,16 +20,16 @@ export interface Slot {
 }
 
 const places = ["namespace", "cluster"] as const;
-const running = ["workload", "rollout"] as const;
-const anyObject = [...running, "job", "cronjob", "spark", "app", "node"] as const;
+const workloadKinds = ["workload", "rollout"] as const;
+const anyObject = [...workloadKinds, "job", "cronjob", "spark", "app", "node"] as const;
 
 /** Verb → its parameter and what that names, for names that are plain words. */
-const plainWords: readonly (readonly [verbs: RegExp, key: string, kinds: readonly AnyKind[]])[] = [
+const plainNameParams: readonly (readonly [verbs: RegExp, key: string, kinds: readonly AnyKind[]])[] = [
   [/^helm /, "release", ["release"]],
   [/^run runbook$/, "runbook", ["runbook"]],
   [/^runbooks$/, "name", ["runbook"]],
   [/^resource (get|edit|rerun|stop|delete)$/, "name", ["resource"]],
-  [/^(traces|incident service)$/, "service", running],
+  [/^(traces|incident service)$/, "service", workloadKinds],
   [/^get$/, "name", ["object"]],
   [/^(freeze|window open)$/, "scope", places],
 ];
@@ -39,7 +39,7 @@ export function findSlot(action: AnyAction, typed: Parsed["typed"] = {}): Slot |
   for (const [key, { target: spec }] of Object.entries(action.params))
     if (spec !== undefined) return spec.endsText === undefined ? targetSlot(action, key, spec) : null;
   const [, key, kinds] =
-    plainWords.find(([verbs, paramKey]) => verbs.test(action.name) && paramKey in action.params) ?? [];
+    plainNameParams.find(([verbs, paramKey]) => verbs.test(action.name) && paramKey in action.params) ?? [];
   if (key === undefined || kinds === undefined) return null;
   const kindAliases = typed.kind === undefined ? [] : [typed.kind];
   return { key, kinds, kindAliases, ...(kinds === places ? { isPath: true } : {}) };
@@ -47,12 +47,14 @@ export function findSlot(action: AnyAction, typed: Parsed["typed"] = {}): Slot |
 
 function targetSlot({ name }: AnyAction, key: string, spec: TargetSpec): Slot {
   // Access is given in a namespace, but people think of the workload.
-  if (spec.scope === "place") return { key, spec, kinds: [...places, ...running], kindAliases: [] };
+  if (spec.scope === "place") return { key, spec, kinds: [...places, ...workloadKinds], kindAliases: [] };
   const resources = [...spec.kinds, ...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])];
   const isDatasetVerb = ["quality", "validate", "quarantine", "unquarantine"].includes(name);
-  const own = isDatasetVerb ? ["dataset" as const] : resources.flatMap((resource) => kindOfResource(resource) ?? []);
+  const resourceKinds = isDatasetVerb
+    ? ["dataset" as const]
+    : resources.flatMap((resource) => kindOfResource(resource) ?? []);
   const kindAliases = resources.filter((resource) => kindOfResource(resource) === undefined);
-  const kinds = [...(spec.kinds.length === 0 ? anyObject : own), ...(spec.scope === "object" ? [] : places)];
+  const kinds = [...(spec.kinds.length === 0 ? anyObject : resourceKinds), ...(spec.scope === "object" ? [] : places)];
   return { key, spec, kindAliases, kinds: [...kinds, "object"] };
 }
 
@@ -71,8 +73,8 @@ export function withName(parsed: Parsed, key: string, named: Named): Parsed {
   if (slot?.spec !== undefined) {
     const text = isPlace ? `${cluster}:${namespace}/` : named.typed;
     // A cluster's name does not include the namespace, so the one from `-n` is kept.
-    const kept = named.kind === "cluster" ? parsed.namespace : null;
-    return { ...parsed, cluster: null, namespace: kept, typed: { ...parsed.typed, [key]: text } };
+    const keptNamespace = named.kind === "cluster" ? parsed.namespace : null;
+    return { ...parsed, cluster: null, namespace: keptNamespace, typed: { ...parsed.typed, [key]: text } };
   }
   if (slot?.isPath) {
     const path = named.kind === "cluster" ? name : `${cluster}/${name}`;

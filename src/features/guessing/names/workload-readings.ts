@@ -18,9 +18,9 @@ async function findWorkloads(
   asker: Asker,
   parsed: Parsed,
   word: string,
-  more: readonly AnyKind[],
+  extraKinds: readonly AnyKind[],
 ): Promise<readonly Named[]> {
-  const kinds: readonly AnyKind[] = ["workload", "rollout", "cronjob", ...more];
+  const kinds: readonly AnyKind[] = ["workload", "rollout", "cronjob", ...extraKinds];
   const { names } = await findNamed(asker, { word, kinds, kindAliases: [], parsed });
   return names.filter(({ kind }) => kind !== "cluster");
 }
@@ -36,9 +36,9 @@ export async function metricsReading(asker: Asker, parsed: Parsed): Promise<Read
   const { service } = asker.context;
   const { query = service, target } = parsed.typed;
   // A query's name is in lower case, and may contain an underscore.
-  const isOfService = service !== undefined && target === undefined && /^[a-z][\w-]*$/.test(query ?? "");
+  const isServiceQuery = service !== undefined && target === undefined && /^[a-z][\w-]*$/.test(query ?? "");
   const all = mayBeName(query) ? await findWorkloads(asker, parsed, query, ["namespace"]) : [];
-  if (isOfService && !all.some(({ name }) => name === query))
+  if (isServiceQuery && !all.some(({ name }) => name === query))
     return toReading([{ ...parsed, typed: { ...parsed.typed, target: service } }]);
   const commandFor = (name: string, workload: Named): Parsed => ({
     ...parsed,
@@ -50,7 +50,7 @@ export async function metricsReading(asker: Asker, parsed: Parsed): Promise<Read
       all.map((workload) => commandFor(target ?? "errors", workload)),
       other === undefined ? {} : { isMenu: true },
     );
-  // Not everything serves requests, but everything uses CPU.
+  // `cpu` is the fallback, because not every workload serves requests.
   return only === undefined ? null : toReading([commandFor("errors", only), commandFor("cpu", only)], { isSure: true });
 }
 
@@ -59,15 +59,17 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
   const { matchers: word = asker.context.service } = parsed.typed;
   if (!mayBeName(word)) return null;
   // `Disk` is more likely an alert than the beginning of a workload's name.
-  const isMeant = ({ name }: Named): boolean => word === word.toLowerCase() || word.toLowerCase().endsWith(name);
-  const objects = (await findWorkloads(asker, parsed, word, [])).filter(isMeant).flatMap(({ object }) => object ?? []);
+  const matchesWord = ({ name }: Named): boolean => word === word.toLowerCase() || word.toLowerCase().endsWith(name);
+  const objects = (await findWorkloads(asker, parsed, word, []))
+    .filter(matchesWord)
+    .flatMap(({ object }) => object ?? []);
   const { deps } = asker.handling;
   const servers = readableSystems(deps, asker.person, { name: "alerts", kind: "read" })
     .signals()
     .filter(({ system }) => system === parsed.action.system);
   if (objects.length === 0) return null;
-  const namesakes = await Promise.all(servers.map(({ signals }) => signals.source?.firing([], word)));
-  if (namesakes.some((alerts) => alerts !== undefined && !isRefusal(alerts) && alerts.length > 0)) return null;
+  const sameNameAlerts = await Promise.all(servers.map(({ signals }) => signals.source?.firing([], word)));
+  if (sameNameAlerts.some((alerts) => alerts !== undefined && !isRefusal(alerts) && alerts.length > 0)) return null;
   const commands = await Promise.all(
     objects.map(async (object) => {
       const now = deps.clock.now();
@@ -76,7 +78,7 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
       const clusterServers = servers.filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
       const firing = await Promise.all(clusterServers.map(({ signals }) => signals.about(place)));
       const where = deps.clusters.all().length > 1 ? { cluster } : {};
-      return matchersFor(
+      return silenceMatchers(
         object,
         firing.flatMap((signals) => (isRefusal(signals) ? [] : signals)),
       ).map((matchers) => ({ ...parsed, typed: { ...parsed.typed, ...where, matchers } }));
@@ -90,7 +92,7 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
 }
 
 /** Matchers have no “or”, so each label by which its firing alerts name the workload needs a silence of its own. */
-function matchersFor(object: ObjectRef, firing: readonly Signal[]): readonly string[] {
+function silenceMatchers(object: ObjectRef, firing: readonly Signal[]): readonly string[] {
   const { namespace, name } = object;
   const pods = podNamePattern(object);
   const found = firing

@@ -23,26 +23,27 @@ type Reader = (phraseInput: PhraseInput) => Argument | undefined;
 const wordsOfKind = ({ words }: PhraseInput, ...kinds: ValueKind[]): readonly Word[] =>
   words.filter(({ value }) => value !== null && kinds.includes(value.kind));
 const toArgument = (word: Word | undefined): Argument | undefined => word && [word.value?.text ?? word.text, word];
-const first =
+const firstOfKind =
   (...kinds: ValueKind[]): Reader =>
   (input) =>
     toArgument(wordsOfKind(input, ...kinds)[0]);
-const has = ({ words }: PhraseInput, pattern: RegExp): boolean => words.some(({ text }) => pattern.test(text));
-const before = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) - 1]?.text ?? "";
-const after = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) + 1]?.text ?? "";
+const hasWord = ({ words }: PhraseInput, pattern: RegExp): boolean => words.some(({ text }) => pattern.test(text));
+const wordBefore = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) - 1]?.text ?? "";
+const wordAfter = ({ words }: PhraseInput, word: Word): string => words[words.indexOf(word) + 1]?.text ?? "";
 
 /** “by 2” and “2 more” depend on a number that may change before the command runs, so the form asks for the total. */
 const readTotal: Reader = (input) => {
   const numbers = wordsOfKind(input, "NUMBER", "STEP");
   // The number after “from” is the present one.
-  const [chosen, ...others] = numbers.filter((word) => before(input, word) !== "from");
+  const [chosen, ...others] = numbers.filter((word) => wordBefore(input, word) !== "from");
   if (numbers.length === 0) return undefined;
-  const isAfterTo = chosen !== undefined && /^(?:to|too|at)$/.test(before(input, chosen));
-  const isTotal = chosen?.value?.kind === "NUMBER" && others.length === 0 && (isAfterTo || !has(input, relative));
+  const isAfterTo = chosen !== undefined && /^(?:to|too|at)$/.test(wordBefore(input, chosen));
+  const isTotal =
+    chosen?.value?.kind === "NUMBER" && others.length === 0 && (isAfterTo || !hasWord(input, relativeWords));
   return [isTotal ? chosen.value.text : "", ...numbers];
 };
 
-const relative =
+const relativeWords =
   /^(?:by|up|down|in|out|more|extra|another|additional|add|less|fewer|remove|double|times|plus|minus|from)$/;
 
 /** Tests the nearest preposition before the word. In “revert revision 42” and “from v2”, the value is the old one. */
@@ -53,18 +54,20 @@ const isAfter = ({ words }: PhraseInput, word: Word, prepositions: RegExp): bool
 
 const readRevision: Reader = (input) => {
   const all = wordsOfKind(input, "NUMBER", "ID");
-  const chosen = toArgument(all.findLast((word) => isAfter(input, word, /^to$/) && !/^\w+s$/.test(after(input, word))));
-  return chosen && [...chosen, ...all.filter((word) => before(input, word) === "from")];
+  const chosen = toArgument(
+    all.findLast((word) => isAfter(input, word, /^to$/) && !/^\w+s$/.test(wordAfter(input, word))),
+  );
+  return chosen && [...chosen, ...all.filter((word) => wordBefore(input, word) === "from")];
 };
 
 const readVersion: Reader = (input) =>
   toArgument(wordsOfKind(input, "VERSION").findLast((word) => !isAfter(input, word, /^(?:from|off)$/)));
 
 /** Reads a length of time. “in 10 minutes” and “10 minutes ago” are points in time, and are skipped. */
-const readSpan: Reader = (input) =>
+const readDuration: Reader = (input) =>
   toArgument(
     wordsOfKind(input, "DURATION").find(
-      (word) => !/^(?:in|after|every)$/.test(before(input, word)) && after(input, word) !== "ago",
+      (word) => !/^(?:in|after|every)$/.test(wordBefore(input, word)) && wordAfter(input, word) !== "ago",
     ),
   );
 
@@ -77,36 +80,43 @@ const readPairs: Reader = (input) => {
 const readContainer: Reader = (input) => {
   const isName = ({ text, stem }: Word): boolean =>
     text !== "" && !fillers.has(stem) && !/^(?:logs?|previous|crashed|init|main|sidecar)$/.test(text);
-  const beside = [after, before].flatMap((side) => input.words.filter((word) => side(input, word) === "container"));
-  return toArgument(beside.find(isName));
+  const neighbours = [wordAfter, wordBefore].flatMap((side) =>
+    input.words.filter((word) => side(input, word) === "container"),
+  );
+  return toArgument(neighbours.find(isName));
 };
 
 const changeVerbs = /^(?:restart|scale|rollback|drain|cordon|delete|pause|resume|promote|abort|sync|silence)/;
 
 /** `audit` takes the person, the target and the verb in one filter. */
 function readAuditFilter(filter: string | undefined, phraseInput: PhraseInput): Argument | undefined {
-  const [who, word] = first("PERSON")(phraseInput) ?? [];
+  const [who, word] = firstOfKind("PERSON")(phraseInput) ?? [];
   const action = phraseInput.words.flatMap(({ text }) => changeVerbs.exec(text)?.[0] ?? []).slice(0, 1);
-  const isRollback = action.length === 0 && has(phraseInput, /^roll/) && has(phraseInput, /^back$/);
+  const isRollback = action.length === 0 && hasWord(phraseInput, /^roll/) && hasWord(phraseInput, /^back$/);
   return word && [[who, filter ?? [], action, isRollback ? "rollback" : []].flat().join(" "), word];
 }
 
 const readBranch: Reader = ({ words }) => toArgument(words.find(({ text }) => /^(?:main|master)$/.test(text)));
 
-const readPerson: Reader = (input) => first("PERSON")(input) ?? (has(input, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
+const readPerson: Reader = (input) =>
+  firstOfKind("PERSON")(input) ?? (hasWord(input, /^(?:i|me|my|mine)$/) ? ["me"] : undefined);
 
-const size =
+const sizeReader =
   (...patterns: RegExp[]): Reader =>
   (input) =>
-    patterns.every((pattern) => has(input, pattern)) ? first("SIZE")(input) : undefined;
+    patterns.every((pattern) => hasWord(input, pattern)) ? firstOfKind("SIZE")(input) : undefined;
 
 const readScope: Reader = (input) => {
   const { named } = input;
   const [cluster, namespace] = ["cluster", "namespace"].map((kind) =>
     named.mentions.flatMap(({ names }) => names).find((name) => name.kind === kind),
   );
-  const wide = cluster?.name ?? named.mentions.find(({ names }) => names.length === 0)?.literal ?? namespace?.cluster;
-  const place = [wide ?? (has(input, /^(?:all|every(?:thing|where))$/) ? "everything" : undefined), namespace?.name];
+  const clusterName =
+    cluster?.name ?? named.mentions.find(({ names }) => names.length === 0)?.literal ?? namespace?.cluster;
+  const place = [
+    clusterName ?? (hasWord(input, /^(?:all|every(?:thing|where))$/) ? "everything" : undefined),
+    namespace?.name,
+  ];
   return place[0] === undefined ? undefined : [place.filter((part) => part !== undefined).join("/")];
 };
 
@@ -123,67 +133,69 @@ const readDestination: Reader = (input) => {
 const readers: Readonly<Record<string, Reader>> = {
   N: () => undefined,
   "replicas N": readTotal,
-  "item N": first("NUMBER"),
-  "tail N": (input) => (has(input, /^(?:lines?|last|tail)$/) ? first("NUMBER")(input) : undefined),
-  "executors N": (input) => toArgument(wordsOfKind(input, "NUMBER").find((word) => after(input, word) === "executors")),
-  "executor ID": (input) => toArgument(wordsOfKind(input, "NUMBER").find((word) => before(input, word) === "executor")),
-  "executorMemory MEMORY": (input) => (has(input, /^(?:driver|overhead)$/) ? undefined : size()(input)),
-  "executorOverhead MEMORY": (input) => (has(input, /^driver$/) ? undefined : size(/^overhead$/)(input)),
-  "driverMemory MEMORY": (input) => (has(input, /^overhead$/) ? undefined : size(/^driver$/)(input)),
-  "driverOverhead MEMORY": size(/^driver$/, /^overhead$/),
+  "item N": firstOfKind("NUMBER"),
+  "tail N": (input) => (hasWord(input, /^(?:lines?|last|tail)$/) ? firstOfKind("NUMBER")(input) : undefined),
+  "executors N": (input) =>
+    toArgument(wordsOfKind(input, "NUMBER").find((word) => wordAfter(input, word) === "executors")),
+  "executor ID": (input) =>
+    toArgument(wordsOfKind(input, "NUMBER").find((word) => wordBefore(input, word) === "executor")),
+  "executorMemory MEMORY": (input) => (hasWord(input, /^(?:driver|overhead)$/) ? undefined : sizeReader()(input)),
+  "executorOverhead MEMORY": (input) => (hasWord(input, /^driver$/) ? undefined : sizeReader(/^overhead$/)(input)),
+  "driverMemory MEMORY": (input) => (hasWord(input, /^overhead$/) ? undefined : sizeReader(/^driver$/)(input)),
+  "driverOverhead MEMORY": sizeReader(/^driver$/, /^overhead$/),
   REVISION: readRevision,
-  FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? first("NUMBER")(input) : undefined),
-  TO: (input) => (has(input, /^(?:last|previous)$/) ? undefined : first("NUMBER")(input)),
+  FROM: (input) => (wordsOfKind(input, "NUMBER").length > 1 ? firstOfKind("NUMBER")(input) : undefined),
+  TO: (input) => (hasWord(input, /^(?:last|previous)$/) ? undefined : firstOfKind("NUMBER")(input)),
   "since DURATION": (input) =>
     toArgument(
       wordsOfKind(input, "DURATION", "SINCE").find(
-        (word) => !/^(?:before|until|till|than|not|except)$/.test(before(input, word)),
+        (word) => !/^(?:before|until|till|than|not|except)$/.test(wordBefore(input, word)),
       ),
     ),
   CONTAINER: readContainer,
-  "over DURATION": first("DURATION"),
-  "for DURATION": readSpan,
-  "to DURATION": readSpan,
+  "over DURATION": firstOfKind("DURATION"),
+  "for DURATION": readDuration,
+  "to DURATION": readDuration,
   "to ENVIRONMENT": readDestination,
   "until TIME": (input) =>
-    toArgument(wordsOfKind(input, "TIME").find((word) => /^(?:until|till?)$/.test(before(input, word)))),
-  REQUEST: first("REQUEST"),
-  GRANT: first("REQUEST"),
-  SCHEDULE: first("REQUEST"),
-  RUN: first("REQUEST", "NUMBER"),
+    toArgument(wordsOfKind(input, "TIME").find((word) => /^(?:until|till?)$/.test(wordBefore(input, word)))),
+  REQUEST: firstOfKind("REQUEST"),
+  GRANT: firstOfKind("REQUEST"),
+  SCHEDULE: firstOfKind("REQUEST"),
+  RUN: firstOfKind("REQUEST", "NUMBER"),
   DATE: ({ words }) => toArgument(words.find(({ text }) => /^(?:tomorrow|[a-z]{3,6}day)$/.test(text))),
-  DELEGATION: first("ID"),
-  ITEM: first("ID"),
-  "name NAME": first("ID"),
-  ID: first("FOLLOWUP", "ID"),
-  "incident ID": first("INCIDENT"),
+  DELEGATION: firstOfKind("ID"),
+  ITEM: firstOfKind("ID"),
+  "name NAME": firstOfKind("ID"),
+  ID: firstOfKind("FOLLOWUP", "ID"),
+  "incident ID": firstOfKind("INCIDENT"),
   "into ID": (input) => toArgument(wordsOfKind(input, "INCIDENT").at(-1)),
-  "P0..P3": first("SEVERITY"),
+  "P0..P3": firstOfKind("SEVERITY"),
   PERSON: readPerson,
-  "@PERSON": first("PERSON"),
+  "@PERSON": firstOfKind("PERSON"),
   ROLE: (input) =>
     toArgument(input.words.find(({ text }) => /^[a-z]+(?:-[a-z]+)+$/.test(text) && text !== "read-only")),
-  FILE: first("FILE"),
+  FILE: firstOfKind("FILE"),
   BRANCH: readBranch,
   REF: readBranch,
-  "which TEXT": alertName,
-  WHICH: first("INCIDENT"),
+  "which TEXT": readAlertName,
+  WHICH: firstOfKind("INCIDENT"),
   VERSION: readVersion,
-  BACKEND: first("VERSION"),
+  BACKEND: firstOfKind("VERSION"),
   "KEY=VALUE": readPairs,
   "KEY=VALUE…": readPairs,
   "LABEL=VALUE": readPairs,
   MATCHERS: (input) => {
-    const [name, ...words] = alertName(input) ?? [];
+    const [name, ...words] = readAlertName(input) ?? [];
     return readPairs(input) ?? (name === undefined ? undefined : [`alertname=${name}`, ...words]);
   },
   "CONTAINER=IMAGE": (input) => {
-    const [image, ...words] = first("IMAGE")(input) ?? readRetag(input) ?? [];
+    const [image, ...words] = firstOfKind("IMAGE")(input) ?? readRetag(input) ?? [];
     return readPairs(input) ?? (image === undefined ? undefined : [image && `*=${image}`, ...words]);
   },
   "KIND[/NAME]": (input) => toArgument(input.words.findLast(isListable)),
   "[GROUPS] for DURATION because REASON": (input) => {
-    const [length, word] = readSpan(input) ?? [];
+    const [length, word] = readDuration(input) ?? [];
     return word && [`for ${length}`, word];
   },
   SCOPE: readScope,
@@ -197,7 +209,7 @@ function readRetag(phraseInput: PhraseInput): Argument | undefined {
   return word && [image === undefined || others.length > 0 ? "" : `${image}:${tag}`, word];
 }
 
-function alertName({ words }: PhraseInput): Argument | undefined {
+function readAlertName({ words }: PhraseInput): Argument | undefined {
   const word = words.find(isAlertName);
   return word && [word.typed, word];
 }
@@ -224,7 +236,7 @@ export function readArguments({ parsed }: Intent, phraseInput: PhraseInput): Arg
     used.push(...words);
   }
   // A freeze reads its length from the words after its scope.
-  const [length, word] = params.scope?.usage === "SCOPE" ? (readSpan(phraseInput) ?? []) : [];
+  const [length, word] = params.scope?.usage === "SCOPE" ? (readDuration(phraseInput) ?? []) : [];
   if (word === undefined) return { typed, words: used };
   return {
     typed: typed.scope === undefined ? typed : { ...typed, scope: `${typed.scope} for ${length}` },

@@ -24,21 +24,26 @@ export function classifyPhrase(
   if (!cues.every((cue) => clause.includes(cue))) return "nothing";
   const mood = detectMood(clause);
   const end = Math.max(...cues.map(({ to }) => to));
-  const others = (words: readonly Word[]) =>
+  const nonCueWords = (words: readonly Word[]) =>
     words.filter((word) => !cues.includes(word) && !(isProse && word.from >= end));
-  const has = (words: readonly Word[], set: ReadonlySet<string>) => others(words).some(({ text }) => set.has(text));
-  if (mood.kind === "question" || has(clause, negations) || notNow.test(words.map(({ text }) => text).join(" ")))
+  const containsAny = (words: readonly Word[], set: ReadonlySet<string>) =>
+    nonCueWords(words).some(({ text }) => set.has(text));
+  if (
+    mood.kind === "question" ||
+    containsAny(clause, negations) ||
+    notNowPattern.test(words.map(({ text }) => text).join(" "))
+  )
     return "nothing";
   if (mood.kind === "permission" || mood.kind === "how-to") return isStatement || isInflected ? "nothing" : mood.kind;
   if (
-    has(
-      words.filter((_, at) => !/^(?:to|until|till)$/.test(words[at - 1]?.text ?? "")),
+    containsAny(
+      words.filter((_, index) => !/^(?:to|until|till)$/.test(words[index - 1]?.text ?? "")),
       conditions,
     ) ||
-    isTakenBack(others(words).filter((word) => word.from >= end))
+    isTakenBack(nonCueWords(words).filter((word) => word.from >= end))
   )
     return "nothing";
-  if (isStatement) return has(clause, pastMarkers) ? "nothing" : "change";
+  if (isStatement) return containsAny(clause, pastMarkers) ? "nothing" : "change";
   if (
     isReport(
       mood.words.filter((word) => !(isProse && word.from >= end)),
@@ -47,10 +52,10 @@ export function classifyPhrase(
   )
     return "nothing";
   if (mood.kind === "wish") return "change";
-  return !isInflected && beginsAsOrder(mood.words, cues, mentions) ? "change" : "nothing";
+  return !isInflected && beginsAsImperative(mood.words, cues, mentions) ? "change" : "nothing";
 }
 
-const notNow =
+const notNowPattern =
   /\b(?:hold off|forget (?:about|the|it)|in case|as soon as|as long as|provided that|thinking (?:of|about)|plan to|planning to|about to|next (?:week|month|time)|how-to|(?:all|every\w*|any\w*)\b.* (?:but|except|excluding|besides|apart from|other than))\b/;
 
 const pastMarkers: ReadonlySet<string> = new Set(
@@ -67,25 +72,25 @@ export function isTakenBack(later: readonly Word[]): boolean {
 
 /** “checkout restart failed” and “rollback stuck on checkout” are reports; “restart the stuck pods” is an order. */
 function isReport(words: readonly Word[], cues: readonly Word[]): boolean {
-  return words.some((word, at) => {
+  return words.some((word, index) => {
     const isState = ["BROKEN", "WELL"].some((name) => wordClasses.get(name)?.has(word.stem));
     const isAttribute =
-      /^(?:the|that|this|those|these|a|all|last|known|previous|night)$/.test(words[at - 1]?.text ?? "") ||
-      /^(?:SINCE|NUMBER)$/.test(words[at - 1]?.value?.kind ?? "");
+      /^(?:the|that|this|those|these|a|all|last|known|previous|night)$/.test(words[index - 1]?.text ?? "") ||
+      /^(?:SINCE|NUMBER)$/.test(words[index - 1]?.value?.kind ?? "");
     const isDirection =
       word.text === "down" &&
-      (/^(?:to|by|a|)$/.test(words[at + 1]?.text ?? "?") || cues.some((cue) => cue === words[at - 1]));
+      (/^(?:to|by|a|)$/.test(words[index + 1]?.text ?? "?") || cues.some((cue) => cue === words[index - 1]));
     if (cues.includes(word) || isDirection || (isState && isAttribute)) return false;
     return isState || reportMarkers.has(word.text);
   });
 }
 
 /** The verb comes first, or after a word such as “do”, or after the name alone: `checkout restart`. */
-function beginsAsOrder(words: readonly Word[], cues: readonly Word[], mentions: readonly Mention[]): boolean {
+function beginsAsImperative(words: readonly Word[], cues: readonly Word[], mentions: readonly Mention[]): boolean {
   const [head] = words;
   if (head === undefined) return false;
   if (head.value?.kind === "NUMBER" && cues.length > 1) return true;
-  if (head.text === "a") return beginsAsOrder(words.slice(1), cues, mentions);
+  if (head.text === "a") return beginsAsImperative(words.slice(1), cues, mentions);
   if (cues.includes(head) || imperativeStarts.has(head.text) || head.value?.kind === "SEVERITY") return true;
   const name = mentions.find((mention) => mention.words[0] === head);
   const next = words[name?.words.length ?? (head.value === null ? 0 : 1)];

@@ -25,9 +25,10 @@ const isPlace = ({ kind }: KnownName): boolean => kind === "namespace" || kind =
 
 /** The parameter that takes a name. */
 export function nameParam({ parsed: { action, typed }, on }: Intent): readonly [string, Param<unknown>] | undefined {
-  const open = Object.entries(action.params).filter(([key]) => typed[key] === undefined);
-  const byWord = on === undefined ? undefined : open.find(([, { place }]) => place === "word" || place === "rest");
-  return open.find(([, { target, usage }]) => target !== undefined || usage === "RELEASE") ?? byWord;
+  const unfilled = Object.entries(action.params).filter(([key]) => typed[key] === undefined);
+  const wordParam =
+    on === undefined ? undefined : unfilled.find(([, { place }]) => place === "word" || place === "rest");
+  return unfilled.find(([, { target, usage }]) => target !== undefined || usage === "RELEASE") ?? wordParam;
 }
 
 /** The parameter that takes free text. */
@@ -37,30 +38,32 @@ export const proseKey = ({ parsed }: Intent): string | undefined =>
 /** One choice for each object that may be meant. `mentions` come in the order in which they are preferred. */
 export function chooseNames(intent: Intent, mentions: readonly Mention[]): readonly Named[] {
   const [key, param] = nameParam(intent) ?? [];
-  const fitting = (mention: Mention): readonly KnownName[] =>
-    param === undefined ? [] : mention.names.filter((name) => fits(name, intent, param));
+  const acceptedNames = (mention: Mention): readonly KnownName[] =>
+    param === undefined ? [] : mention.names.filter((name) => acceptsName(name, intent, param));
   const isLiteral = (mention: Mention): boolean =>
     mention.names.length === 0 && !isEnvironment(mention) && takesLiteral(intent, param);
-  const objects = mentions.filter((mention) => isLiteral(mention) || fitting(mention).some((name) => !isPlace(name)));
+  const objects = mentions.filter(
+    (mention) => isLiteral(mention) || acceptedNames(mention).some((name) => !isPlace(name)),
+  );
   const certain = objects.filter(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0);
   const literal = objects.filter(({ names, literal }) => names.length === 0 && literal.includes("/"));
-  const likely = [literal, certain, objects].find((some) => some.length > 0) ?? [];
+  const likely = [literal, certain, objects].find((group) => group.length > 0) ?? [];
   const chosen = likely.filter(({ words }) => words[0]?.clause === likely[0]?.words[0]?.clause);
-  if (key === undefined || chosen.length === 0) return [placeAlone(intent, mentions)];
+  if (key === undefined || chosen.length === 0) return [chooseOnlyPlace(intent, mentions)];
   return chosen.flatMap((target) => {
-    const place = placeIn(
+    const place = findPlace(
       mentions.filter((mention) => !chosen.includes(mention)),
       target,
     );
-    const names = fitting(target).filter((name) => !isPlace(name));
-    const here = names.filter(({ namespace }) => namespace === place.namespace);
+    const names = acceptedNames(target).filter((name) => !isPlace(name));
+    const inNamespace = names.filter(({ namespace }) => namespace === place.namespace);
     const distinct = [
-      ...new Map((here.length > 0 ? here : names).toReversed().map((name) => [name.name, name])).values(),
+      ...new Map((inNamespace.length > 0 ? inNamespace : names).toReversed().map((name) => [name.name, name])).values(),
     ];
     return (distinct.length === 0 ? [null] : distinct.toReversed()).map((known) => ({
       ...(param?.target !== undefined || "namespace" in intent.parsed.action.params ? place : noPlace),
       ...(known?.kind === "release" ? { namespace: place.namespace ?? known.namespace } : {}),
-      typed: { [key]: known === null ? target.literal : spelling(known, intent) },
+      typed: { [key]: known === null ? target.literal : formatName(known, intent) },
       mentions: [target, ...place.mentions],
       target,
       known,
@@ -73,7 +76,7 @@ const noPlace = { cluster: null, namespace: null } as const;
 const takesLiteral = ({ on }: Intent, param: Param<unknown> | undefined): boolean =>
   param?.target === undefined ? on?.includes("workload") === true : param.target.scope !== "place";
 
-function fits(name: KnownName, { on }: Intent, { target, usage }: Param<unknown>): boolean {
+function acceptsName(name: KnownName, { on }: Intent, { target, usage }: Param<unknown>): boolean {
   if (on !== undefined) return on.split(" ").includes(name.kind);
   if (target === undefined) return usage === "RELEASE" && name.kind === "release";
   if (isPlace(name)) return target.scope !== "object";
@@ -84,46 +87,46 @@ function fits(name: KnownName, { on }: Intent, { target, usage }: Param<unknown>
 }
 
 /** `run NAME` is a runbook, and a verb for any kind looks for workloads first. */
-function spelling({ kind, name }: KnownName, { parsed: { action } }: Intent): string {
+function formatName({ kind, name }: KnownName, { parsed: { action } }: Intent): string {
   const isAnyKind = action.name === "describe" || action.name === "delete";
   const needsKind = action.name === "run" || (isAnyKind && /^(?:node|cronjob|job)$/.test(kind));
   return needsKind ? `${kind}/${name}` : name;
 }
 
-function placeIn(mentions: readonly Mention[], target: Mention | null) {
-  const withKind = (kind: KnownName["kind"], mention?: Mention) =>
+function findPlace(mentions: readonly Mention[], target: Mention | null) {
+  const nameOfKind = (kind: KnownName["kind"], mention?: Mention) =>
     mention?.names.find((name) => name.kind === kind)?.name;
   const inCluster = mentions.find(
-    (mention) => withKind("cluster", mention) !== undefined || (isEnvironment(mention) && !mention.names.length),
+    (mention) => nameOfKind("cluster", mention) !== undefined || (isEnvironment(mention) && !mention.names.length),
   );
   const namespaces = mentions.filter(
-    (mention) => mention !== inCluster && withKind("namespace", mention) !== undefined,
+    (mention) => mention !== inCluster && nameOfKind("namespace", mention) !== undefined,
   );
   // “the orders data” does not refer to a namespace called data.
   const holdsTarget = (mention: Mention) =>
-    target?.names.some(({ namespace }) => namespace === withKind("namespace", mention));
+    target?.names.some(({ namespace }) => namespace === nameOfKind("namespace", mention));
   const inNamespace = namespaces.find((namespace) => !namespace.isAlsoWord || (holdsTarget(namespace) ?? true));
   return {
-    cluster: withKind("cluster", inCluster) ?? inCluster?.literal ?? null,
-    namespace: withKind("namespace", inNamespace) ?? null,
+    cluster: nameOfKind("cluster", inCluster) ?? inCluster?.literal ?? null,
+    namespace: nameOfKind("namespace", inNamespace) ?? null,
     mentions: [inCluster, inNamespace].filter((mention) => mention !== undefined),
   };
 }
 
-function placeAlone(intent: Intent, mentions: readonly Mention[]): Named {
+function chooseOnlyPlace(intent: Intent, mentions: readonly Mention[]): Named {
   const { params } = intent.parsed.action;
   const [key, param] = nameParam(intent) ?? [];
-  const { cluster, namespace, mentions: used } = placeIn(mentions, null);
+  const { cluster, namespace, mentions: used } = findPlace(mentions, null);
   const named = { ...noPlace, typed: {}, mentions: used, target: null, known: null };
   const place = used.at(-1);
   if (key !== undefined && param !== undefined && place !== undefined) {
-    const isTaken =
+    const acceptsPlace =
       place.names.length === 0
         ? param.target?.scope !== "object"
-        : place.names.some((name) => fits(name, intent, param));
-    const both = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
-    const text = param.target === undefined ? (namespace ?? cluster) : both;
-    if (isTaken && text !== null) return { ...named, typed: { [key]: text }, target: place };
+        : place.names.some((name) => acceptsName(name, intent, param));
+    const qualifiedPlace = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
+    const text = param.target === undefined ? (namespace ?? cluster) : qualifiedPlace;
+    if (acceptsPlace && text !== null) return { ...named, typed: { [key]: text }, target: place };
   }
   if ("namespace" in params || param?.target !== undefined) return { ...named, cluster, namespace };
   if (Object.values(params).some(isScope)) return named;

@@ -12,7 +12,7 @@ export interface FreeText {
   readonly isGuessed: boolean;
 }
 
-const none: FreeText = { typed: {}, words: [], isGuessed: false };
+const noFreeText: FreeText = { typed: {}, words: [], isGuessed: false };
 
 const searchWords = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|match|say)\w*)$/;
 
@@ -21,30 +21,35 @@ export function freeText(candidate: Candidate, explained: readonly Word[]): Free
   const prose = proseKey(match.intent);
   if (prose !== undefined) return findFreeText(candidate, prose, explained);
   const key = match.intent.text;
-  if (key === undefined) return none;
+  if (key === undefined) return noFreeText;
   const isName = match.intent.parsed.action.params[key]?.target !== undefined;
-  if (isName && named.known !== null) return none;
+  if (isName && named.known !== null) return noFreeText;
   const quoted = phrase.words.find((word) => word.value?.kind === "QUOTED" && !explained.includes(word));
   if (quoted !== undefined) return { typed: { [key]: quoted.typed }, words: [quoted], isGuessed: false };
-  if (isName && named.target?.names.length === 0) return none;
+  if (isName && named.target?.names.length === 0) return noFreeText;
   // In capitals, a word such as OOM is what to look for.
   const upperCase = phrase.words.filter(
     (word) => !isName && /^[A-Z]{3,}$/.test(word.typed) && !explained.includes(word) && /[a-z]/.test(phrase.text),
   );
-  const left = (upperCase.length === 1 ? upperCase : leftOver(candidate, explained)).filter(
+  const unexplained = (upperCase.length === 1 ? upperCase : leftOver(candidate, explained)).filter(
     (word) => isName || !phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word)),
   );
-  const [first, last] = [left[0], left.at(-1)];
-  if (first === undefined || last === undefined || first.clause !== last.clause || left.length > (isName ? 1 : 4))
-    return none;
+  const [first, last] = [unexplained[0], unexplained.at(-1)];
+  if (
+    first === undefined ||
+    last === undefined ||
+    first.clause !== last.clause ||
+    unexplained.length > (isName ? 1 : 4)
+  )
+    return noFreeText;
   const lead = phrase.words.filter(({ from, clause }) => clause === first.clause && from < first.from);
-  if (!isName && !lead.some(({ text }) => searchWords.test(text))) return none;
+  if (!isName && !lead.some(({ text }) => searchWords.test(text))) return noFreeText;
   const place = isName && named.target !== null ? `${named.target.literal}/` : "";
   const text = isName ? first.text : phrase.text.slice(first.from, last.to).replace(/[?!.,]+$/, "");
   // Logs say “timeout”, and people ask for “timeouts”.
   return {
     typed: { [key]: `${place}${isName ? text : text.replace(/(?<=[a-z]{4}[^su])s$/, "")}` },
-    words: left,
+    words: unexplained,
     isGuessed: true,
   };
 }
@@ -59,13 +64,17 @@ function findFreeText({ match, phrase }: Candidate, key: string, explained: read
   const start = words.findIndex((word) => word.from >= end && !explained.includes(word) && !joiners.test(word.text));
   const rest = start === -1 ? [] : words.slice(/^(?:the|an?)$/.test(words[start - 1]?.text ?? "") ? start - 1 : start);
   const isTitle = match.intent.parsed.action.name === "incident";
-  const earlier = words.filter(({ clause }) => isTitle && clause < (match.cues[0]?.clause ?? 0));
-  const whole =
+  const earlierClauses = words.filter(({ clause }) => isTitle && clause < (match.cues[0]?.clause ?? 0));
+  const statementWords =
     match.isStatement && isTitle && rest.length === 0 ? words.filter((word) => word.value?.kind !== "SEVERITY") : [];
-  const [titleWords = []] = [rest, earlier, whole].filter((some) => some.length > 0);
+  const [titleWords = []] = [rest, earlierClauses, statementWords].filter((group) => group.length > 0);
   const title = text
     .slice(titleWords[0]?.from ?? 0, titleWords === rest ? undefined : (titleWords.at(-1)?.to ?? 0))
     .replace(/[,;:.]$/, "");
   const chosen = titleWords.length === 0 ? reason : title.trim();
-  return { typed: chosen ? { [key]: chosen } : {}, words: [...rest, ...earlier, ...whole], isGuessed: false };
+  return {
+    typed: chosen ? { [key]: chosen } : {},
+    words: [...rest, ...earlierClauses, ...statementWords],
+    isGuessed: false,
+  };
 }

@@ -21,49 +21,53 @@ interface WordUsage {
 const otherStatistic = /^(?:p(?!95$)\d[\d.]+|(?!95th)\d[\d.]+th|median|average|avg|mean)$/;
 
 /** These words belong to what follows them: “except in the shop”. */
-const leadIn =
+const leadingWords =
   /^(?:the|an?|in|on|at|to|of|for|from|by|up|down|with|without|since|before|after|until|last|past|this|not|no|but|except|excluding|other|than|apart|besides|instead|rather|only|over|under|more|less|namespace|ns|cluster|container)$/;
-const follows = /^(?:container|namespace|cluster|ago|more|percentile|only)$/;
+const trailingWords = /^(?:container|namespace|cluster|ago|more|percentile|only)$/;
 
-export function leftOut(candidate: Candidate, read: WordUsage): readonly string[] {
+export function leftOut(candidate: Candidate, usage: WordUsage): readonly string[] {
   const { words, text, reason, mentions } = candidate.phrase;
-  if (read.command.startsWith("help")) return [];
-  const lost = new Set(words.filter((word) => isLost(word, candidate, read)));
+  if (usage.command.startsWith("help")) return [];
+  const droppedWords = new Set(words.filter((word) => isDropped(word, candidate, usage)));
   const isUsed = (word: Word): boolean =>
-    !lost.has(word) &&
-    ([candidate.match.cues, read.values, read.text].some((some) => some.includes(word)) ||
-      mentions.some((mention) => mention.words.includes(word) && isIn(read.command, mention)));
+    !droppedWords.has(word) &&
+    ([candidate.match.cues, usage.values, usage.text].some((group) => group.includes(word)) ||
+      mentions.some((mention) => mention.words.includes(word) && commandNames(usage.command, mention)));
   const runs: Word[][] = [];
-  for (const [at, word] of words.entries()) {
-    const before = words[at - 1];
+  for (const [index, word] of words.entries()) {
+    const before = words[index - 1];
     if (before === undefined || isUsed(before) || before.clause !== word.clause) runs.push([]);
     if (!isUsed(word)) runs.at(-1)?.push(word);
   }
   const phrases = runs.flatMap((run) => {
     const isClause = run.length === words.filter(({ clause }) => clause === run[0]?.clause).length;
-    const some = run.some((word) => lost.has(word)) ? (isClause ? run : trimmed(run, lost)) : [];
-    return some.length === 0 ? [] : text.slice(some[0]?.from, some.at(-1)?.to).replace(/[,;:.!?]+$/, "");
+    const group = run.some((word) => droppedWords.has(word)) ? (isClause ? run : trimRun(run, droppedWords)) : [];
+    return group.length === 0 ? [] : text.slice(group[0]?.from, group.at(-1)?.to).replace(/[,;:.!?]+$/, "");
   });
-  return reason === null || read.command.includes(reason) ? phrases : [...phrases, `because ${reason}`];
+  return reason === null || usage.command.includes(reason) ? phrases : [...phrases, `because ${reason}`];
 }
 
-function trimmed(run: readonly Word[], lost: ReadonlySet<Word>): readonly Word[] {
-  let from = run.findIndex((word) => lost.has(word));
-  const to = run.findLastIndex((word) => lost.has(word)) + 1;
-  while (leadIn.test(run[from - 1]?.text ?? "")) from -= 1;
-  return run.slice(from, follows.test(run[to]?.text ?? "") ? to + 1 : to);
+function trimRun(run: readonly Word[], droppedWords: ReadonlySet<Word>): readonly Word[] {
+  let from = run.findIndex((word) => droppedWords.has(word));
+  const to = run.findLastIndex((word) => droppedWords.has(word)) + 1;
+  while (leadingWords.test(run[from - 1]?.text ?? "")) from -= 1;
+  return run.slice(from, trailingWords.test(run[to]?.text ?? "") ? to + 1 : to);
 }
 
-function isLost(word: Word, { phrase, match, asked }: Candidate, { command, values, text, left }: WordUsage): boolean {
+function isDropped(
+  word: Word,
+  { phrase, match, asked }: Candidate,
+  { command, values, text, left }: WordUsage,
+): boolean {
   if (text.includes(word)) return false;
   if (otherStatistic.test(word.text)) return match.intent.parsed.action.name === "metrics" || left.includes(word);
   const mention = phrase.mentions.find(({ words }) => words.includes(word));
   if (
     mention?.isExcluded ||
-    (isExcepted(word, phrase.words) && !values.includes(word) && !(mention && isIn(command, mention)))
+    (isExcepted(word, phrase.words) && !values.includes(word) && !(mention && commandNames(command, mention)))
   )
     return true;
-  if (match.cues.includes(word) || (mention !== undefined && isIn(command, mention))) return false;
+  if (match.cues.includes(word) || (mention !== undefined && commandNames(command, mention))) return false;
   if (word.value !== null) return !(values.includes(word) && hasValue(command, word.value.text));
   if (values.includes(word)) return false;
   if (asked === "permission") return mention?.isAlsoWord === false;
@@ -79,7 +83,7 @@ function isLost(word: Word, { phrase, match, asked }: Candidate, { command, valu
     !/^(?:diagnose|status|watch)\b|--(?:previous|failed)/.test(command);
   // With no cue, the target's status is offered, so a word for a change is left out.
   const isChangeWord = match.cues.length === 0 && withClasses(word.stem).includes("CHANGED");
-  return isFilter || isChangeWord || (isTime && !leadIn.test(word.text));
+  return isFilter || isChangeWord || (isTime && !leadingWords.test(word.text));
 }
 
 const isAfterNot = (word: Word, words: readonly Word[]): boolean =>
@@ -88,7 +92,7 @@ const isAfterNot = (word: Word, words: readonly Word[]): boolean =>
 const hasValue = (command: string, value: string): boolean =>
   /^\d+$/.test(value) ? command.split(/[ =]/).includes(value) : command.includes(value);
 
-function isIn(command: string, { names, literal }: Mention): boolean {
+function commandNames(command: string, { names, literal }: Mention): boolean {
   const parts = command.split(/[\s/:=",]+/);
   const isNamed = names.some(({ name, environment, kind }) =>
     [name, kind === "cluster" ? environment : name].some((text) => text !== undefined && parts.includes(text)),

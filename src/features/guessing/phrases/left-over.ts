@@ -10,7 +10,7 @@ import type { Word } from "./sentence.ts";
 import { fillers, imperativeStarts } from "./vocabulary.ts";
 
 /** A word of these classes only describes the target or asks to see it. */
-const harmless = /^(?:BROKEN|WELL|SHOW|POD|PREVIOUS|MY)$/;
+const harmlessClasses = /^(?:BROKEN|WELL|SHOW|POD|PREVIOUS|MY)$/;
 
 /** The words that people use for each kind: “the invoices cronjob”. */
 const kindAliases: Readonly<Record<string, string>> = {
@@ -28,8 +28,8 @@ const kindAliases: Readonly<Record<string, string>> = {
 
 export function leftOver({ phrase, named, match, asked }: Candidate, explained: readonly Word[]): readonly Word[] {
   const { context = "" } = match.intent;
-  const ofKinds = named.target?.names.map(({ kind }) => kindAliases[kind] ?? "") ?? [];
-  const expected = new Set([...ofKinds, context].join(" ").split(" ").map(stem));
+  const targetKindWords = named.target?.names.map(({ kind }) => kindAliases[kind] ?? "") ?? [];
+  const expected = new Set([...targetKindWords, context].join(" ").split(" ").map(stem));
   return phrase.words.filter((word) => {
     if (explained.includes(word)) return false;
     const mention = phrase.mentions.find(({ words }) => words.includes(word));
@@ -39,7 +39,7 @@ export function leftOver({ phrase, named, match, asked }: Candidate, explained: 
     const isFiller =
       fillers.has(word.stem) ||
       imperativeStarts.has(word.text) ||
-      withClasses(word.stem).some((name) => harmless.test(name));
+      withClasses(word.stem).some((name) => harmlessClasses.test(name));
     const isInSamples = match.intent.stems.has(word.stem) && (asked === "read" || !/(?:ed|ing)$/.test(word.text));
     const asksForState =
       asked === "read" &&
@@ -51,10 +51,10 @@ export function leftOver({ phrase, named, match, asked }: Candidate, explained: 
 }
 
 /** These words make a command refer to something other than the one name in it. */
-const otherThings = /^(?:other|others|else|rest|every|each|half|some)$/;
+const otherTargetWords = /^(?:other|others|else|rest|every|each|half|some)$/;
 
 /** These words turn the verb before them into a noun: “restart count”, “rollback plan”. */
-const aboutChanges = new Set(
+const nounMarkers = new Set(
   `status state history log event count counter time progress option plan policy button command request procedure
   reason result window limit loop metric alert note frequency rate docs guide process strategy notification`
     .split(/\s+/)
@@ -65,15 +65,15 @@ const aboutChanges = new Set(
  * An unexplained word may be the real target (“restart the checkout database”) or change the meaning (“rollback history”).
  * So the only words that may be left over are a remark in another clause, or a few that are not next to a clear target.
  */
-export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolean {
+export function leavesDoubt(candidate: Candidate, unexplained: readonly Word[]): boolean {
   const { phrase, named, match } = candidate;
   const clause = detectMood(phrase.words.filter((word) => word.clause === match.cues[0]?.clause)).order;
-  const near = left.filter((word) => clause.includes(word));
-  if (match.intent.parsed.action.name === "delete" && (near.length > 0 || namesOtherKind(candidate, clause)))
+  const inClause = unexplained.filter((word) => clause.includes(word));
+  if (match.intent.parsed.action.name === "delete" && (inClause.length > 0 || namesOtherKind(candidate, clause)))
     return true;
-  if (proseKey(match.intent) !== undefined) return near.length > 1;
-  if (left.some((word) => isPlace(word, phrase.words))) return true;
-  if (clause.some((word) => otherThings.test(word.text) && !match.cues.includes(word))) return true;
+  if (proseKey(match.intent) !== undefined) return inClause.length > 1;
+  if (unexplained.some((word) => isPlace(word, phrase.words))) return true;
+  if (clause.some((word) => otherTargetWords.test(word.text) && !match.cues.includes(word))) return true;
   const asksForInfo = ({ text, value }: Word): boolean =>
     /^(?:list|help|info|information|know|see|show|check)$/.test(text) ||
     (value?.kind === "SINCE" && !match.intent.context?.includes("SINCE"));
@@ -90,22 +90,25 @@ export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolea
   const isMentioned = (word: Word): boolean =>
     phrase.mentions.some(({ words, isAlsoWord }) => !isAlsoWord && words.includes(word));
   if (
-    near.some(
-      (word) => word.value !== null || isMentioned(word) || aboutChanges.has(word.stem) || isBuiltInKind(word.text),
+    inClause.some(
+      (word) => word.value !== null || isMentioned(word) || nounMarkers.has(word.stem) || isBuiltInKind(word.text),
     )
   )
     return true;
   // In “scale billing-v2 to 3 like payments”, the number belongs to the word before it.
   const isBeforeTarget = ({ value, from }: Word): boolean =>
     value !== null && from < (named.target?.words[0]?.from ?? 0);
-  if (near.some((word) => clause.some((other) => other.from > word.from && isBeforeTarget(other)))) return true;
+  if (inClause.some((word) => clause.some((other) => other.from > word.from && isBeforeTarget(other)))) return true;
   // For “kill that giant query”, the verb's form asks which query is meant.
   const [, param] = nameParam(match.intent) ?? [];
   if (
     param === undefined ||
-    (param.target === undefined && named.target === null && near.length === 1 && clause.at(-1) !== near[0])
+    (param.target === undefined && named.target === null && inClause.length === 1 && clause.at(-1) !== inClause[0])
   )
-    return near.length > 3 || (param === undefined && near.length > 0 && match.weight < 1.4 && !isUnmistakable(match));
+    return (
+      inClause.length > 3 ||
+      (param === undefined && inClause.length > 0 && match.weight < 1.4 && !isUnmistakable(match))
+    );
   const target = named.target?.words ?? [];
   if (
     target.length === 0 &&
@@ -113,18 +116,18 @@ export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolea
     match.intent.parsed.action.params.target
   )
     return true;
-  if (!target.some((word) => clause.includes(word))) return near.length > 0;
-  return near.length > 2 || near.some((word) => isBeside(word, target, clause));
+  if (!target.some((word) => clause.includes(word))) return inClause.length > 0;
+  return inClause.length > 2 || inClause.some((word) => isBesideTarget(word, target, clause));
 }
 
 /** Whether the word is a place that the command leaves out, in any clause: “on eu-west, roll it back”, “cluster europe”. */
 function isPlace(word: Word, words: readonly Word[]): boolean {
   const clause = words.filter(({ clause, text }) => clause === word.clause && !/^(?:the|our)$/.test(text));
-  const at = clause.indexOf(word);
-  const isNamed = [clause[at - 1], clause[at + 1]].some((neighbor) =>
+  const index = clause.indexOf(word);
+  const hasPlaceKeyword = [clause[index - 1], clause[index + 1]].some((neighbor) =>
     /^(?:cluster|namespace|ns|env|environment|region|zone)$/.test(neighbor?.text ?? ""),
   );
-  return isNamed || (clause.length === 2 && /^(?:in|on|for)$/.test(clause[0]?.text ?? ""));
+  return hasPlaceKeyword || (clause.length === 2 && /^(?:in|on|for)$/.test(clause[0]?.text ?? ""));
 }
 
 /** A verb that is not an everyday word means the same whatever follows. */
@@ -132,10 +135,10 @@ const isUnmistakable = ({ cues }: Candidate["match"]): boolean =>
   cues.some(({ text }) => /^un|^breakglass$|^kubeconfig$/.test(text));
 
 /** Whether the word is part of the target or its place: “the checkout cache”, “cache of checkout”, “checkout in europe”. */
-function isBeside(word: Word, target: readonly Word[], clause: readonly Word[]): boolean {
+function isBesideTarget(word: Word, target: readonly Word[], clause: readonly Word[]): boolean {
   const content = clause.filter(({ text }) => !/^(?:the|a|an|our|my)$/.test(text));
-  const at = content.indexOf(word);
-  const [before, after, next] = [content[at - 1], content[at + 1], content[at + 2]];
+  const index = content.indexOf(word);
+  const [before, after, next] = [content[index - 1], content[index + 1], content[index + 2]];
   if (before === target.at(-1) || after === target[0]) return true;
   return (
     /^(?:in|on|at|to)$/.test(before?.text ?? "") ||
@@ -145,10 +148,10 @@ function isBeside(word: Word, target: readonly Word[], clause: readonly Word[]):
 
 /** Deleting “the checkout pod” must not delete the Deployment. */
 function namesOtherKind({ named }: Candidate, clause: readonly Word[]): boolean {
-  const isOwn = ({ text }: Word): boolean =>
+  const isTargetKind = ({ text }: Word): boolean =>
     named.target?.literal.startsWith(`${text}/`) === true || text === named.known?.object?.kind.kind.toLowerCase();
   return clause.some(
     (word) =>
-      (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) && !isOwn(word),
+      (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) && !isTargetKind(word),
   );
 }

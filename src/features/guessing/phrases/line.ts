@@ -18,22 +18,22 @@ export interface Line {
   readonly isDryRun: boolean;
 }
 
-export function splitLine(phrase: string, known: PhraseContext): Line {
-  const [, order = "", after = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
-  const { rest, isDryRun } = splitDryRun(order);
-  const given = reasonAfter(after.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
-  const timed = timeInReason(given);
+export function splitLine(phrase: string, context: PhraseContext): Line {
+  const [, commandPart = "", reasonPart = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
+  const { rest, isDryRun } = splitDryRun(commandPart);
+  const typedReason = reasonAfter(reasonPart.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
+  const timed = timeInReason(typedReason);
   const start = withPlainLists(withUntil(rest)).trimEnd();
   const line = timed === null ? start : `${start}, ${timed.when}`;
   const waits = withLimits(withDaysOfRanges(findTimes(line), line), line)
     .filter(({ kind, from }) => kind === "time" || kind === "condition" || from > start.length)
-    .map((wait) => trimCondition(wait, line, known));
+    .map((wait) => trimCondition(wait, line, context));
   return {
     text: withoutTimes(line, waits),
     waits,
-    reason: timed === null ? given || null : timed.cause,
+    reason: timed === null ? typedReason || null : timed.cause,
     isReasonTimed: timed !== null,
-    isDryRun: isDryRun || /--dry-run/i.test(after),
+    isDryRun: isDryRun || /--dry-run/i.test(reasonPart),
   };
 }
 
@@ -47,7 +47,7 @@ const withPlainLists = (text: string): string =>
     );
 
 /** Without a comma, a condition at the start ends where the command begins: “once it is green promote ranking”. */
-function trimCondition(timed: Timed, line: string, known: PhraseContext): Timed {
+function trimCondition(timed: Timed, line: string, context: PhraseContext): Timed {
   if (
     timed.kind !== "condition" ||
     /\w/.test(withoutTimes(line, [timed]).replace(/\b(?:ok|so|please|pls|hey)\b/gi, ""))
@@ -55,7 +55,7 @@ function trimCondition(timed: Timed, line: string, known: PhraseContext): Timed 
     return timed;
   const spaces = [...timed.text.matchAll(/ /g)].slice(1, 12).map(({ index }) => index);
   const at = spaces.find((index) => {
-    const command = readPart(timed.text.slice(index), known);
+    const command = readPart(timed.text.slice(index), context);
     return (
       isChange(command) && !/\b(?:we|i|you|to|the)$/i.test(timed.text.slice(0, index)) && command?.leftOut.length === 0
     );

@@ -24,10 +24,10 @@ export function listItems(segments: readonly Segment[]): readonly Item[] | null 
   const items = segments.map((segment): Item => {
     const words = segment === first ? segment.words.slice(head.length) : segment.words;
     const { target } = segment;
-    const at = words.findIndex(({ from }) => from === target[0]?.from);
-    return at === -1
+    const index = words.findIndex(({ from }) => from === target[0]?.from);
+    return index === -1
       ? { head, before: [], target, after: words, segment }
-      : { head, before: words.slice(0, at), target, after: words.slice(at + target.length), segment };
+      : { head, before: words.slice(0, index), target, after: words.slice(index + target.length), segment };
   });
   if (segments.length === 1) return items;
   // The first segment may hold only the verb, as in “scale: cart to 3”.
@@ -36,80 +36,89 @@ export function listItems(segments: readonly Segment[]): readonly Item[] | null 
 }
 
 const hasValue = ({ value }: Word): boolean => value !== null;
-const isBare = ({ after, segment }: Item): boolean => segment.values.length === 0 && after.length === 0;
+const hasOnlyTarget = ({ after, segment }: Item): boolean => segment.values.length === 0 && after.length === 0;
 
 function pairValues(all: readonly Item[]): readonly Item[] | null {
-  const done: Item[] = [];
+  const paired: Item[] = [];
   const hasObject = all.some(({ segment }) => segment.target.length > 0 && !segment.isPlace);
-  for (let at = 0; at < all.length; ) {
+  for (let index = 0; index < all.length; ) {
     const isNamed = ({ segment }: Item): boolean => segment.target.length > 0 && !(hasObject && segment.isPlace);
-    const named = takeWhile(all.slice(at), isNamed);
-    const loose = takeWhile(all.slice(at + named.length), (item) => !isNamed(item));
-    const items = loose.length === 0 ? shareValues(named) : withLoose(named, loose);
+    const withTarget = takeWhile(all.slice(index), isNamed);
+    const targetless = takeWhile(all.slice(index + withTarget.length), (item) => !isNamed(item));
+    const items = targetless.length === 0 ? shareValues(withTarget) : pairTargetless(withTarget, targetless);
     if (items === null) return null;
-    done.push(...items);
-    at += named.length + loose.length;
+    paired.push(...items);
+    index += withTarget.length + targetless.length;
   }
   const isRespective = all.some(({ after }) => after.some(({ text }) => text === "respectively"));
-  return isRespective && all.every(({ target }) => target.length > 0) && done.some(({ sharedWith }) => sharedWith)
+  return isRespective && all.every(({ target }) => target.length > 0) && paired.some(({ sharedWith }) => sharedWith)
     ? null
-    : done;
+    : paired;
 }
 
-function takeWhile(items: readonly Item[], fits: (item: Item) => boolean): readonly Item[] {
-  const end = items.findIndex((item) => !fits(item));
+function takeWhile(items: readonly Item[], predicate: (item: Item) => boolean): readonly Item[] {
+  const end = items.findIndex((item) => !predicate(item));
   return end === -1 ? items : items.slice(0, end);
 }
 
 /** Shares a value between names: “a and b to 3”, “3 pods for a and b”. A name between two values gets neither. */
 function shareValues(items: readonly Item[]): readonly Item[] {
-  return items.map((item, at) => {
-    if (!isBare(item)) return item;
+  return items.map((item, index) => {
+    if (!hasOnlyTarget(item)) return item;
     const [earlier, later] = [
-      items.slice(0, at).findLast((other) => !isBare(other)),
-      items.slice(at).find((other) => !isBare(other)),
+      items.slice(0, index).findLast((other) => !hasOnlyTarget(other)),
+      items.slice(index).find((other) => !hasOnlyTarget(other)),
     ];
-    const leads = earlier?.before.some(hasValue) ? earlier : undefined;
-    const endsList = earlier !== undefined && item.segment.joiner === "and" && items[at + 1]?.segment.joiner === ",";
-    const trails = later?.before.some(hasValue) || endsList ? undefined : later;
-    const source = leads && trails ? undefined : (leads ?? trails);
+    const leadingSource = earlier?.before.some(hasValue) ? earlier : undefined;
+    const endsList = earlier !== undefined && item.segment.joiner === "and" && items[index + 1]?.segment.joiner === ",";
+    const trailingSource = later?.before.some(hasValue) || endsList ? undefined : later;
+    const source = leadingSource && trailingSource ? undefined : (leadingSource ?? trailingSource);
     if (source === undefined) return item;
-    return { ...item, before: leads?.before ?? item.before, after: source.after, sharedWith: source.segment };
+    return { ...item, before: leadingSource?.before ?? item.before, after: source.after, sharedWith: source.segment };
   });
 }
 
-/** `loose` items have values or a place and no target: “and 5” in “a and b to 3 and 5”. */
-function withLoose(named: readonly Item[], loose: readonly Item[]): readonly Item[] | null {
-  const last = named.at(-1);
+/** `targetless` items have only values or a place, like “and 5” in “a and b to 3 and 5”. */
+function pairTargetless(withTarget: readonly Item[], targetless: readonly Item[]): readonly Item[] | null {
+  const last = withTarget.at(-1);
   if (last === undefined) return null;
-  const list = named.slice(named.slice(0, -1).findLastIndex((item) => !isBare(item)) + 1);
-  const earlier = shareValues(named.slice(0, -list.length));
-  const own = ({ before, target, after }: Item): readonly Word[] => [...before, ...target, ...after];
-  if (loose.every(({ segment }) => segment.isPlace && segment.values.length === 0)) {
+  const list = withTarget.slice(withTarget.slice(0, -1).findLastIndex((item) => !hasOnlyTarget(item)) + 1);
+  const earlier = shareValues(withTarget.slice(0, -list.length));
+  const itemWords = ({ before, target, after }: Item): readonly Word[] => [...before, ...target, ...after];
+  if (targetless.every(({ segment }) => segment.isPlace && segment.values.length === 0)) {
     // “in staging and production”: the place is the word after the last “in”.
-    const at = last.after.findLastIndex(({ text }) => /^(?:in|on)$/.test(text));
-    const moved = (item: Item, { target, segment }: Item): Item => ({
+    const index = last.after.findLastIndex(({ text }) => /^(?:in|on)$/.test(text));
+    const withPlace = (item: Item, { target, segment }: Item): Item => ({
       ...item,
-      after: [...item.after.slice(0, at + 1), ...target],
+      after: [...item.after.slice(0, index + 1), ...target],
       segment,
     });
-    return at === -1
-      ? [...shareValues(named), ...loose]
-      : [...earlier, ...shareValues(list).flatMap((item) => [item, ...loose.map((place) => moved(item, place))])];
+    return index === -1
+      ? [...shareValues(withTarget), ...targetless]
+      : [
+          ...earlier,
+          ...shareValues(list).flatMap((item) => [item, ...targetless.map((place) => withPlace(item, place))]),
+        ];
   }
   const [value, ...more] = last.segment.values;
-  if (value === undefined && loose.length === 1)
-    return shareValues([...named.slice(0, -1), { ...last, after: [...last.after, ...loose.flatMap(own)] }]);
+  if (value === undefined && targetless.length === 1)
+    return shareValues([
+      ...withTarget.slice(0, -1),
+      { ...last, after: [...last.after, ...targetless.flatMap(itemWords)] },
+    ]);
   if (list.length === 1 && value !== undefined)
     return [
       ...earlier,
       last,
-      ...loose.map((item) => ({ ...last, before: [], after: own(item), segment: item.segment })),
+      ...targetless.map((item) => ({ ...last, before: [], after: itemWords(item), segment: item.segment })),
     ];
-  const values = [value, ...loose.flatMap(({ segment }) => segment.values)];
-  const isEach = more.length === 0 && values.length === list.length && loose.length === list.length - 1;
-  if (value === undefined || !isEach || !last.after.includes(value)) return null;
-  const unit = loose.at(-1)?.after.filter((word) => !hasValue(word) && !/^(?:to|for)$/.test(word.text)) ?? [];
-  const after = (at: number) => [...last.after.map((word) => (word === value ? (values[at] ?? word) : word)), ...unit];
-  return [...earlier, ...list.map((item, at) => ({ ...item, after: after(at), sharedWith: last.segment }))];
+  const values = [value, ...targetless.flatMap(({ segment }) => segment.values)];
+  const hasValueForEach = more.length === 0 && values.length === list.length && targetless.length === list.length - 1;
+  if (value === undefined || !hasValueForEach || !last.after.includes(value)) return null;
+  const unit = targetless.at(-1)?.after.filter((word) => !hasValue(word) && !/^(?:to|for)$/.test(word.text)) ?? [];
+  const after = (index: number) => [
+    ...last.after.map((word) => (word === value ? (values[index] ?? word) : word)),
+    ...unit,
+  ];
+  return [...earlier, ...list.map((item, index) => ({ ...item, after: after(index), sharedWith: last.segment }))];
 }

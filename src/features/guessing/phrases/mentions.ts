@@ -20,9 +20,10 @@ export interface Mention {
 }
 
 /** These stay in the command even if no cluster has that name, so that it is refused and does not run somewhere else. */
-const environments = /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
+const environmentPattern =
+  /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
 
-export const isEnvironment = ({ literal }: Mention): boolean => environments.test(literal);
+export const isEnvironment = ({ literal }: Mention): boolean => environmentPattern.test(literal);
 
 export function findMentions(
   words: readonly Word[],
@@ -30,22 +31,23 @@ export function findMentions(
   isKnownWord: (word: Word) => boolean,
 ): readonly Mention[] {
   const mentions: Mention[] = [];
-  for (let at = 0; at < words.length; at += 1) {
-    if (mentions.length > 0 && isSearchedFor(words, at)) continue;
-    const found = findMultiWordName(words.slice(at), names) ?? findSingleWordName(words, at, { names, isKnownWord });
+  for (let index = 0; index < words.length; index += 1) {
+    if (mentions.length > 0 && isSearchedFor(words, index)) continue;
+    const found =
+      findMultiWordName(words.slice(index), names) ?? findSingleWordName(words, index, { names, isKnownWord });
     if (found === null) continue;
-    mentions.push({ ...found, isExcluded: isExcluded(words.slice(0, at), mentions.at(-1)) });
-    at += found.words.length - 1;
+    mentions.push({ ...found, isExcluded: isExcluded(words.slice(0, index), mentions.at(-1)) });
+    index += found.words.length - 1;
   }
   return mentions;
 }
 
 /** In “logs of cart containing payments”, a name is only text. */
-const isSearchedFor = (words: readonly Word[], at: number): boolean =>
-  /^(?:contain(?:s|ing)?|match(?:es|ing)?|mention(?:s|ing)?|saying|grep)$/.test(words[at - 1]?.text ?? "") &&
+const isSearchedFor = (words: readonly Word[], index: number): boolean =>
+  /^(?:contain(?:s|ing)?|match(?:es|ing)?|mention(?:s|ing)?|saying|grep)$/.test(words[index - 1]?.text ?? "") &&
   words.some(({ text }) => /^(?:logs?|lines?)$/.test(text));
 
-const excludes =
+const exclusionPattern =
   /(?:\b(?:except|excepting|excluding|exclude|besides|without|ignoring|skip|skipping|minus|leave|(?:other|rather) than|instead of|(?:apart|aside) from)|(?<!\b(?:is|are|was|were|do|does|did|has|have|can|will|why) )\bnot|\b(?:all|every\w*|any\w*)\b.* (?:but|save))(?: (?:for|the|in|on|of|from|namespace|node))*$/;
 
 /** “debug” in “logs except debug” asks for nothing. */
@@ -60,13 +62,13 @@ function isExcluded(before: readonly Word[], last: Mention | undefined): boolean
   const joinWords = (words: readonly Word[]): string => words.map(({ text }) => text || "#").join(" ");
   const between = before.slice(before.findIndex(({ from }) => from === last?.words.at(-1)?.from) + 1);
   return (
-    excludes.test(joinWords(before)) ||
+    exclusionPattern.test(joinWords(before)) ||
     (last?.isExcluded === true && /^(?:(?:and|or|nor|the) ?)*$/.test(joinWords(between)))
   );
 }
 
 const withoutSeparators = (text: string): string => text.replaceAll(/[-_]/g, "");
-const plain = { isAlsoWord: false, isMisspelled: false };
+const mentionDefaults = { isAlsoWord: false, isMisspelled: false };
 
 /** Finds a name that is typed as several words: `nightly load`, `node 2`, `check out`. */
 function findMultiWordName(words: readonly Word[], all: readonly KnownName[]): Mention | null {
@@ -75,7 +77,7 @@ function findMultiWordName(words: readonly Word[], all: readonly KnownName[]): M
     if (leading.length < length || leading[0]?.clause !== leading.at(-1)?.clause) continue;
     const literal = leading.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
     const names = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
-    if (names.length > 0) return { ...plain, words: leading, names, literal };
+    if (names.length > 0) return { ...mentionDefaults, words: leading, names, literal };
   }
   return null;
 }
@@ -87,34 +89,34 @@ interface Vocabulary {
 
 function findSingleWordName(
   words: readonly Word[],
-  at: number,
+  index: number,
   { names: all, isKnownWord }: Vocabulary,
 ): Mention | null {
-  const [before, word] = [words[at - 1], words[at]];
+  const [before, word] = [words[index - 1], words[index]];
   if (word === undefined || (word.value !== null && word.value.kind !== "QUOTED")) return null;
   const literal = word.value?.text ?? word.text;
-  const mention = { ...plain, words: [word], literal, names: [] };
+  const mention = { ...mentionDefaults, words: [word], literal, names: [] };
   const exact = all.filter(({ name }) => withoutSeparators(name) === withoutSeparators(literal));
-  const isPlaced =
-    /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[at + 1]?.text ?? "");
+  const isNamespacePosition =
+    /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[index + 1]?.text ?? "");
   // In “scale search to 3” and “logs of search”, only a name fits that position.
-  const isObject =
+  const isTargetPosition =
     exact.some(({ kind }) => kind === "workload" || kind === "rollout") &&
     (/^(?:of|from)$/.test(before?.text ?? "") ||
       (wordClasses.get("CHANGED")?.has(before?.stem ?? "") === true &&
-        /^(?:to|up|down|back|)$/.test(words[at + 1]?.text ?? "")));
+        /^(?:to|up|down|back|)$/.test(words[index + 1]?.text ?? "")));
   if (exact.length > 0)
     return {
       ...mention,
       names: exact,
-      isAlsoWord: (isKnownWord(word) && !isPlaced && !isObject) || word.value !== null,
+      isAlsoWord: (isKnownWord(word) && !isNamespacePosition && !isTargetPosition) || word.value !== null,
     };
   if (word.value !== null) return null;
   if (
-    environments.test(literal) &&
+    environmentPattern.test(literal) &&
     (!isKnownWord(word) ||
       /^(?:in|on)$/.test(before?.text ?? "") ||
-      /^(?:cluster|env|environment)$/.test(words[at + 1]?.text ?? ""))
+      /^(?:cluster|env|environment)$/.test(words[index + 1]?.text ?? ""))
   )
     return { ...mention, names: matchNames(all, literal).filter(({ kind }) => kind === "cluster") };
   if (isKnownWord(word) || literal.length < 3) return null;
@@ -128,7 +130,7 @@ function findSingleWordName(
   const similar = literal.length < 5 ? [] : all.filter(({ name }) => isOneEditApart(literal, name));
   // `node-4` is another node, not a typo of `node-1`.
   if (similar.length > 0 && !/\d/.test(literal)) return { ...mention, names: similar, isMisspelled: true };
-  const kind = [before, words[at + 1]].find((neighbor) => neighbor !== undefined && isSingularKind(neighbor.text));
+  const kind = [before, words[index + 1]].find((neighbor) => neighbor !== undefined && isSingularKind(neighbor.text));
   if (kind === undefined)
     return /^[a-z0-9]+(?:-[a-z0-9]+)+$/.test(literal) && !/-(?:off|up|in|out|back|down|to)$/.test(literal)
       ? mention

@@ -24,7 +24,7 @@ const polite = [
 ];
 const politeStart = new RegExp(`^${greeting}(?:(?:${polite.join("|")}) ${greeting})*`);
 
-const kinds: readonly (readonly [Mood["kind"], RegExp])[] = [
+const moodPatterns: readonly (readonly [Mood["kind"], RegExp])[] = [
   [
     "wish",
     /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|would like|require)) /,
@@ -43,17 +43,17 @@ export function detectMood(clause: readonly Word[]): Mood {
   const rest = text.slice(start.length);
   const isPolite = /\b(?:can|could|would|will|about|chance|please)\b/.test(start);
   const startsAsQuestion = interrogatives.has(words[0]?.text ?? "") || /^(?:do|have) (?:i|we|you|they|the) /.test(rest);
-  const isAsked = !isPolite && clause.at(-1)?.mark.includes("?") === true;
-  const found = kinds.find(([kind, pattern]) => {
+  const hasQuestionMark = !isPolite && clause.at(-1)?.mark.includes("?") === true;
+  const found = moodPatterns.find(([kind, pattern]) => {
     const isWishInQuestion =
-      kind === "wish" && (startsAsQuestion || isAsked) && !/^(?:can|could|may) (?:i|we) /.test(rest);
+      kind === "wish" && (startsAsQuestion || hasQuestionMark) && !/^(?:can|could|may) (?:i|we) /.test(rest);
     return !isWishInQuestion && pattern.test(rest);
   });
   const wishAt = words.findIndex(({ text }) => /^(?:need|want)s$/.test(text));
-  const isWishedBy = found?.[0] === "wish" && wishAt === 1 && words[2]?.text === "the";
-  const both = { words, order: isWishedBy ? words.slice(1) : words };
-  if (found !== undefined) return { kind: found[0], ...both };
-  if (startsAsQuestion || isAsked) return { kind: "question", ...both };
+  const hasWishSubject = found?.[0] === "wish" && wishAt === 1 && words[2]?.text === "the";
+  const moodWords = { words, order: hasWishSubject ? words.slice(1) : words };
+  if (found !== undefined) return { kind: found[0], ...moodWords };
+  if (startsAsQuestion || hasQuestionMark) return { kind: "question", ...moodWords };
   // “try restarting it” and “would you mind restarting it” inflect the verb, as a wish does.
-  return { kind: /\b(?:try|mind|about) $/.test(start) ? "wish" : "plain", ...both };
+  return { kind: /\b(?:try|mind|about) $/.test(start) ? "wish" : "plain", ...moodWords };
 }

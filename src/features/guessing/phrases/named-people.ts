@@ -9,7 +9,7 @@ const isKnownName = (word: Word, { mentions }: Scanned): boolean =>
   mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
 
 /** Returns one `audit` for each person in “what did ben and finn change”. Empty for any other sentence. */
-export function auditOfEach(scanned: Scanned, known: PhraseContext): readonly Part[] {
+export function auditOfEach(scanned: Scanned, context: PhraseContext): readonly Part[] {
   const { words, text } = scanned;
   const lead = words.findIndex((word) => /^(?:did|has|have|had|by|audit)$/.test(word.text));
   const listed: Word[] = [];
@@ -23,7 +23,7 @@ export function auditOfEach(scanned: Scanned, known: PhraseContext): readonly Pa
   const [start, end] = [text.slice(0, listed[0]?.from), text.slice(listed.at(-1)?.to)];
   const parts = listed.flatMap(({ from, to }) => {
     const phraseText = `${start}${text.slice(from, to).replace(/,$/, "")}${end}`;
-    const command = readPart(phraseText, known);
+    const command = readPart(phraseText, context);
     return command?.parsed.action.name === "audit" ? [{ ...command, said: phraseText, waitsFor: [] }] : [];
   });
   return parts.length === listed.length ? parts : [];
@@ -31,29 +31,29 @@ export function auditOfEach(scanned: Scanned, known: PhraseContext): readonly Pa
 
 const maxPeople = 12;
 
-const noName =
+const nonNamePattern =
   /^(?:me|my|myself|i|a|an|the|some|to|in|on|for|into|access|permissions?|rights|temporary|read|write|admin|full|logs?|debug|kubectl|\w+-[\w-]+|)$/;
 
 /** Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it. */
-export function plainGrantee(scanned: Scanned, segments: readonly Segment[], known: PhraseContext): string | null {
+export function plainGrantee(scanned: Scanned, segments: readonly Segment[], context: PhraseContext): string | null {
   const { words, text } = scanned;
-  const isOwn = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
-  const names = words.filter((word, at) => {
-    if (noName.test(word.text) || isKnownName(word, scanned)) return false;
-    const [before = "", after = ""] = [words[at - 1]?.text, words[at + 1]?.text];
-    const lead = /^(?:the|our|my)$/.test(before) ? (words[at - 2]?.text ?? "") : before;
+  const isForSelf = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
+  const names = words.filter((word, index) => {
+    if (nonNamePattern.test(word.text) || isKnownName(word, scanned)) return false;
+    const [before = "", after = ""] = [words[index - 1]?.text, words[index + 1]?.text];
+    const lead = /^(?:the|our|my)$/.test(before) ? (words[index - 2]?.text ?? "") : before;
     const isUnknown = !scanned.isKnownWord(word) && !word.text.endsWith("ing");
     return (
       (/^(?:give|grant|allow|let)$/.test(lead) && word.text !== "us") ||
       /^(?:needs|wants|requires)$/.test(after) ||
-      (!isOwn && (isUnknown || /^(?:him|her|them)$/.test(word.text)) && /^(?:for|get|can|could)$/.test(before))
+      (!isForSelf && (isUnknown || /^(?:him|her|them)$/.test(word.text)) && /^(?:for|get|can|could)$/.test(before))
     );
   });
   const name = names.slice(0, 3).find((word) => {
-    const own = segments.find((segment) => segment.words.includes(word))?.words ?? words;
+    const segmentWords = segments.find((segment) => segment.words.includes(word))?.words ?? words;
     const asMention = (from = 0, to = text.length) => `${text.slice(from, word.from)}@U000${text.slice(word.to, to)}`;
-    return [asMention(), asMention(own[0]?.from, own.at(-1)?.to)].some((sentence) =>
-      understand(sentence, known).commands[0]?.startsWith("grant "),
+    return [asMention(), asMention(segmentWords[0]?.from, segmentWords.at(-1)?.to)].some((sentence) =>
+      understand(sentence, context).commands[0]?.startsWith("grant "),
     );
   });
   return name?.typed ?? null;

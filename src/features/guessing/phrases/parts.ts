@@ -35,52 +35,55 @@ export type Parts =
 const maxSegments = 20;
 
 /** Returns null for a sentence that is a single immediate command, or no command. */
-export function readParts(phrase: string, known: PhraseContext): Parts | null {
+export function readParts(phrase: string, context: PhraseContext): Parts | null {
   if (phrase.startsWith(">")) return null;
   const undo = splitUndo(phrase);
-  const read = undo && splitPhrase(undo.rest, known, true);
+  const read = undo && splitPhrase(undo.rest, context, true);
   return undo !== null && read?.kind === "parts" && read.parts.some(hasUndo)
     ? { ...read, parts: read.parts.map((part) => withUndo(part, undo.said)) }
-    : splitPhrase(phrase, known, false);
+    : splitPhrase(phrase, context, false);
 }
 
-/** With `isOneEnough`, even a single immediate command is returned as parts. */
-function splitPhrase(phrase: string, known: PhraseContext, isOneEnough: boolean): Parts | null {
-  const split = splitLine(phrase, known);
+/** With `allowsSingle`, even a single immediate command is returned as parts. */
+function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boolean): Parts | null {
+  const split = splitLine(phrase, context);
   const { text, waits } = split;
-  const exception = exceptionOfAll(text, known);
+  const exception = findExceptionToAll(text, context);
   if (exception !== null) return { kind: "exception", said: exception };
-  const scanned = scanAll(text, known);
+  const scanned = scanAll(text, context);
   const segments = splitSegments(scanned);
-  const grantee = plainGrantee(scanned, segments, known);
+  const grantee = plainGrantee(scanned, segments, context);
   if (grantee !== null) return { kind: "plain-name", said: grantee };
   // The times stay in the text, as the period of each audit.
-  const audits = auditOfEach(waits.length === 0 ? scanned : scanAll(phrase, known), known);
+  const audits = auditOfEach(waits.length === 0 ? scanned : scanAll(phrase, context), context);
   if (audits.length > 0) return { kind: "parts", parts: audits, leftOut: [], isOrdered: false };
   const isSimple = segments.length < 2 && waits.length + scanned.times.length === 0;
-  if ((isSimple && !isOneEnough) || isTakenBack(scanned.words.slice(1))) return null;
+  if ((isSimple && !allowsSingle) || isTakenBack(scanned.words.slice(1))) return null;
   if (segments.length > maxSegments) return null;
-  const lists = simpleSentences(segments, scanned, known);
+  const lists = simpleSentences(segments, scanned, context);
   if (lists === null)
-    return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), known)) ? { kind: "unpaired" } : null;
+    return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), context)) ? { kind: "unpaired" } : null;
   const requests = findRequests(lists);
-  const waitsOf = timesOfEach(waits, segments, requests);
-  const parts = distinct(requests.flatMap((simple) => toParts(simple, waitsOf(simple), known)));
-  const isList = lists.some((list) => list.length > 1 && list.some((simple) => requests.includes(simple)));
+  const findWaits = timesOfEach(waits, segments, requests);
+  const parts = distinctParts(requests.flatMap((sentence) => toParts(sentence, findWaits(sentence), context)));
+  const isList = lists.some((list) => list.length > 1 && list.some((sentence) => requests.includes(sentence)));
   const isDelayed = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
   // If the sentence were read as a whole, “and keep cart at 3” would add one number too many.
   const keepsOther =
     parts.length > 0 && segments.some(({ words: [first] }) => /^(?:keep|leave)$/.test(first?.text ?? ""));
-  const isOne = parts.length < 2 && !isList && !isOneEnough && !(keepsOther && waits.length > 0 && !isDelayed);
-  if (isOne && (!isDelayed || (!split.isReasonTimed && usesTimeAsArgument(phrase, known)))) return null;
+  const isSingleCommand =
+    parts.length < 2 && !isList && !allowsSingle && !(keepsOther && waits.length > 0 && !isDelayed);
+  if (isSingleCommand && (!isDelayed || (!split.isReasonTimed && usesTimeAsArgument(phrase, context)))) return null;
   const unused = waits.filter(
-    (wait) => !requests.some((simple) => waitsOf(simple).some(({ from }) => from === wait.from)),
+    (wait) => !requests.some((sentence) => findWaits(sentence).some(({ from }) => from === wait.from)),
   );
   const unread = lists
     .flat()
     .filter(
-      (simple) =>
-        !requests.includes(simple) && saysSomething(simple.item.segment) && !isUsedPlace(simple.item.segment, parts),
+      (sentence) =>
+        !requests.includes(sentence) &&
+        hasContentWords(sentence.item.segment) &&
+        !isUsedPlace(sentence.item.segment, parts),
     );
   const leftOut = [
     ...unread.map(({ item }) => joinWords(item.segment.words, scanned)),
@@ -93,13 +96,13 @@ function splitPhrase(phrase: string, known: PhraseContext, isOneEnough: boolean)
   };
 }
 
-const scanAll = (text: string, known: PhraseContext): Scanned => ({
-  ...scan(readWords(text), known),
+const scanAll = (text: string, context: PhraseContext): Scanned => ({
+  ...scan(readWords(text), context),
   text,
   times: findTimes(text),
 });
 
-const distinct = (parts: readonly Part[]): readonly Part[] => [
+const distinctParts = (parts: readonly Part[]): readonly Part[] => [
   ...new Map(
     parts.map((part) => [JSON.stringify([{ ...part.parsed, action: part.parsed.action.name }, part.waitsFor]), part]),
   ).values(),
@@ -124,24 +127,24 @@ function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: r
   };
 }
 
-function exceptionOfAll(text: string, known: PhraseContext): string | null {
+function findExceptionToAll(text: string, context: PhraseContext): string | null {
   const exception = findException(text);
-  const order = exception === undefined ? "" : text.slice(0, text.indexOf(exception));
-  const withoutAll = order.replace(
+  const commandPart = exception === undefined ? "" : text.slice(0, text.indexOf(exception));
+  const withoutAll = commandPart.replace(
     /\b(?:all|every|each|any)(?:thing|where|one)?\b(?: (?:the |of the )?(?:\w+s|service|pod|node|deployment)\b)?/gi,
     "",
   );
-  return exception !== undefined && withoutAll !== order && isChange(readPart(withoutAll, known))
+  return exception !== undefined && withoutAll !== commandPart && isChange(readPart(withoutAll, context))
     ? exception.trim()
     : null;
 }
 
 /** A read does not wait: its time is a period, or is left out. */
-function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: PhraseContext): readonly Part[] {
+function toParts({ command, text }: Simple, waitsFor: readonly Timed[], context: PhraseContext): readonly Part[] {
   if (command === null) return [];
   if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
   const times = waitsFor.map((wait) => wait.text);
-  const withTimes = readPart(`${text} ${times.join(" ")}`, known);
+  const withTimes = readPart(`${text} ${times.join(" ")}`, context);
   const isUsed =
     withTimes?.parsed.action === command.parsed.action &&
     withTimes.leftOut.length === 0 &&
@@ -155,12 +158,12 @@ function toParts({ command, text }: Simple, waitsFor: readonly Timed[], known: P
 const isUsedPlace = ({ words, isPlace }: Segment, parts: readonly Part[]): boolean =>
   isPlace && words.length <= 2 && parts.every(({ said }) => said.toLowerCase().includes(` in ${words.at(-1)?.text}`));
 
-const saysSomething = ({ words }: Segment): boolean =>
+const hasContentWords = ({ words }: Segment): boolean =>
   words.some(({ stem, text }) => !fillers.has(stem) && !/^(?:well|respectively)$/.test(text));
 
 /** Whether the time is an argument, as in “postpone it to Monday”. A title or a note that is only a time does not count. */
-function usesTimeAsArgument(phrase: string, known: PhraseContext): boolean {
-  const { isChange: isWhole, commands, leftOut } = understand(phrase, known);
+function usesTimeAsArgument(phrase: string, context: PhraseContext): boolean {
+  const { isChange: isWhole, commands, leftOut } = understand(phrase, context);
   const [, text = ""] = /^incident (?:resolve |mitigate |reopen )?(.*)/.exec(commands[0] ?? "") ?? [];
   return isWhole && leftOut[0]?.length === 0 && !isOnlyTimeOrCondition(text);
 }
@@ -179,7 +182,9 @@ function findRequests(lists: readonly (readonly Simple[])[]): readonly Simple[] 
     ([key, { isProse }]) => isProse && (key in typed || lists.length > 1),
   );
   const isWatch = action?.name === "watch" && requests.length === 1;
-  return hasText || isWatch || lists.some((list, at) => continuesReport(list, lists[at - 1] ?? [])) ? [] : requests;
+  return hasText || isWatch || lists.some((list, index) => continuesReport(list, lists[index - 1] ?? []))
+    ? []
+    : requests;
 }
 
 const isChangeWord = ({ stem }: Word): boolean => withClasses(stem).includes("CHANGED");

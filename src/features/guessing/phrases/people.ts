@@ -20,18 +20,19 @@ const looksLikeName = ({ typed, text, stem }: Word): boolean =>
   /^\p{Lu}\p{Ll}+$/u.test(typed) ? !fillers.has(stem) : /([nmtb])\1$/.test(text);
 
 export function withPeople(words: readonly Word[], { mentions, isKnownWord }: Vocabulary): readonly Word[] {
-  return words.map((word, at) => {
-    const [before, after] = [words[at - 1], words[at + 1]];
-    const isAsked = /^(?:did|has|have|had|what|everything|anything)$/.test(before?.text ?? "") && isActionWord(after);
-    if (word.text === "i" && isAsked && words[0]?.text === "what") return asPerson(word, "me");
-    const isOther =
+  return words.map((word, index) => {
+    const [before, after] = [words[index - 1], words[index + 1]];
+    const isQuestionSubject =
+      /^(?:did|has|have|had|what|everything|anything)$/.test(before?.text ?? "") && isActionWord(after);
+    if (word.text === "i" && isQuestionSubject && words[0]?.text === "what") return asPerson(word, "me");
+    const isNotPerson =
       !/^(?!hand$|mistake$|accident$)\p{L}[\p{L}.]+$/u.test(word.text) ||
       (isKnownWord(word) && !looksLikeName(word)) ||
       mentions.some((mention) => mention.words.includes(word) && mention.names.length > 0);
-    const isActor = before?.text === "by" && words.slice(0, at).some(isActionWord);
+    const isActor = before?.text === "by" && words.slice(0, index).some(isActionWord);
     const isOwner = word.typed === word.text && word.to - word.from === word.text.length + 2 && isActionWord(after);
-    const isPerson = isAsked || isActor || isOwner || before?.text === "audit";
-    return !isOther && isPerson ? asPerson(word, word.text) : word;
+    const isPerson = isQuestionSubject || isActor || isOwner || before?.text === "audit";
+    return !isNotPerson && isPerson ? asPerson(word, word.text) : word;
   });
 }
 

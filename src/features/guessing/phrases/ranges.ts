@@ -11,9 +11,12 @@ const shortRange = new RegExp(String.raw`\bfrom (\d\d?)(?: to | until | till? | 
 /** Rewrites “18:00 to 22:00”, “18:00-22:00” and “from 6 to 10pm” with “until”, which `schedule` takes. */
 export const withUntil = (text: string): string => text.replace(range, "$1 until ").replace(shortRange, "at $1 until ");
 
-const startAlone = new RegExp(String.raw`^(?:(?:starting|from|at) )*(${clock}|\d\d?)(?: (?:utc|gmt|\w+/\S+))?$`, "i");
+const bareStartPattern = new RegExp(
+  String.raw`^(?:(?:starting|from|at) )*(${clock}|\d\d?)(?: (?:utc|gmt|\w+/\S+))?$`,
+  "i",
+);
 const endWithDay = new RegExp(`^((?:until|till?) (${clock}) )(.+)$`, "i");
-const repeats = /\b(?:every|each|daily|nightly|hourly|\w+days|weekends|[a-z]{3}-[a-z]{3})\b/i;
+const repetitionPattern = /\b(?:every|each|daily|nightly|hourly|\w+days|weekends|[a-z]{3}-[a-z]{3})\b/i;
 
 export function parseHour(text: string): number {
   const [, hour = /night/i.test(text) ? "24" : "12", half] = /^(\d+)(?::\d\d)? ?([ap])?/i.exec(text) ?? [];
@@ -22,14 +25,16 @@ export function parseHour(text: string): number {
 
 /** In “from 18:00 until 22:00 on Friday”, the day also applies to the start. */
 export function withDaysOfRanges(times: readonly Timed[], line: string): readonly Timed[] {
-  return times.flatMap((end, at): readonly Timed[] => {
-    const start = times[at - 1];
-    const [, first] = (start?.kind === "time" ? startAlone.exec(start.text) : null) ?? [];
+  return times.flatMap((end, index): readonly Timed[] => {
+    const start = times[index - 1];
+    const [, first] = (start?.kind === "time" ? bareStartPattern.exec(start.text) : null) ?? [];
     const [, until = "", last = "", day] = endWithDay.exec(end.text) ?? [];
     if (first === undefined || day === undefined) return [end];
     // Across midnight, the day could belong to either end. The range then stays one time, which gets no offer.
     const isAmbiguous =
-      parseHour(last) < parseHour(first) && !repeats.test(day) && !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
+      parseHour(last) < parseHour(first) &&
+      !repetitionPattern.test(day) &&
+      !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
     const from = isAmbiguous ? end.from : end.from + until.length;
     return [{ kind: "time", text: line.slice(from, end.to), from, to: end.to }];
   });
@@ -52,7 +57,7 @@ export function limitFlag(text: string): string | null {
 
 /** Treats the limits of a repeating time, such as “except holidays”, as parts of that time. */
 export function withLimits(times: readonly Timed[], line: string): readonly Timed[] {
-  if (!times.some(({ kind, text }) => kind === "time" && repeats.test(text))) return times;
+  if (!times.some(({ kind, text }) => kind === "time" && repetitionPattern.test(text))) return times;
   const found = holidays.exec(line);
   const except: readonly Timed[] =
     found === null ? [] : [{ kind: "time", text: found[0], from: found.index, to: found.index + found[0].length }];

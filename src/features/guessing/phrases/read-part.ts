@@ -26,33 +26,35 @@ export interface Part extends Command {
   readonly waitsFor: readonly Timed[];
 }
 
-export function readPart(text: string, known: PhraseContext): Command | null {
+export function readPart(text: string, context: PhraseContext): Command | null {
   const ends = findTimes(text).filter(({ kind }) => kind === "end");
-  const whole = commandFor(text, known);
-  if (ends.length === 0 || (isChange(whole) && whole?.leftOut.length === 0)) return whole;
-  const without = commandFor(withoutTimes(text, ends), known);
-  if (without === null || !isChange(without)) return whole;
-  const lost = ends.filter(
+  const withEnds = readCommand(text, context);
+  if (ends.length === 0 || (isChange(withEnds) && withEnds?.leftOut.length === 0)) return withEnds;
+  const withoutEnds = readCommand(withoutTimes(text, ends), context);
+  if (withoutEnds === null || !isChange(withoutEnds)) return withEnds;
+  const droppedEnds = ends.filter(
     ({ text: endText }) =>
-      !isChange(whole) || whole?.leftOut.some((phrase) => endText.includes(phrase) || phrase.includes(endText)),
+      !isChange(withEnds) || withEnds?.leftOut.some((phrase) => endText.includes(phrase) || phrase.includes(endText)),
   );
-  return lost.length === 0 ? whole : { ...without, end: ends.map((end) => end.text).join(" ") };
+  return droppedEnds.length === 0 ? withEnds : { ...withoutEnds, end: ends.map((end) => end.text).join(" ") };
 }
 
 export const isChange = (command: Command | null): boolean => command !== null && command.parsed.action.kind !== "read";
 
-function commandFor(spaced: string, known: PhraseContext): Command | null {
+function readCommand(spaced: string, context: PhraseContext): Command | null {
   const text = spaced.replaceAll(/ +/g, " ").trim();
-  const exact = parseExact(text, known);
+  const exact = parseExact(text, context);
   // Nobody puts flags or `KEY=VALUE` into a phrase that begins with a verb.
   if (exact !== null && /=|(?<!\S)--?[a-z]/i.test(text.replace(" --dry-run", ""))) return exact;
-  const { commands, leftOut, isAsked, ifTypo } = understand(text, known);
-  const parsed = commands[0] === undefined ? null : parse(escapedText(commands[0]), known.verbs);
-  const meant = parsed === null || isRefusal(parsed) ? null : { parsed, leftOut: leftOut[0] ?? [], end: null, isAsked };
+  const { commands, leftOut, isAsked, ifTypo } = understand(text, context);
+  const parsed = commands[0] === undefined ? null : parse(escapedText(commands[0]), context.verbs);
+  const guessed =
+    parsed === null || isRefusal(parsed) ? null : { parsed, leftOut: leftOut[0] ?? [], end: null, isAsked };
   const { target } = exact?.parsed.typed ?? {};
-  const isNamed = target === undefined || /[/:]/.test(target) || known.names.some(({ name }) => name === target);
-  const isBetter = isChange(exact) && isNamed && ifTypo === null && (!isChange(meant) || meant?.leftOut.length !== 0);
-  return isBetter ? exact : meant;
+  const isNamed = target === undefined || /[/:]/.test(target) || context.names.some(({ name }) => name === target);
+  const prefersExact =
+    isChange(exact) && isNamed && ifTypo === null && (!isChange(guessed) || guessed?.leftOut.length !== 0);
+  return prefersExact ? exact : guessed;
 }
 
 function parseExact(text: string, { verbs, names }: PhraseContext): Command | null {

@@ -44,24 +44,24 @@ export function listReadings(match: Match, phrase: Phrase): readonly Reading[] {
   const { action } = match.intent.parsed;
   const isProse = proseKey(match.intent) !== undefined;
   const asked = action.kind === "read" ? "read" : classifyPhrase(match, { ...phrase, isProse });
-  if (asked === "nothing" || isOnlyName(action.name, phrase)) return [];
+  if (asked === "nothing" || isVerbUsedAsName(action.name, phrase)) return [];
   const clause = match.cues[0]?.clause;
-  const isNear = ({ words }: Mention): boolean => words[0]?.clause === clause;
+  const isInClause = ({ words }: Mention): boolean => words[0]?.clause === clause;
   const isExcluded = ({ words, isExcluded }: Mention): boolean =>
     isExcluded === true ||
     /^(?:instead|rather|not|except|leave)$/.test(
       phrase.words.find((word) => word.clause === words[0]?.clause)?.text ?? "",
     );
-  const free = phrase.mentions.filter(
+  const usable = phrase.mentions.filter(
     (mention) =>
       !isExcluded(mention) && (mention.words.length > 1 || !mention.words.some((word) => match.cues.includes(word))),
   );
-  const mentions = isProse ? [] : [...free.filter(isNear), ...free.filter((mention) => !isNear(mention))];
+  const mentions = isProse ? [] : [...usable.filter(isInClause), ...usable.filter((mention) => !isInClause(mention))];
   return chooseNames(match.intent, mentions).flatMap((named) => toReading({ match, phrase, named, asked }) ?? []);
 }
 
 /** In “logs of search”, the workload is meant, and not the verb that has its name. */
-function isOnlyName(verb: string, { words, mentions }: Phrase): boolean {
+function isVerbUsedAsName(verb: string, { words, mentions }: Phrase): boolean {
   const verbWords = words.filter(({ text }) => text === verb);
   const isWorkload = (word: Word): boolean =>
     /^(?:of|for|from|on)$/.test(words[words.indexOf(word) - 1]?.text ?? "") &&
@@ -94,8 +94,8 @@ function toReading(candidate: Candidate): Reading | null {
   const hasName = typed[key] !== undefined && param !== undefined;
   const isMisspelled = match.isMisspelled || named.mentions.some((mention) => mention.isMisspelled);
   // When a phrase asks for a change, its other clauses are only remarks.
-  const counted = asked === "change" ? left.filter(({ clause }) => clause === cues[0]?.clause) : left;
-  const cost = counted.reduce((sum, word) => sum + wordCost(word, phrase), 0);
+  const penalized = asked === "change" ? left.filter(({ clause }) => clause === cues[0]?.clause) : left;
+  const cost = penalized.reduce((sum, word) => sum + wordCost(word, phrase), 0);
   const bonus =
     (hasName ? (named.known === null ? 0.3 : 0.4) : 0) + 0.2 * values.words.length + (asked === "read" ? 0 : 1);
   const score = match.weight + bonus - cost - (missing.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
@@ -151,20 +151,20 @@ const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
 function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
   const isAlone = (word: Word): boolean =>
     phrase.words.every((other) => other === word || other.clause !== word.clause);
-  const isOwn = (word: Word): boolean =>
+  const isUsableValue = (word: Word): boolean =>
     word.clause === match.cues[0]?.clause || isId(word) || (word.value !== null && isAlone(word));
   // It also ignores the values of another target that follows “and”.
-  const and = phrase.words.find(
+  const andWord = phrase.words.find(
     ({ text, from }) => text === "and" && from > (named.target?.words[0]?.from ?? Infinity),
   );
   const isTarget = (word: Word): boolean =>
     (word.value === null && !phrase.isKnownWord(word)) || phrase.mentions.some(({ words }) => words.includes(word));
-  const hasOther =
-    and !== undefined &&
-    phrase.words.some((word) => word.clause === and.clause && word.from > and.from && isTarget(word));
+  const hasOtherTarget =
+    andWord !== undefined &&
+    phrase.words.some((word) => word.clause === andWord.clause && word.from > andWord.from && isTarget(word));
   return asked === "read"
     ? phrase.words
-    : phrase.words.filter((word) => isOwn(word) && !(hasOther && word.from > and.from));
+    : phrase.words.filter((word) => isUsableValue(word) && !(hasOtherTarget && word.from > andWord.from));
 }
 
 function formatCommand(
@@ -176,8 +176,8 @@ function formatCommand(
   if (asked === "how-to") return `help ${verb}`;
   if (asked === "permission") {
     const kind = named.target === null ? phrase.words.find(isListable)?.text : undefined;
-    const ofKind = kind && `${kind}${named.namespace === null ? "" : ` -n ${named.namespace}`}`;
-    const target = Object.values(named.typed)[0] ?? ofKind ?? named.namespace ?? "";
+    const kindTarget = kind && `${kind}${named.namespace === null ? "" : ` -n ${named.namespace}`}`;
+    const target = Object.values(named.typed)[0] ?? kindTarget ?? named.namespace ?? "";
     return `can-i ${verb.replaceAll(" ", "-")} ${nameParam(match.intent)?.[1].target ? target : ""}`.trim();
   }
   const isEverywhere =

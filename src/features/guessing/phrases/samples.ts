@@ -47,18 +47,18 @@ export interface SampleIndex {
 
 const isCapitals = (term: string): boolean => /^[A-Z]+$/.test(term);
 /** A sample word such as `restarting` or `silenced` matches only that form. */
-const termOf = (word: string): string => (isCapitals(word) || /(?:ing|ed)$/.test(word) ? word : stem(word));
+const toTerm = (word: string): string => (isCapitals(word) || /(?:ing|ed)$/.test(word) ? word : stem(word));
 
 export function indexSamples(verbs: Verbs): SampleIndex {
   const samples = [...verbs.values()].flatMap(({ name, phrases = [] }) =>
-    phrases.flatMap((declared) => samplesOf(verbs, `${name} ${declared.args ?? ""}`, declared)),
+    phrases.flatMap((declared) => buildSamples(verbs, `${name} ${declared.args ?? ""}`, declared)),
   );
   const index = new MiniSearch<{ id: number; terms: string }>({
     fields: ["terms"],
     tokenize: (text) => text.split(" "),
     processTerm: (term) => term,
   });
-  index.addAll(samples.map(({ groups }, id) => ({ id, terms: groups.flat(2).map(termOf).join(" ") })));
+  index.addAll(samples.map(({ groups }, id) => ({ id, terms: groups.flat(2).map(toTerm).join(" ") })));
   const spellings = new Set(samples.flatMap(({ groups }) => groups.flat(2)).filter((word) => !isCapitals(word)));
   for (const word of [...wordClasses.values()].flatMap((words) => [...words])) spellings.add(word);
   const stems = new Set([
@@ -77,14 +77,14 @@ export function indexSamples(verbs: Verbs): SampleIndex {
           isUnknown && word.text.length > 3 ? [...spellings].filter((spelling) => isTypo(word.text, spelling)) : [];
         return {
           word,
-          sure: termsOf(word, mentions),
+          sure: wordTerms(word, mentions),
           meant: meant.flatMap((spelling) => [spelling, ...withClasses(stem(spelling))]),
         };
       });
       const query = terms.flatMap(({ sure, meant }) => [...sure, ...meant]).join(" ");
       return index.search(query).flatMap(({ id, score }) => {
         const sample = samples[id as number];
-        const match = sample === undefined ? null : matchOf(sample, terms);
+        const match = sample === undefined ? null : matchSample(sample, terms);
         return match === null ? [] : [{ ...match, rank: score }];
       });
     },
@@ -95,26 +95,26 @@ export function indexSamples(verbs: Verbs): SampleIndex {
 const isTypo = (typed: string, word: string): boolean =>
   word.length > 3 && word.slice(0, 2).includes(typed.charAt(0)) && isOneEditApart(typed, word);
 
-function samplesOf(verbs: Verbs, command: string, declared: Phrases): readonly Sample[] {
+function buildSamples(verbs: Verbs, command: string, declared: Phrases): readonly Sample[] {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed)) throw new Error(`phrases are declared for “${command}”: ${parsed.message}`);
   const { synonyms, samples = [], statements = [] } = declared;
   const all = [synonyms, ...samples, ...statements].join(" ").replaceAll(/!\S+/g, "");
   const intent = { ...declared, parsed, stems: new Set(all.match(/[a-z][\w-]*?(?=[|_ ]|$)/g)?.map(stem)) };
-  const sampleOf = (text: string, isStatement: boolean): Sample => {
+  const toSample = (text: string, isStatement: boolean): Sample => {
     const words = text.trim().split(/\s+/);
     const groups = words.filter((word) => !word.startsWith("!"));
     return {
       intent,
       isStatement,
       groups: groups.map((group) => group.split("|").map((choice) => choice.split("_"))),
-      excluded: words.filter((word) => word.startsWith("!")).flatMap((word) => word.slice(1).split("|").map(termOf)),
+      excluded: words.filter((word) => word.startsWith("!")).flatMap((word) => word.slice(1).split("|").map(toTerm)),
     };
   };
   return [
-    ...(synonyms === undefined ? [] : [sampleOf(synonyms.trim().replaceAll(/\s+/g, "|"), false)]),
-    ...samples.map((text) => sampleOf(text, false)),
-    ...statements.map((text) => sampleOf(text, true)),
+    ...(synonyms === undefined ? [] : [toSample(synonyms.trim().replaceAll(/\s+/g, "|"), false)]),
+    ...samples.map((text) => toSample(text, false)),
+    ...statements.map((text) => toSample(text, true)),
   ];
 }
 
@@ -123,7 +123,7 @@ export const withClasses = (stemmed: string): readonly string[] => [
   ...[...wordClasses].flatMap(([name, words]) => (words.has(stemmed) ? [name] : [])),
 ];
 
-function termsOf(word: Word, mentions: readonly Mention[]): readonly string[] {
+function wordTerms(word: Word, mentions: readonly Mention[]): readonly string[] {
   const mention = mentions.find(({ words }) => words.includes(word));
   const kinds = mention?.names.map(({ kind }) => kind.toUpperCase()) ?? [];
   const isObject = mention !== undefined && !kinds.includes("CLUSTER");
@@ -157,12 +157,12 @@ const weights: Readonly<Record<string, number>> = {
 };
 const isCue = (term: string): boolean => !isCapitals(term) || wordClasses.has(term) || term === "KIND";
 
-function weightOf(term: string): number {
+function termWeight(term: string): number {
   if (isCapitals(term)) return weights[term] ?? (wordClasses.has(term) ? 0.7 : 0.4);
   return fillers.has(stem(term)) ? 0.4 : 1;
 }
 
-function matchOf(
+function matchSample(
   { intent, groups, excluded, isStatement }: Sample,
   terms: readonly Terms[],
 ): Omit<Match, "rank"> | null {
@@ -174,18 +174,21 @@ function matchOf(
       entry !== undefined && !used.some(({ word }) => word === entry.word);
     const found = group
       .flatMap((choice) =>
-        terms.flatMap((_, at) => {
+        terms.flatMap((_, start) => {
           const run = choice.flatMap((term, offset) => {
-            const entry = terms[at + offset];
-            return isFree(entry) && [...entry.sure, ...entry.meant].includes(termOf(term)) ? [{ ...entry, term }] : [];
+            const entry = terms[start + offset];
+            return isFree(entry) && [...entry.sure, ...entry.meant].includes(toTerm(term)) ? [{ ...entry, term }] : [];
           });
           return run.length === choice.length ? [run] : [];
         }),
       )
-      .reduce<typeof used | null>((best, run) => (best === null || quality(run) > quality(best) ? run : best), null);
+      .reduce<typeof used | null>(
+        (best, run) => (best === null || matchQuality(run) > matchQuality(best) ? run : best),
+        null,
+      );
     if (found === null) return null;
     used.push(...found);
-    weight += found.reduce((sum, { term }) => sum + weightOf(term), found.length > 1 ? 0.3 : 0);
+    weight += found.reduce((sum, { term }) => sum + termWeight(term), found.length > 1 ? 0.3 : 0);
   }
   const cues = used.filter(({ term }) => isCue(term));
   return {
@@ -200,7 +203,7 @@ function matchOf(
 
 type MatchedTerm = Terms & { readonly term: string };
 
-const isMisspelled = ({ sure, term }: MatchedTerm): boolean => !sure.includes(termOf(term));
+const isMisspelled = ({ sure, term }: MatchedTerm): boolean => !sure.includes(toTerm(term));
 
 /** These plurals ask for a list: “open incidents”. */
 const listNouns =
@@ -216,5 +219,5 @@ function isInflected(used: MatchedTerm): boolean {
   return word.value === null && word.text !== term && !isOtherNumber;
 }
 
-const quality = (run: readonly MatchedTerm[]): number =>
+const matchQuality = (run: readonly MatchedTerm[]): number =>
   run.length - (run.some(isMisspelled) ? 0.6 : 0) - (run.some(isInflected) ? 0.3 : 0);

@@ -25,18 +25,18 @@ export interface ScheduleTime {
 }
 
 /** Returns two times if the hour may be a.m. or p.m., and none if a word is not understood or the time has passed. */
-export function scheduleTimes(text: string, here: Here): readonly ScheduleTime[] {
-  const { spelled, isExample } = spell(text, here);
+export function scheduleTimes(text: string, context: Here): readonly ScheduleTime[] {
+  const { spelled, isExample } = toScheduleSyntax(text, context);
   return spelled
-    .flatMap((when) => toScheduleTime(when, here) ?? [])
+    .flatMap((when) => toScheduleTime(when, context) ?? [])
     .map((time) => ({ ...time, isExample }))
     .toSorted((a, b) => a.firstAt - b.firstAt);
 }
 
 /** Uses the parser of `schedule` itself, so that no offer is refused for its time. */
-export function toScheduleTime(when: string, here: Here): ScheduleTime | undefined {
-  const timing = readTiming(when, here);
-  const firstAt = isRefusal(timing) ? null : nextTime(timing, here.now);
+export function toScheduleTime(when: string, context: Here): ScheduleTime | undefined {
+  const timing = readTiming(when, context);
+  const firstAt = isRefusal(timing) ? null : nextTime(timing, context.now);
   return isRefusal(timing) || firstAt === null ? undefined : { when, words: timing.words, firstAt, isExample: false };
 }
 
@@ -51,45 +51,48 @@ const patterns = {
 };
 
 const exampleHours: Readonly<Record<string, number>> = { morning: 9, afternoon: 15, evening: 19, night: 22 };
-const none = { spelled: [], isExample: false };
+const noTimes = { spelled: [], isExample: false };
 
-function spell(text: string, here: Here): { readonly spelled: readonly string[]; readonly isExample: boolean } {
-  const delayed = afterDelay(text.toLowerCase(), here);
+function toScheduleSyntax(
+  text: string,
+  context: Here,
+): { readonly spelled: readonly string[]; readonly isExample: boolean } {
+  const delayed = readDelay(text.toLowerCase(), context);
   if (delayed !== null) return { spelled: [delayed], isExample: false };
-  const [inZone = "", named] = patterns.zone.exec(text) ?? [];
-  if (named !== undefined && !isZone(named)) return none;
-  const wall = wallTimeAt(here.now, named ?? here.zone);
+  const [inZone = "", namedZone] = patterns.zone.exec(text) ?? [];
+  if (namedZone !== undefined && !isZone(namedZone)) return noTimes;
+  const wallTime = wallTimeAt(context.now, namedZone ?? context.zone);
   let rest = text
     .replace(inZone, "")
     .toLowerCase()
     .replace(/\b(?:in )?(?:my|local) time\b/, "")
     .replaceAll(/[a-z]+/g, (word) => `${readSpokenNumber([word])?.value ?? word}`);
-  const take = (pattern: RegExp): readonly (string | undefined)[] => {
+  const consume = (pattern: RegExp): readonly (string | undefined)[] => {
     const [all = "", ...groups] = pattern.exec(rest) ?? [];
     rest = rest.replace(all, " ");
     return groups;
   };
-  const repeated = take(patterns.repeated).find((group) => group !== undefined);
+  const repeated = consume(patterns.repeated).find((group) => group !== undefined);
   const [day, date, [isToday, dayPart], clock] = [
-    take(patterns.day),
-    take(patterns.date),
-    take(patterns.dayPart),
-    take(patterns.clock),
+    consume(patterns.day),
+    consume(patterns.date),
+    consume(patterns.dayPart),
+    consume(patterns.clock),
   ];
   if (
     /\w/.test(rest.replaceAll(/\b(?:at|on|for|from|starting|after|around|about|once|only|but|later|sometime)\b/g, ""))
   )
-    return none;
-  const zone = named === undefined ? "" : ` ${/\//.test(named) ? named : named.toUpperCase()}`;
+    return noTimes;
+  const zone = namedZone === undefined ? "" : ` ${/\//.test(namedZone) ? namedZone : namedZone.toUpperCase()}`;
   const hasDay = [...day, ...date, isToday].some((group) => group !== undefined);
   const hasClock = clock.some((group) => group !== undefined);
   if (repeated !== undefined && /^(?:\d|hour)/.test(repeated))
     return hasDay || hasClock || dayPart
-      ? none
+      ? noTimes
       : { spelled: [`every ${repeated.replace("hourly", "hour")}`], isExample: false };
   const isTonight = /^toni/.test(day[1] ?? "");
   const part = dayPart ?? (isTonight ? "night" : /^(?:morning|afternoon|evening|night)/.exec(repeated ?? "")?.[0]);
-  if (repeated === undefined ? !hasDay && !hasClock && part === undefined : hasDay) return none;
+  if (repeated === undefined ? !hasDay && !hasClock && part === undefined : hasDay) return noTimes;
   const minutes = hasClock ? parseMinutes(clock, part) : [(exampleHours[part ?? ""] ?? 9) * 60];
   const spelled = minutes.flatMap((minute) => {
     // “Monday night at 2” and “Monday at midnight” may be on Monday or on Tuesday.
@@ -97,8 +100,8 @@ function spell(text: string, here: Here): { readonly spelled: readonly string[];
     const days = repeated
       ?.replace(/^(?:day|morning|afternoon|evening|night(?:ly)?)$/, "daily")
       .replace(/^week(?:day|end)$/, "$&s");
-    const on = days ?? (isToday ? "today" : parseDay({ day, date }, wall, minute));
-    return on === null ? [] : [`${on} at ${clockText(minute * minuteMs)}${zone}`];
+    const dayText = days ?? (isToday ? "today" : parseDay({ day, date }, wallTime, minute));
+    return dayText === null ? [] : [`${dayText} at ${clockText(minute * minuteMs)}${zone}`];
   });
   return { spelled, isExample: !hasClock };
 }
@@ -119,19 +122,19 @@ function parseMinutes(
   return hour === 12 || (minutes !== undefined && hours.length === 2) ? [at(hour)] : [at(hour), at(hour + 12)];
 }
 
-const dateText = (wall: number): string => new Date(wall).toISOString().slice(0, 10);
+const dateText = (wallTime: number): string => new Date(wallTime).toISOString().slice(0, 10);
 
 type Groups = readonly (string | undefined)[];
 
 /** If no day is named, returns the next day on which that time of day occurs. */
 function parseDay(
   { day, date }: { readonly day: Groups; readonly date: Groups },
-  wall: number,
+  wallTime: number,
   minute: number,
 ): string | null {
   const [isAfterTomorrow, word, exact, isNext, weekday] = day;
-  const today = Math.floor(wall / dayMs) * dayMs;
-  const isAhead = today + minute * minuteMs > wall;
+  const today = Math.floor(wallTime / dayMs) * dayMs;
+  const isLaterToday = today + minute * minuteMs > wallTime;
   const [month, number] = [date[0] ?? date[3], date[1] ?? date[2]];
   if (month !== undefined && number !== undefined) {
     const inYear = `-${String("janfebmaraprmayjunjulaugsepoctnovdec".indexOf(month) / 3 + 1).padStart(2, "0")}-${number.padStart(2, "0")}`;
@@ -143,13 +146,13 @@ function parseDay(
   if (exact !== undefined) return exact;
   if (isAfterTomorrow !== undefined) return dateText(today + 2 * dayMs);
   if (word !== undefined) return word === "today" ? word : word.startsWith("toni") ? "tonight" : "tomorrow";
-  if (weekday === undefined) return isAhead ? "today" : "tomorrow";
-  const ahead = (weekdays.indexOf(weekday) - weekdayOf(wall) + 7) % 7;
-  return dateText(today + (ahead === 0 && (isNext !== undefined || !isAhead) ? 7 : ahead) * dayMs);
+  if (weekday === undefined) return isLaterToday ? "today" : "tomorrow";
+  const ahead = (weekdays.indexOf(weekday) - weekdayOf(wallTime) + 7) % 7;
+  return dateText(today + (ahead === 0 && (isNext !== undefined || !isLaterToday) ? 7 : ahead) * dayMs);
 }
 
 /** Reads “in 10 minutes”, rounded up to a whole minute. A delay of whole days keeps the current time of day. */
-function afterDelay(text: string, { now, zone }: Here): string | null {
+function readDelay(text: string, { now, zone }: Here): string | null {
   const [, ahead, behind] =
     /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(text) ?? [];
   const words = (ahead ?? behind ?? "").split(" ");
@@ -159,6 +162,6 @@ function afterDelay(text: string, { now, zone }: Here): string | null {
   const at = Math.ceil((now + ms) / minuteMs) * minuteMs;
   // When clocks are set back, a local time occurs twice.
   const isUnambiguous = wallTimeAt(at, zone) - at === wallTimeAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
-  const wall = isUnambiguous ? wallTimeAt(at, zone) : at;
-  return `${dateText(wall)} at ${clockText(wall)}${isUnambiguous ? "" : " UTC"}`;
+  const wallTime = isUnambiguous ? wallTimeAt(at, zone) : at;
+  return `${dateText(wallTime)} at ${clockText(wallTime)}${isUnambiguous ? "" : " UTC"}`;
 }

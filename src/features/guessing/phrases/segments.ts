@@ -34,24 +34,26 @@ const conjunction = /^(?:and|or|then|also|plus|but)$/;
 export function splitSegments(scanned: Scanned): readonly Segment[] {
   const pieces: { joiner: string; words: Word[] }[] = [];
   let joiner = "";
-  for (const [at, word] of scanned.words.entries()) {
-    const before = scanned.words[at - 1];
-    const isKept = scanned.times.some(({ from, to }) => word.from > from && word.from < to);
+  for (const [index, word] of scanned.words.entries()) {
+    const before = scanned.words[index - 1];
+    const isInsideTime = scanned.times.some(({ from, to }) => word.from > from && word.from < to);
     // “cart: 6” is one item.
     const isNewClause = before !== undefined && before.clause !== word.clause && before.mark !== ":";
-    if (!isKept && conjunction.test(word.text))
+    if (!isInsideTime && conjunction.test(word.text))
       joiner = joiner === "," || word.text === "then" ? word.text : joiner || word.text;
-    else if (joiner !== "" || before === undefined || (isNewClause && !isKept)) {
+    else if (joiner !== "" || before === undefined || (isNewClause && !isInsideTime)) {
       pieces.push({ joiner: pieces.length === 0 ? "" : joiner || ",", words: [word] });
       joiner = "";
     } else pieces.at(-1)?.words.push(word);
   }
   const segments = pieces.flatMap((piece) =>
-    splitAtTargets(piece.words, scanned).map((words, at) => toSegment(words, at === 0 ? piece.joiner : "and", scanned)),
+    splitAtTargets(piece.words, scanned).map((words, index) =>
+      toSegment(words, index === 0 ? piece.joiner : "and", scanned),
+    ),
   );
-  return segments.map((segment, at) => ({
+  return segments.map((segment, index) => ({
     ...segment,
-    isItem: at > 0 && (segment.isItem || endsList(segment, segments[at - 1], scanned)),
+    isItem: index > 0 && (segment.isItem || endsList(segment, segments[index - 1], scanned)),
   }));
 }
 
@@ -71,7 +73,7 @@ const isFlag = (word: Word | undefined, { text }: Scanned): boolean =>
   word !== undefined && /^--?[a-z]/i.test(text.slice(word.from));
 
 /** Whether the word is a flag, a flag's value, or part of a time such as “until payments is back”. */
-function isAside(word: Word, scanned: Scanned): boolean {
+function isFlagOrTime(word: Word, scanned: Scanned): boolean {
   const before = scanned.words[scanned.words.indexOf(word) - 1];
   const isValue = isFlag(before, scanned) && !/^(?:force|now|full|previous|p|f|yaml)$/.test(before?.text ?? "");
   return isFlag(word, scanned) || isValue || scanned.times.some(({ from, to }) => word.from >= from && word.from < to);
@@ -84,7 +86,7 @@ const isPlace = (mention: Mention): boolean =>
 
 const findNames = (words: readonly Word[], scanned: Scanned): readonly Mention[] =>
   scanned.mentions.filter(
-    ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isAside(word, scanned),
+    ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isFlagOrTime(word, scanned),
   );
 
 /** Splits a list that has no conjunction, such as “cart 3 payments 5”. */
@@ -95,8 +97,8 @@ function splitAtTargets(words: readonly Word[], scanned: Scanned): readonly (rea
       (mention.names.length > 0 || mention.literal.includes("/")) &&
       (!mention.isAlsoWord || mention.words[0] !== words[0] || words[1]?.value),
   );
-  const cuts = targets.slice(1).flatMap((target, at) => {
-    const from = words.findIndex(({ from }) => from === targets[at]?.words.at(-1)?.from) + 1;
+  const cuts = targets.slice(1).flatMap((target, index) => {
+    const from = words.findIndex(({ from }) => from === targets[index]?.words.at(-1)?.from) + 1;
     const to = words.findIndex(({ from }) => from === target.words[0]?.from);
     const between = words.slice(from, to);
     const isValueFirst = words
@@ -109,7 +111,7 @@ function splitAtTargets(words: readonly Word[], scanned: Scanned): readonly (rea
     if (isValueFirst) return between.some(isValue) ? [from] : between.length === 0 ? [to] : [];
     return last === undefined ? (between.length === 0 ? [to] : []) : isValue(last) ? [to] : [];
   });
-  return [0, ...cuts].map((from, at) => words.slice(from, cuts[at]));
+  return [0, ...cuts].map((from, index) => words.slice(from, cuts[index]));
 }
 
 const isValue = ({ value }: Word): boolean => value !== null && !/^(?:PERSON|SINCE|REQUEST)$/.test(value.kind);
@@ -126,9 +128,9 @@ const isFiller = ({ text }: Word): boolean => fillerWords.has(text);
 
 function toSegment(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
   const names = findNames(words, scanned);
-  const named = names.flatMap((name) => name.words);
+  const nameWords = names.flatMap((name) => name.words);
   const others = words.filter(
-    (word) => !named.includes(word) && !isAside(word, scanned) && !word.value && !isFiller(word),
+    (word) => !nameWords.includes(word) && !isFlagOrTime(word, scanned) && !word.value && !isFiller(word),
   );
   const objects = names.filter((name) => !isPlace(name));
   const mention = objects.find(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0) ?? objects.at(-1);
@@ -137,7 +139,7 @@ function toSegment(words: readonly Word[], joiner: string, scanned: Scanned): Se
   const ids = words.filter(({ value }) => /^(?:REQUEST|FOLLOWUP)$/.test(value?.kind ?? ""));
   const object = mention?.words ?? (ids.length > 0 ? ids.slice(0, 1) : unknown);
   const target = object.length > 0 ? object : (names.at(-1)?.words ?? []);
-  const values = words.filter((word) => isValue(word) && !named.includes(word) && !ids.includes(word));
+  const values = words.filter((word) => isValue(word) && !nameWords.includes(word) && !ids.includes(word));
   const isItem = others.length === unknown.length && target.length + values.length > 0;
   const lead = scanned.words[scanned.words.findIndex(({ from }) => from === words[0]?.from) - 1];
   const from = (lead !== undefined && conjunction.test(lead.text) ? lead : words[0])?.from ?? 0;

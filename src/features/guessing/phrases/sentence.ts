@@ -36,7 +36,7 @@ export const isAlertName = ({ typed }: Word): boolean =>
   !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
 
 const tokenPattern = /(?<!\S)(["'`])(.+?)\1(?![\p{L}\p{N}])|\S+/gu;
-const punctuated = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
+const punctuatedWord = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
 
 /** A new clause begins at these words, also without a comma. */
 const clauseStart = new RegExp(
@@ -51,14 +51,14 @@ const clauseStart = new RegExp(
   ].join("|"),
 );
 
-const dryRun =
+const dryRunPattern =
   /\b(?:(?:just |only )?(?:as |do |in |with )?(?:an? )?(?:dry[- ]?run|test run|trial run|simulation)(?: of| mode| only| first)?|simulate|pretend to|^preview(?! (?:the |a |my )?(?:manifest|yaml)))\b/i;
 
 export function readSentence(phrase: string): Sentence {
   const [, before = "", after] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
   const flagAt = /(?<!\S)--?[a-z]/i.exec(before.replaceAll(/"[^"]*"/g, (quoted) => "_".repeat(quoted.length)))?.index;
   const positional = before.slice(0, flagAt);
-  const words = positional.replace(dryRun, (found) => " ".repeat(found.length));
+  const words = positional.replace(dryRunPattern, (found) => " ".repeat(found.length));
   const flags = before.slice(positional.length).trim();
   return {
     text: flagAt === undefined ? phrase : positional,
@@ -71,7 +71,7 @@ export function readSentence(phrase: string): Sentence {
 
 /** Removes the words or the flag that ask for a dry run. */
 export function splitDryRun(text: string): { readonly rest: string; readonly isDryRun: boolean } {
-  const rest = text.replace(/(?<!\S)--dry-run(?!\S)/i, "").replace(dryRun, "");
+  const rest = text.replace(/(?<!\S)--dry-run(?!\S)/i, "").replace(dryRunPattern, "");
   return { rest, isDryRun: rest !== text };
 }
 
@@ -89,19 +89,19 @@ function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray
   const word = { text: "", stem: "", value: null, clause: 0, from, to: from + token.length, mark: "" };
   if (quoted !== undefined && !token.startsWith("`"))
     return [{ ...word, typed: quoted, value: { kind: "QUOTED", text: quoted } }];
-  const [, typed = "", mark = ""] = punctuated.exec(/^:[\w+-]+:$/.test(token) ? "" : token) ?? [];
+  const [, typed = "", mark = ""] = punctuatedWord.exec(/^:[\w+-]+:$/.test(token) ? "" : token) ?? [];
   const lower = typed.toLowerCase();
   // People leave out the apostrophe of “it's”.
   const isItIs =
     lower === "its" &&
     /^ (?:not|been|still|so|just|all|a|\w+ing|stuck|broken|down|dead|slow|hung|bad|fine)\b/i.test(input.slice(word.to));
-  const written =
+  const expanded =
     (isItIs ? "it is" : expansions.get(lower)) ??
     endings.reduce((text, [ending, long]) => text.replace(ending, long), lower);
-  const parts = written.split(" ");
+  const parts = expanded.split(" ");
   return parts.map((text, at) => ({
     ...word,
-    typed: written === lower ? typed : text,
+    typed: expanded === lower ? typed : text,
     text,
     stem: stem(text),
     mark: at < parts.length - 1 ? "" : typed === "" ? token : mark,

@@ -20,7 +20,7 @@ export interface Simple {
 /** Joins the words as they were typed, without the commas between them. */
 export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
   words
-    .filter((word, at) => word.from !== words[at - 1]?.from && word.text !== "respectively")
+    .filter((word, index) => word.from !== words[index - 1]?.from && word.text !== "respectively")
     .map(({ from, to }) => text.slice(from, to).replace(/[,;:.!?]+$/, ""))
     .join(" ");
 
@@ -28,19 +28,23 @@ export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text"
 export function simpleSentences(
   segments: readonly Segment[],
   scanned: Scanned,
-  known: PhraseContext,
+  context: PhraseContext,
 ): Simple[][] | null {
-  const starts = segments.flatMap(({ isItem }, at) => (isItem ? [] : [at]));
-  const lists = starts.map((from, at) => listItems(segments.slice(from, starts[at + 1])));
+  const starts = segments.flatMap(({ isItem }, index) => (isItem ? [] : [index]));
+  const lists = starts.map((from, index) => listItems(segments.slice(from, starts[index + 1])));
   if (!lists.every((items) => items !== null)) return null;
   const sentences: Simple[][] = [];
-  for (const [at, items] of lists.entries()) {
+  for (const [index, items] of lists.entries()) {
     // A polite question that has asked for one change asks for the others too.
     const isOrder = sentences.flat().some(({ command }) => isChange(command));
     const isAsked =
-      /\?\s*$/.test(scanned.text) && !isOrder && starts.slice(at + 1).every((next) => segments[next]?.joiner !== ",");
-    const neighbour = [...lists.slice(0, at).toReversed(), lists[at + 1] ?? []].find((some) => some.some(hasTarget));
-    const reader = { scanned, known, mark: isAsked ? "?" : "" };
+      /\?\s*$/.test(scanned.text) &&
+      !isOrder &&
+      starts.slice(index + 1).every((next) => segments[next]?.joiner !== ",");
+    const neighbour = [...lists.slice(0, index).toReversed(), lists[index + 1] ?? []].find((list) =>
+      list.some(hasTarget),
+    );
+    const reader = { scanned, known: context, mark: isAsked ? "?" : "" };
     sentences.push(withInheritedTargets(items, neighbour ?? [], reader) ?? readItems(items, reader));
   }
   return sentences;
@@ -57,12 +61,12 @@ interface Reader {
 function readItems(items: readonly Item[], reader: Reader): Simple[] {
   const sentences: Simple[] = [];
   for (const item of items) {
-    const own = [...item.before, ...item.target, ...item.after];
+    const itemWords = [...item.before, ...item.target, ...item.after];
     const [first] = sentences;
-    const simple = readWords(item, [...item.head, ...own], reader);
+    const sentence = readWords(item, [...item.head, ...itemWords], reader);
     const firstAction = first?.command?.parsed.action;
-    if (first === undefined || firstAction === undefined || simple.command?.parsed.action === firstAction) {
-      sentences.push(simple);
+    if (first === undefined || firstAction === undefined || sentence.command?.parsed.action === firstAction) {
+      sentences.push(sentence);
       continue;
     }
     // The verb came after the first name: “roll a back to 40 and b to 12”, “a logs and b”.
@@ -70,19 +74,23 @@ function readItems(items: readonly Item[], reader: Reader): Simple[] {
       ({ value, text }) => value !== null || /^(?:to|for|from|by|in|on)$/.test(text),
     );
     const rest = start === -1 ? first.item.after : first.item.after.slice(0, start);
-    const tries = [
+    const attempts = [
       readWords(item, [...item.head, ...item.before, ...item.target, ...rest, ...item.after], reader),
-      readWords(item, own, reader, verbWord(firstAction.name)),
+      readWords(item, itemWords, reader, verbWord(firstAction.name)),
       // In a list, a name that is also a verb is read as a name.
-      readWords(item, [...item.head, ...own], {
+      readWords(item, [...item.head, ...itemWords], {
         ...reader,
         known: { ...reader.known, isOffered: (verb) => verb === firstAction.name },
       }),
     ];
-    const same = tries.find(({ command }) => command?.parsed.action === firstAction && command.leftOut.length === 0);
-    const isAlike = isChange(simple.command) === isChange(first.command);
+    const sameVerb = attempts.find(
+      ({ command }) => command?.parsed.action === firstAction && command.leftOut.length === 0,
+    );
+    const isSameKind = isChange(sentence.command) === isChange(first.command);
     sentences.push(
-      isAlike && isChange(simple.command) ? simple : (same ?? (isAlike ? simple : { ...simple, command: null })),
+      isSameKind && isChange(sentence.command)
+        ? sentence
+        : (sameVerb ?? (isSameKind ? sentence : { ...sentence, command: null })),
     );
   }
   return sentences;
@@ -96,24 +104,24 @@ function withInheritedTargets(
 ): Simple[] | null {
   if (item === undefined || others.length > 0 || hasTarget(item) || neighbours.length === 0) return null;
   const words = [...item.head, ...item.after];
-  const { parsed: alone, leftOut = [] } = readWords(item, words, reader).command ?? {};
-  if (Object.values(alone?.action.params ?? {}).some(({ isProse }) => isProse)) return null;
+  const { parsed: withoutTarget, leftOut = [] } = readWords(item, words, reader).command ?? {};
+  if (Object.values(withoutTarget?.action.params ?? {}).some(({ isProse }) => isProse)) return null;
   const pronoun = words.findIndex(({ text }) => /^(?:it|its|them|their|both)$/.test(text));
-  const at =
+  const index =
     pronoun === -1 ? item.head.length - (/^(?:to|for|by)$/.test(item.head.at(-1)?.text ?? "") ? 1 : 0) : pronoun;
   const sentences = neighbours.filter(hasTarget).map(({ target }) => {
-    const rewritten = words.toSpliced(at, pronoun === -1 ? 0 : 1, ...target);
+    const rewritten = words.toSpliced(index, pronoun === -1 ? 0 : 1, ...target);
     return readWords({ ...item, target }, rewritten, reader);
   });
-  const lacksTarget = alone === undefined || !hasValidArgs(alone.action, alone.typed);
+  const lacksTarget = withoutTarget === undefined || !hasValidArgs(withoutTarget.action, withoutTarget.typed);
   // A short read shares the next one's target, as in “cpu and memory of cart”.
-  const isShort = alone?.action.kind === "read" && words.length <= 2;
-  const isMeant = ({ command }: Simple): boolean =>
+  const isShort = withoutTarget?.action.kind === "read" && words.length <= 2;
+  const isPlausible = ({ command }: Simple): boolean =>
     command?.leftOut.every((phrase) => leftOut.includes(phrase)) === true &&
-    (alone === undefined
+    (withoutTarget === undefined
       ? isChange(command)
-      : command.parsed.action === alone.action || (isShort && !isChange(command)));
-  return (pronoun !== -1 || lacksTarget || isShort) && sentences.every(isMeant) ? sentences : null;
+      : command.parsed.action === withoutTarget.action || (isShort && !isChange(command)));
+  return (pronoun !== -1 || lacksTarget || isShort) && sentences.every(isPlausible) ? sentences : null;
 }
 
 function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): Simple {
@@ -122,13 +130,13 @@ function readWords(item: Item, words: readonly Word[], { scanned, known, mark }:
     (mention) =>
       !mention.isExcluded && (isEnvironment(mention) || mention.names.some(({ kind }) => kind === "cluster")),
   );
-  const [only] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
+  const [onlyCluster] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
   const lacksCluster =
-    only !== undefined &&
+    onlyCluster !== undefined &&
     hasTarget(item) &&
     !clusters.some((cluster) => cluster.words.some((word) => words.includes(word)));
   const phrase = `${verb} ${joinWords(words, scanned)}`.trim();
-  const text = lacksCluster ? phrase.replace(/(?= --?[a-z])|$/i, ` in ${only.literal}`) : phrase;
+  const text = lacksCluster ? phrase.replace(/(?= --?[a-z])|$/i, ` in ${onlyCluster.literal}`) : phrase;
   const command = readPart(text + mark, known);
   return { item, text, command };
 }

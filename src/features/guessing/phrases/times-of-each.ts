@@ -21,45 +21,49 @@ export function timesOfEach(
   const placed = waits.flatMap((time) =>
     time.kind === "time" ? { time, at: findOwnerIndex(time, segments, ordered) } : [],
   );
-  const stepOf = (at: number): number =>
-    segments.filter(({ joiner, from }) => joiner === "then" && from <= (ordered[at]?.from ?? 0)).length;
-  const own = ordered.map((_, at) => {
-    const times = placed.filter((entry) => entry.at === at).map(({ time }) => time);
-    const isAfterTimed = placed.some((entry) => entry.at !== -1 && stepOf(entry.at) < stepOf(at));
+  const stepNumber = (position: number): number =>
+    segments.filter(({ joiner, from }) => joiner === "then" && from <= (ordered[position]?.from ?? 0)).length;
+  const timesByCommand = ordered.map((_, position) => {
+    const times = placed.filter((entry) => entry.at === position).map(({ time }) => time);
+    const isAfterTimed = placed.some((entry) => entry.at !== -1 && stepNumber(entry.at) < stepNumber(position));
     const followsOther = ({ text }: Timed): boolean =>
-      (at > 0 && delay.test(text)) ||
-      (stepOf(at) > 0 && /^after /i.test(text)) ||
+      (position > 0 && delayPattern.test(text)) ||
+      (stepNumber(position) > 0 && /^after /i.test(text)) ||
       (isAfterTimed && /^in \S+ /i.test(text));
     // The delay counts from another change, and nobody knows when that will be approved.
     return times.map((time): Timed => (followsOther(time) ? { ...time, kind: "condition" } : time));
   });
   return ({ item }) => {
-    const at = ordered.indexOf(item.segment);
-    const before = own.slice(0, at).toReversed();
-    const after = own.filter((some, next) => next > at && stepOf(next) === stepOf(at) && some[0]?.kind === "time");
-    const ownTimes = own[at] ?? [];
+    const position = ordered.indexOf(item.segment);
+    const before = timesByCommand.slice(0, position).toReversed();
+    const after = timesByCommand.filter(
+      (times, next) => next > position && stepNumber(next) === stepNumber(position) && times[0]?.kind === "time",
+    );
+    const ownTimes = timesByCommand[position] ?? [];
     // A trailing day applies to both in “a at 18:00 and b at 19:00 on Friday”, not in “a at 18:00 and b at 9:00 tomorrow”.
     const trailing = after.filter((times) => startHour(times) >= startHour(ownTimes));
     if (ownTimes.length > 0) return [...conditions, ...withInheritedDay([...before, ...trailing], ownTimes)];
     if (item.segment.words.some(({ text }) => /^(?:now|immediately|asap)$/.test(text))) return conditions;
-    const [earlier, later] = [before.find((some) => some.length > 0), after[0]];
-    const isListed = item.segment.words.at(-1) === item.segment.target.at(-1) && ordered[at + 1]?.isItem === true;
+    const [earlier, later] = [before.find((times) => times.length > 0), after[0]];
+    const isListed = item.segment.words.at(-1) === item.segment.target.at(-1) && ordered[position + 1]?.isItem === true;
     return [...conditions, ...((isListed || item.sharedWith ? (later ?? earlier) : (earlier ?? later)) ?? [])];
   };
 }
 
-const delay = /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
+const delayPattern =
+  /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
 
 /** The index in `ordered` of the command that the time belongs to, or -1. */
 function findOwnerIndex(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
   const segment = segments.findLast(({ from }) => from < time.from) ?? segments[0];
   if (segment === undefined) return -1;
   const last = segment.words.at(-1);
-  const isBehind = (last?.to ?? 0) <= time.from;
-  const isOwnClause = isBehind && /[,;.]/.test(last?.mark ?? "");
+  const followsSegment = (last?.to ?? 0) <= time.from;
+  const isOwnClause = followsSegment && /[,;.]/.test(last?.mark ?? "");
   const next = ordered.findIndex(({ from }) => from > time.from);
   // In “restart a, wait 10 minutes, then restart b”, the delay belongs to the next command.
-  if (next !== -1 && ((isBehind && /^wait /i.test(time.text)) || (isOwnClause && delay.test(time.text)))) return next;
+  if (next !== -1 && ((followsSegment && /^wait /i.test(time.text)) || (isOwnClause && delayPattern.test(time.text))))
+    return next;
   if (ordered.includes(segment)) return ordered.indexOf(segment);
   const verb = segments.findLast(({ from, isItem }) => from <= segment.from && !isItem) ?? segment;
   const isCount = /^at \w+$/i.test(time.text) && !/\d[ap]m|noon|night/i.test(time.text) && time.from > segment.from;
@@ -81,7 +85,7 @@ const isReport = ({ words }: Segment): boolean =>
       withClasses(stem).includes("BROKEN"),
   );
 
-const clockAlone = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
+const bareClockPattern = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
 
 /** Returns NaN unless the times begin with a time of day. */
 function startHour([time]: readonly Timed[]): number {
@@ -99,8 +103,8 @@ const findDay = (times: readonly Timed[]): string =>
 
 /** Shares the day in “a tomorrow at 9:00 and b at 10:00”. `others` are in order of preference. */
 function withInheritedDay(others: readonly (readonly Timed[])[], ownTimes: readonly Timed[]): readonly Timed[] {
-  const day = others.map(findDay).find((text) => text !== "" && !/^in /i.test(text) && !delay.test(text));
+  const day = others.map(findDay).find((text) => text !== "" && !/^in /i.test(text) && !delayPattern.test(text));
   const [time, ...more] = ownTimes;
-  const isShort = time !== undefined && more.length === 0 && clockAlone.test(time.text) && day !== undefined;
-  return isShort ? [{ ...time, text: `${day} ${time.text}` }] : ownTimes;
+  const lacksDay = time !== undefined && more.length === 0 && bareClockPattern.test(time.text) && day !== undefined;
+  return lacksDay ? [{ ...time, text: `${day} ${time.text}` }] : ownTimes;
 }

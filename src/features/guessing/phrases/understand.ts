@@ -31,7 +31,7 @@ export interface Understood {
 export const maxPhraseLength = 400;
 
 /** A command that scores this much less than the best is not offered. */
-const maxBehind = 0.5;
+const maxScoreGap = 0.5;
 /** A command that scores this much more than the next one is taken to be meant. */
 const clearLead = 0.15;
 
@@ -41,7 +41,7 @@ const prohibition =
 
 const indexes = new WeakMap<Verbs, SampleIndex>();
 
-function buildIndex(verbs: Verbs): SampleIndex {
+function cachedSampleIndex(verbs: Verbs): SampleIndex {
   const index = indexes.get(verbs) ?? indexSamples(verbs);
   indexes.set(verbs, index);
   return index;
@@ -55,22 +55,24 @@ export interface PhraseContext {
   readonly isOffered: (verb: string) => boolean;
 }
 
-export function understand(text: string, known: PhraseContext): Understood {
+export function understand(text: string, context: PhraseContext): Understood {
   // A quotation is somebody else's words.
   if (text.startsWith(">")) return nothing;
-  const readings = readingsFor(text, known);
+  const readings = rankReadings(text, context);
   const [best, next] = readings;
   if (best === undefined) return nothing;
   if (isTypoOfChange(best)) return { ...nothing, ifTypo: best.isWhole && best.isComplete ? best.command : null };
-  const close = readings.filter((reading) => !isTypoOfChange(reading) && best.score - reading.score <= maxBehind);
+  const contenders = readings.filter(
+    (reading) => !isTypoOfChange(reading) && best.score - reading.score <= maxScoreGap,
+  );
   // If two reads fit equally well, either answers the question.
   const isClear =
     next === undefined ||
     best.score - next.score >= clearLead ||
     (best.isRead && next.isRead && readingVerb(best) !== readingVerb(next));
   return {
-    commands: close.map(({ command }) => command),
-    leftOut: close.map(({ leftOut }) => leftOut),
+    commands: contenders.map(({ command }) => command),
+    leftOut: contenders.map(({ leftOut }) => leftOut),
     isChange: !best.isRead,
     isAsked: best.isAsked,
     isSure: isClear && (best.isWhole || !best.isRead),
@@ -96,23 +98,23 @@ export function scan(
   phraseWords: readonly Word[],
   { verbs, names }: PhraseContext,
 ): Pick<Phrase, "words" | "mentions" | "isKnownWord"> {
-  const { isKnownWord } = buildIndex(verbs);
+  const { isKnownWord } = cachedSampleIndex(verbs);
   const mentions = findMentions(phraseWords, names, isKnownWord);
   const words = withPeople(phraseWords, { mentions, isKnownWord });
-  const isSame = words.every((word, at) => word === phraseWords[at]);
+  const isSame = words.every((word, index) => word === phraseWords[index]);
   return { words, mentions: isSame ? mentions : findMentions(words, names, isKnownWord), isKnownWord };
 }
 
 /** Returns the readings, best first, with each command once. */
-function readingsFor(text: string, known: PhraseContext): readonly Reading[] {
-  const { verbs, imagesOf, isOffered } = known;
+function rankReadings(text: string, context: PhraseContext): readonly Reading[] {
+  const { verbs, imagesOf, isOffered } = context;
   const sentence = readSentence(text);
-  const phrase = { ...sentence, ...scan(sentence.words, known), verbs, imagesOf };
-  const meant = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
-  const all = buildIndex(verbs)
+  const phrase = { ...sentence, ...scan(sentence.words, context), verbs, imagesOf };
+  const included = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
+  const all = cachedSampleIndex(verbs)
     .find(
       phrase.words.filter((word) => !isExcepted(word, phrase.words)),
-      meant,
+      included,
     )
     .filter(({ intent }) => isOffered(intent.parsed.action.name))
     .flatMap((match) => listReadings(match, phrase))
@@ -121,7 +123,7 @@ function readingsFor(text: string, known: PhraseContext): readonly Reading[] {
         score >= minScore && !(isRead && prohibition.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
     )
     .toSorted((a, b) => Math.round((b.score - a.score) * 100) || b.rank - a.rank);
-  return all.filter((reading, at) => all.findIndex(({ command }) => command === reading.command) === at);
+  return all.filter((reading, index) => all.findIndex(({ command }) => command === reading.command) === index);
 }
 
 const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;

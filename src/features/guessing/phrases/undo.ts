@@ -2,17 +2,17 @@
 
 import type { Part } from "./read-part.ts";
 
-const undo = `(?:auto(?:matically)?[- ])?(?:undo|revert|rollback|(?:roll|scale|go|put|change)(?: it| that| them)?[- ]back)(?: it| that| them| the change)?(?: automatically| again)?`;
+const undoWords = `(?:auto(?:matically)?[- ])?(?:undo|revert|rollback|(?:roll|scale|go|put|change)(?: it| that| them)?[- ]back)(?: it| that| them| the change)?(?: automatically| again)?`;
 const ifWorse = `(?:if|when|in case) (?:(?:it|that|things|anything|something|they|errors|latency)(?:'s)? )?(?:(?:(?:gets?|is|are|looks?|becomes?|makes (?:it|things)) )?(?:any )?worse|worsens?|go(?:es)? (?:wrong|bad)|breaks?|fails?)`;
-const pattern = new RegExp(
-  `(?:[,;.]? (?:and then|and|but|then)|[,;.]) (${undo} ${ifWorse}|${ifWorse},? (?:then )?${undo})(?= *(?:$|[,;.!?]|because |please|--))`,
+const undoPattern = new RegExp(
+  `(?:[,;.]? (?:and then|and|but|then)|[,;.]) (${undoWords} ${ifWorse}|${ifWorse},? (?:then )?${undoWords})(?= *(?:$|[,;.!?]|because |please|--))`,
   "i",
 );
 
 /** Returns null if the phrase asks for no undo. An undo that names a target is a command of its own. */
 export function splitUndo(phrase: string): { readonly rest: string; readonly said: string } | null {
-  const [, said] = pattern.exec(phrase) ?? [];
-  return said === undefined ? null : { rest: phrase.replace(pattern, ""), said };
+  const [, said] = undoPattern.exec(phrase) ?? [];
+  return said === undefined ? null : { rest: phrase.replace(undoPattern, ""), said };
 }
 
 export const hasUndo = ({ parsed }: Part): boolean => "undoIfWorse" in parsed.action.params;

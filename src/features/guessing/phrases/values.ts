@@ -41,44 +41,44 @@ const daysBack = /^(?:today|yesterday|overnight|last night|this (?:morning|after
 export function readValue(words: readonly string[]): Spoken<Value> | null {
   const [first = "", second = ""] = words;
   const lower = `${first} ${second}`.toLowerCase();
-  const found = (kind: ValueKind, text: string, length = 1): Spoken<Value> => ({ value: { kind, text }, length });
+  const spokenValue = (kind: ValueKind, text: string, length = 1): Spoken<Value> => ({ value: { kind, text }, length });
   const [severity, level] = /^(?:p|sev[- ]?|severity |priority )([0-3])(?= |$)/.exec(lower) ?? [];
-  if (severity !== undefined) return found("SEVERITY", `P${level}`, severity.split(" ").length);
+  if (severity !== undefined) return spokenValue("SEVERITY", `P${level}`, severity.split(" ").length);
   // It takes 48 hours to always reach back to the start of yesterday.
   const [day] = daysBack.exec(lower) ?? [];
-  if (day !== undefined) return found("SINCE", day === "yesterday" ? "48h" : "24h", day.split(" ").length);
+  if (day !== undefined) return spokenValue("SINCE", day === "yesterday" ? "48h" : "24h", day.split(" ").length);
   const period = /^(?:last|past|this) /.test(lower) ? periods.get(second.toLowerCase()) : undefined;
-  if (period !== undefined) return found("SINCE", period, 2);
+  if (period !== undefined) return spokenValue("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))
-    return found("DURATION", periods.get(second.toLowerCase()) ?? "", 2);
+    return spokenValue("DURATION", periods.get(second.toLowerCase()) ?? "", 2);
   // “a second pod” and “500s” are not durations.
   if (/^[45]\d\ds$/.test(first)) return null;
   const duration = lower === "a second" ? null : (readSpokenDuration(words) ?? readLongPeriod(words));
-  if (duration !== null) return found("DURATION", duration.value, duration.length);
+  if (duration !== null) return spokenValue("DURATION", duration.value, duration.length);
   const longer = /^(?:more|extra)$/i.test(second) ? readSpokenDuration([first, ...words.slice(2)]) : null;
-  if (longer !== null) return found("DURATION", longer.value, longer.length + 1);
+  if (longer !== null) return spokenValue("DURATION", longer.value, longer.length + 1);
   const number = readSpokenNumber([first.replace(/^#(?=\d)/, ""), second]);
-  // Such a number is not read, so that a form asks for it.
+  // A number such as “two hundred” is not converted, so that a form asks for it.
   if (number !== null && /^(?:hundred|thousand|dozen|k)$/i.test(words[number.length] ?? ""))
-    return found("STEP", first, number.length + 1);
-  if (number !== null) return found("NUMBER", String(number.value), number.length);
+    return spokenValue("STEP", first, number.length + 1);
+  if (number !== null) return spokenValue("NUMBER", String(number.value), number.length);
   const kind = patterns.find(([, pattern]) => pattern.test(first))?.[0];
-  if (kind === "TIME") return found(kind, clockTime(first));
-  return kind === undefined ? null : found(kind, first);
+  if (kind === "TIME") return spokenValue(kind, clockTime(first));
+  return kind === undefined ? null : spokenValue(kind, first);
 }
 
-const daysIn: Readonly<Record<string, number>> = { month: 30, quarter: 90, year: 365 };
+const daysPerUnit: Readonly<Record<string, number>> = { month: 30, quarter: 90, year: 365 };
 
 /** “2 months”, “half a year”. No command takes these units, as their lengths vary. */
 function readLongPeriod(words: readonly string[]): Spoken<string> | null {
-  const at = words.slice(0, 5).findIndex((word) => /^(?:months?|quarters?|years?)$/i.test(word));
-  const days = at < 1 ? undefined : daysIn[words[at]?.toLowerCase().replace(/s$/, "") ?? ""];
-  if (days === undefined || /^(?:past|to)$/i.test(words[at + 1] ?? "")) return null;
-  const half = words.slice(at + 1, at + 4).join(" ") === "and a half" ? ["and", "a", "half"] : [];
-  const count = words[0] === "couple" ? ["a", ...words.slice(0, at)] : words.slice(0, at);
+  const unitIndex = words.slice(0, 5).findIndex((word) => /^(?:months?|quarters?|years?)$/i.test(word));
+  const days = unitIndex < 1 ? undefined : daysPerUnit[words[unitIndex]?.toLowerCase().replace(/s$/, "") ?? ""];
+  if (days === undefined || /^(?:past|to)$/i.test(words[unitIndex + 1] ?? "")) return null;
+  const half = words.slice(unitIndex + 1, unitIndex + 4).join(" ") === "and a half" ? ["and", "a", "half"] : [];
+  const count = words[0] === "couple" ? ["a", ...words.slice(0, unitIndex)] : words.slice(0, unitIndex);
   const spoken = readSpokenDuration([...count, "days", ...half]);
   const ms = spoken?.length === count.length + 1 + half.length ? parseDuration(spoken.value) : null;
-  return ms === null ? null : { value: formatDuration(ms * days), length: at + 1 + half.length };
+  return ms === null ? null : { value: formatDuration(ms * days), length: unitIndex + 1 + half.length };
 }
 
 /** `6pm` is `18:00`. */

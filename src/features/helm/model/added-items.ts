@@ -16,9 +16,9 @@ export function withoutAddedItems(live: Json, old: Json | undefined, next: Json 
     );
   if (!Array.isArray(live) || !mergedLists.includes(field) || listAt(next).length === 0) return live;
   return listAt(live).flatMap((item) => {
-    const [was, is] = [old, next].map((list) =>
+    const [oldItem, nextItem] = [old, next].map((list) =>
       listAt(list).find((other) => textAt(other, "name") === textAt(item, "name")),
     );
-    return was === undefined && is === undefined ? [] : [withoutAddedItems(item, was, is)];
+    return oldItem === undefined && nextItem === undefined ? [] : [withoutAddedItems(item, oldItem, nextItem)];
   });
 }

@@ -5,7 +5,7 @@ import { isChartVersion } from "../../../core/ports/chart-repositories.ts";
 import type { ReleaseContent, RenderedRelease } from "../../../core/ports/helm.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
-/** A range would mean another version tomorrow. */
+/** A range is refused, because it could resolve to another version later. */
 export const readVersion = (text: string): string | Refusal =>
   isChartVersion(text) && !/\.x(?:\.|$)/i.test(text)
     ? text
@@ -21,16 +21,16 @@ const versionNumbers = (version: string): readonly number[] =>
 export function chartRisks(current: ReleaseContent, next: RenderedRelease): readonly RiskFact[] {
   if (next.version === current.version) return [];
   const [from, to] = [versionNumbers(current.version), versionNumbers(next.version)];
-  const place = from.findIndex((number, index) => number !== to[index]);
-  const isOlder = (to[place] ?? 0) < (from[place] ?? 0);
+  const firstDifference = from.findIndex((number, index) => number !== to[index]);
+  const isOlder = (to[firstDifference] ?? 0) < (from[firstDifference] ?? 0);
   // Before 1.0.0, a minor version may break anything.
-  const isMajor = place === 0 || (place === 1 && from[0] === 0);
+  const isMajor = firstDifference === 0 || (firstDifference === 1 && from[0] === 0);
   const remark = isOlder ? ", an older version" : isMajor ? ", a new major version" : "";
-  const app =
+  const appNote =
     next.appVersion === current.appVersion
       ? ""
       : ` The app goes from ${current.appVersion || "no version"} to ${next.appVersion || "no version"}.`;
-  const message = `The chart goes from ${current.version} to ${next.version}${remark}.${app}`;
+  const message = `The chart goes from ${current.version} to ${next.version}${remark}.${appNote}`;
   return [{ kind: "chart-change", level: remark === "" ? "medium" : "high", says: message, object: "" }];
 }
 

@@ -16,16 +16,16 @@ export interface TouchedObject {
   readonly liveLabels: Readonly<Record<string, string>> | null;
 }
 
-interface Pair {
+interface ManifestPair {
   readonly object: ObjectRef;
   readonly old?: KubeObject;
   readonly next?: KubeObject;
 }
 
-type Sides = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects" | "isServerSide">>>;
+type OldAndNext = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects" | "isServerSide">>>;
 
-export async function touchedBy(found: FoundRelease, sides: Sides): Promise<readonly TouchedObject[] | Refusal> {
-  const pairs = new Map<string, Pair>();
+export async function touchedBy(found: FoundRelease, sides: OldAndNext): Promise<readonly TouchedObject[] | Refusal> {
+  const pairs = new Map<string, ManifestPair>();
   for (const side of ["old", "next"] as const)
     for (const content of sides[side].objects) {
       const object = await toObjectRef(found, content);
@@ -50,7 +50,7 @@ export async function toObjectRef(
 
 async function previewObject(
   { cluster }: FoundRelease,
-  { object, old, next }: Pair,
+  { object, old, next }: ManifestPair,
   isServerSide: boolean,
 ): Promise<TouchedObject | null | Refusal> {
   const live = await cluster.read(object);
@@ -60,7 +60,7 @@ async function previewObject(
   // The server keeps `stringData` as `data`, and both have the same tags.
   const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
   const declared = mapAt(declaredPart(comparable, mergedValues(next ?? {}, old ?? {})));
-  // A custom resource gets whole lists.
+  // A patch replaces the lists of a custom resource as a whole, so items that were added by hand count there.
   const before = ["apps", "batch"].includes(object.kind.group)
     ? mapAt(withoutAddedItems(declared, old, next))
     : declared;
@@ -69,7 +69,7 @@ async function previewObject(
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
-const oneByDefault = [
+const kindsWithOneReplicaByDefault = [
   "Deployment.apps",
   "StatefulSet.apps",
   "ReplicaSet.apps",
@@ -77,18 +77,18 @@ const oneByDefault = [
   "Rollout.argoproj.io",
 ];
 
-/** A chart stops setting the replicas when its autoscaler is turned on. They fall back to one, unless they `stay`. */
-function withReplicas(change: PreviewedChange, stay: boolean): PreviewedChange {
+/** A chart stops setting the replicas when its autoscaler is turned on. They fall back to one, unless `keepsCount` is set. */
+function withReplicas(change: PreviewedChange, keepsCount: boolean): PreviewedChange {
   const { object, before, after } = change;
   const isDropped =
     typeof at(before, "spec", "replicas") === "number" && (at(after, "spec", "replicas") ?? null) === null;
   if (before === null || after === null || !isDropped) return change;
-  if (!oneByDefault.includes(`${object.kind.kind}.${object.kind.group}`)) return change;
+  if (!kindsWithOneReplicaByDefault.includes(`${object.kind.kind}.${object.kind.group}`)) return change;
   const withCount = (manifest: KubeObject, count: { readonly replicas?: number }): KubeObject => {
     const { replicas: _, ...spec } = mapAt(manifest, "spec");
     return { ...manifest, spec: { ...spec, ...count } };
   };
-  return stay
+  return keepsCount
     ? { ...change, before: withCount(before, {}), after: withCount(after, {}) }
     : { ...change, after: withCount(after, { replicas: 1 }) };
 }
@@ -107,9 +107,9 @@ function declaredPart(live: Json | undefined, declared: Json): Json | undefined 
   if (Array.isArray(declared) && Array.isArray(live))
     return listAt(live).map((item, index) => {
       const name = textAt(item, "name");
-      const namesakes = listAt(declared).filter((entry) => textAt(entry, "name") === name);
-      const twin = namesakes.length > 1 || name === "" ? at(declared, index) : namesakes[0];
-      return declaredPart(item, twin ?? item) ?? item;
+      const sameName = listAt(declared).filter((entry) => textAt(entry, "name") === name);
+      const declaredItem = sameName.length > 1 || name === "" ? at(declared, index) : sameName[0];
+      return declaredPart(item, declaredItem ?? item) ?? item;
     });
   // The server stores `cpu: 1` as "1".
   if (!isJsonObject(declared) || !isJsonObject(live))

@@ -10,9 +10,11 @@ export function checkNotPending(found: FoundRelease): Refusal | null {
   const { newest, title, words } = found;
   const { name, namespace, revision, status, createdAt } = newest;
   if (!isPending(status)) return null;
-  const good = findRevision(found, undefined);
+  const lastDeployed = findRevision(found, undefined);
   const repair =
-    isRefusal(good) || status === "uninstalling" ? `uninstall ${name}` : `rollback ${name} ${good.revision}`;
+    isRefusal(lastDeployed) || status === "uninstalling"
+      ? `uninstall ${name}`
+      : `rollback ${name} ${lastDeployed.revision}`;
   const since = `${new Date(createdAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return refuse(
     "target-locked",

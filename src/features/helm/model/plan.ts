@@ -55,18 +55,18 @@ export async function planRelease(found: ChangeableRelease, spec: ReleaseSpec): 
   const secret = await releaseSecretRef(found.cluster, { ...change, revision: revisionAfter(change) });
   if (isRefusal(secret)) return secret;
   const objects = all.map((touched) => touched.change);
-  const lacking = await checkRights(found, { secret, objects, hooks });
-  if (lacking !== null) return lacking;
+  const missingRight = await checkRights(found, { secret, objects, hooks });
+  if (missingRight !== null) return missingRight;
   const rollouts = objects.flatMap(({ object, after }) =>
     after !== null && rollsOut(object) ? [rolloutGoalsAndNotes(after, object)] : [],
   );
-  const stored: Goal = { kind: "status", object: secret, judge: "helm-release", expected: { action } };
+  const storedGoal: Goal = { kind: "status", object: secret, judge: "helm-release", expected: { action } };
   return draft({
     title,
     changes: [change],
     undo: buildUndo(change),
     risks: hooks.map(hookRisk),
-    goals: [stored, ...rollouts.flatMap(({ goals }) => goals)],
+    goals: [storedGoal, ...rollouts.flatMap(({ goals }) => goals)],
     notes: rollouts.flatMap(({ notes }) => notes),
     alsoDecidedAs:
       action === "rollback"
@@ -103,7 +103,7 @@ function releaseChange(
   const hookObjects = hooks.map((change) => ({ change, liveLabels: null }));
   const places = [...all, ...hookObjects].flatMap((touched) => placesTouched(touched, environment));
   // The revision is stored in the release's namespace, wherever its objects are.
-  const own = { cluster, environment, namespace, kind: "secret", name, labels: {} };
+  const secretPlace = { cluster, environment, namespace, kind: "secret", name, labels: {} };
   const withShown = <C extends PreviewedChange>(change: C): C => ({
     ...change,
     shown: { before: change.before && helm.show(change.before), after: change.after && helm.show(change.after) },
@@ -119,7 +119,7 @@ function releaseChange(
     objects: changed.map(({ change }) => withShown(change)),
     hooks: hooks.map(withShown),
     unchanged: all.filter((touched) => !changed.includes(touched)).map(({ change }) => change.object),
-    places: places.some((place) => place.namespace === namespace) ? places : [...places, own],
+    places: places.some((place) => place.namespace === namespace) ? places : [...places, secretPlace],
     sameAs: sameAs(spec.action, [...changed, ...hookObjects], environment),
   };
 }
@@ -134,8 +134,8 @@ async function checkRights(
   }: { readonly secret: ObjectRef; readonly objects: readonly PreviewedChange[]; readonly hooks: Hooks },
 ): Promise<Refusal | null> {
   const removals = hooks.map(({ object }) => previewChange(object, {}, null));
-  const storing = { ...previewChange(secret, null, {}).call, method: "PUT" } as const;
-  const calls = [storing, ...[...objects, ...hooks, ...removals].map(({ call }) => call)];
+  const storeCall = { ...previewChange(secret, null, {}).call, method: "PUT" } as const;
+  const calls = [storeCall, ...[...objects, ...hooks, ...removals].map(({ call }) => call)];
   return (await mapConcurrently(calls, 8, (call) => cluster.mayWrite(call))).find(isRefusal) ?? null;
 }
 

@@ -22,11 +22,15 @@ export function sameAs(
 ): readonly SameAs[] {
   return changed.flatMap((touched) => {
     const places = placesTouched(touched, environment);
-    return verbsFor(action, touched.change).map((verb) => ({ verb, args: argsFor(verb, touched.change), places }));
+    return equivalentVerbs(action, touched.change).map((verb) => ({
+      verb,
+      args: equivalentArgs(verb, touched.change),
+      places,
+    }));
   });
 }
 
-function verbsFor(
+function equivalentVerbs(
   action: ReleaseChange["action"],
   { operation, object, before, after }: PreviewedChange,
 ): readonly string[] {
@@ -40,7 +44,7 @@ function verbsFor(
   return [...new Set(verbs)];
 }
 
-function argsFor(verb: string, { object, before, after }: PreviewedChange): SameAs["args"] {
+function equivalentArgs(verb: string, { object, before, after }: PreviewedChange): SameAs["args"] {
   if (verb === "apply") return { cluster: object.cluster, namespace: object.namespace ?? "" };
   const target = exactName(object);
   if (verb === "set image")

@@ -30,18 +30,18 @@ const unescapeText = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 export function parsePairs(text: string): readonly Pair[] | Malformed {
   const pairs: Pair[] = [];
   for (let rest = text; rest !== "" || pairs.length === 0; ) {
-    const wrong = (problem: string): Malformed => ({ part: pairs.length + 1, problem });
+    const malformed = (problem: string): Malformed => ({ part: pairs.length + 1, problem });
     const [typedKey] = keyPattern.exec(rest) ?? [];
-    if (typedKey === undefined) return wrong(String.raw`is not KEY=VALUE. Write a comma inside a value as \,`);
+    if (typedKey === undefined) return malformed(String.raw`is not KEY=VALUE. Write a comma inside a value as \,`);
     const path = parsePath(typedKey);
     const problem = checkPath(path);
-    if (problem !== null) return wrong(problem);
+    if (problem !== null) return malformed(problem);
     rest = rest.slice(typedKey.length + 1);
     const list = listPattern.exec(rest);
-    const [read, typed = ""] = list ?? textPattern.exec(rest) ?? [];
-    if (read === undefined) return wrong("has a list that does not end with }, or ends with a backslash.");
+    const [consumed, typed = ""] = list ?? textPattern.exec(rest) ?? [];
+    if (consumed === undefined) return malformed("has a list that does not end with }, or ends with a backslash.");
     pairs.push({ path, value: list === null ? unescapeText(typed) : parseItems(typed) });
-    rest = rest.slice(read.length);
+    rest = rest.slice(consumed.length);
   }
   return pairs;
 }

@@ -45,12 +45,12 @@ function readSettings(flag: Setting["flag"], text: string): readonly Setting[] |
       "Leave them out. To keep a number as text: `/ops helm upgrade RELEASE --set-string image.tag=123 -n NAMESPACE`",
     );
   const settings = pairs.map((pair) => parseSetting(flag, pair));
-  // An overridden value is on the card too.
+  // An overridden value is shown on the card too, so it is also checked for credentials.
   const beforeOverrides = settings.flatMap((next, index) => {
     const earlier = settings.slice(0, index);
     return earlier.some((setting) => isReplacedBy(setting.path, next.path)) ? [earlier] : [];
   });
-  return [...beforeOverrides, settings].map((some) => checkNoCredential({}, some)).find(isRefusal) ?? settings;
+  return [...beforeOverrides, settings].map((group) => checkNoCredential({}, group)).find(isRefusal) ?? settings;
 }
 
 const isQuoted = (text: string): boolean => /^(["']).*\1$|^[^"]*"$|^"[^"]*$/.test(text);
@@ -125,9 +125,9 @@ export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
   let applied: readonly Setting[] = [];
   let values: JsonObject = {};
   for (const next of all) {
-    const clash = next.path.findIndex((_, index) => !canHold(values, next.path.slice(0, index + 1)));
-    if (clash !== -1) {
-      const [parent, child] = [next.path.slice(0, clash), next.path].map(formatValuePath);
+    const conflictIndex = next.path.findIndex((_, index) => !canHold(values, next.path.slice(0, index + 1)));
+    if (conflictIndex !== -1) {
+      const [parent, child] = [next.path.slice(0, conflictIndex), next.path].map(formatValuePath);
       return refuse(
         "bad-argument",
         `${parent} is set to another kind of value, so ${child} can't be set too.`,

@@ -55,8 +55,8 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
       `${found.title} has ${settings.length === 0 ? "this version" : "these values"} already.`,
       `Its values: \`/ops helm values ${words}\``,
     );
-  const to = next.version === current.version ? "" : ` to chart ${next.chart}`;
-  const typed = settings.length === 0 ? "" : ` with ${upgrade.applied.map(formatSetting).join(",")}`;
+  const chartClause = next.version === current.version ? "" : ` to chart ${next.chart}`;
+  const valuesClause = settings.length === 0 ? "" : ` with ${upgrade.applied.map(formatSetting).join(",")}`;
   const planned = await planRelease(found, {
     action: "upgrade",
     base: newest.revision,
@@ -64,9 +64,9 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
     assignments,
     numberTypes: { stored: next.storedIntegers },
     ...(next.pin === undefined ? {} : { chart: next.pin }),
-    // Requests of earlier versions of the bot were approved with all hooks.
+    // A request from an earlier version of the bot keeps its approved fingerprint, which covers all hooks.
     next: approvedRelease?.fingerprint === next.fingerprint ? next : { ...next, fingerprint: next.upgradeFingerprint },
-    title: `Upgrade ${found.title}${to}${typed}`,
+    title: `Upgrade ${found.title}${chartClause}${valuesClause}`,
   });
   if (isRefusal(planned)) return planned;
   const overridden = upgrade.overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
@@ -79,8 +79,8 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
 }
 
 /**
- * A rule on the argument `set` also applies to --set-string, and a rule that allows some values allows no other chart
- * with them.
+ * A rule on the argument `set` also applies to --set-string. With `--version`, the policy is also asked without the values,
+ * so that a rule that allows some values does not allow another chart.
  */
 function policyCommands(
   { alsoDecidedAs = [] }: Draft,

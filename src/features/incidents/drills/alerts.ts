@@ -34,25 +34,28 @@ export async function handOverAlerts(
       severity: drill.severity,
       announcedIn,
     };
-    const { incident: real, happened = [] } =
+    const { incident: realIncident, happened = [] } =
       before === null ? openIncident(await tx.incidents.nextId(), declared, context) : { incident: before };
-    const text = `Alerts still fire after the drill ${id}. They now belong to ${real.id}, which is a real incident.`;
-    const moved = { kind: "alert", text } as const;
+    const text = `Alerts still fire after the drill ${id}. They now belong to ${realIncident.id}, which is a real incident.`;
+    const movedEntry = { kind: "alert", text } as const;
     const message = [notice("stop", [text])];
     const incident = {
-      ...real,
-      alert: real.alert ?? drill.alert,
-      linked: [...new Set([...real.linked, id])],
-      alerts: { all: real.alerts.all + drill.alerts.all, firing: real.alerts.firing + drill.alerts.firing },
+      ...realIncident,
+      alert: realIncident.alert ?? drill.alert,
+      linked: [...new Set([...realIncident.linked, id])],
+      alerts: {
+        all: realIncident.alerts.all + drill.alerts.all,
+        firing: realIncident.alerts.firing + drill.alerts.firing,
+      },
     };
     await storeIncidentStep(
       deps,
       tx,
-      { incident, happened: [...happened, moved], says: message },
+      { incident, happened: [...happened, movedEntry], says: message },
       { actor: null, before },
     );
-    await tx.incidents.moveAlerts(id, real.id);
-    return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [moved], says: message };
+    await tx.incidents.moveAlerts(id, realIncident.id);
+    return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [movedEntry], says: message };
   });
   return true;
 }

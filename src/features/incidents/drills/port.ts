@@ -21,12 +21,14 @@ export function drillsPort(deps: Deps): Drills {
   return {
     config: () => deps.inForce().incidents.drills,
     async checkAllowed(object, request) {
-      const real = findRealIncident(await ongoingIncidents(store), object);
-      if (real === undefined) return checkNoTemporaryChange(store.temporaryChanges, object, request);
+      const realIncident = findRealIncident(await ongoingIncidents(store), object);
+      if (realIncident === undefined) return checkNoTemporaryChange(store.temporaryChanges, object, request);
       return refuse(
         "bad-argument",
         `No drill can start on ${fullName(object)} while a real incident is open on it.`,
-        real.isPrivate ? "Choose another service, or try again later." : `See it: \`/ops incident show ${real.id}\``,
+        realIncident.isPrivate
+          ? "Choose another service, or try again later."
+          : `See it: \`/ops incident show ${realIncident.id}\``,
       );
     },
     async stop(typedId, commandContext) {

@@ -42,7 +42,7 @@ export function followUpsPort(deps: Deps): FollowUps {
       });
       return isRefusal(stored) ? stored : followUpIn(stored, number);
     },
-    list: (which, commandContext) => list(deps, which, commandContext),
+    list: (scope, commandContext) => listFollowUps(deps, scope, commandContext),
   };
 }
 
@@ -61,11 +61,15 @@ async function checkOwnerAccess(
   );
 }
 
-async function list(deps: Deps, which: string, commandContext: CommandContext): Promise<FollowUpList | Refusal> {
-  const owner = which === "mine" ? commandContext.person.account.userId : null;
-  const isOneIncident = which !== "mine" && which !== "open";
+async function listFollowUps(
+  deps: Deps,
+  scope: string,
+  commandContext: CommandContext,
+): Promise<FollowUpList | Refusal> {
+  const owner = scope === "mine" ? commandContext.person.account.userId : null;
+  const isOneIncident = scope !== "mine" && scope !== "open";
   const incidents = isOneIncident
-    ? await withMerged(deps, which, commandContext)
+    ? await findWithMergedIncidents(deps, scope, commandContext)
     : await deps.store.incidents.withOpenFollowUps(owner, maxIncidents);
   if (isRefusal(incidents)) return incidents;
   const shown: IncidentFollowUp[] = [];
@@ -78,7 +82,7 @@ async function list(deps: Deps, which: string, commandContext: CommandContext): 
       )
       .map((followUp) => ({ incident, followUp }));
     // Listing all follow-ups makes no membership call to Slack, so it stays fast.
-    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext))
+    if (scope === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext))
       shown.push(...followUps);
     // Other people must not learn who owns the hidden follow-ups.
     else if (owner === null || commandContext.isShared !== true) hidden.push(...followUps.map(followUpId));
@@ -87,7 +91,7 @@ async function list(deps: Deps, which: string, commandContext: CommandContext): 
   return { shown, hidden, isCut: incidents.length === maxIncidents };
 }
 
-async function withMerged(
+async function findWithMergedIncidents(
   deps: Deps,
   id: string,
   commandContext: CommandContext,

@@ -30,15 +30,15 @@ export function hasSameSchedules(
   return firstSchedules === newSchedules;
 }
 
-export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
-  const own = incidentSubject(alert);
-  const [a, b] = [home.service, own.service];
-  if (a === null || b === null) return a === b && home.title === own.title;
+export function takesAlert(incident: AlertHome, alert: FiredAlert): boolean {
+  const subject = incidentSubject(alert);
+  const [a, b] = [incident.service, subject.service];
+  if (a === null || b === null) return a === b && incident.title === subject.title;
   if (a.cluster !== b.cluster) return false;
-  if (a.name !== null) return a.name === b.name && isAboutTheSame(home, own);
-  if (matchesOldGrouping(home, alert)) return true;
-  const isSameTitle = home.title === oneLine(own.title, maxIncidentTitleLength);
-  return b.name === null && a.namespace === b.namespace && (isSameTitle || fitsTitle(home.title, alert));
+  if (a.name !== null) return a.name === b.name && isAboutTheSame(incident, subject);
+  if (matchesOldGrouping(incident, alert)) return true;
+  const isSameTitle = incident.title === oneLine(subject.title, maxIncidentTitleLength);
+  return b.name === null && a.namespace === b.namespace && (isSameTitle || matchesTitle(incident.title, alert));
 }
 
 /** Older versions grouped by the alert's name and the `namespace` label if they knew no workload. */
@@ -48,7 +48,7 @@ function matchesOldGrouping({ alert: first, title, service }: AlertHome, alert: 
 }
 
 /** Ten nodes that fail alike are one incident, and so are the alerts of one node. Two probed addresses stay separate. */
-function fitsTitle(title: string, { name, object }: FiredAlert): boolean {
+function matchesTitle(title: string, { name, object }: FiredAlert): boolean {
   if (object && title.endsWith(`: ${formatAlertObject(object)}`)) return true;
   return object?.kind !== "Address" && (title === name || title.startsWith(`${name}: `));
 }

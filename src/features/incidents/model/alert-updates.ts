@@ -41,30 +41,30 @@ export function buildAlertUpdate(
   // When an exporter restarts, the same alert comes with other labels.
   const refired = joining.filter(({ alert, isBack }) => isBack || (isQuiet && reported.has(formatAlert(alert))));
   const unseen = joining.filter(({ alert, isBack }) => !isBack && !reported.has(formatAlert(alert)));
-  const fresh = new Map(unseen.map(({ alert }) => [formatAlert(alert), alert]));
-  const toldAlerts = [...reported, ...fresh.keys()].slice(-maxReported);
-  if (before.alerts.all === 0 && first !== null) fresh.delete(formatAlert(first));
+  const newAlerts = new Map(unseen.map(({ alert }) => [formatAlert(alert), alert]));
+  const toldAlerts = [...reported, ...newAlerts.keys()].slice(-maxReported);
+  if (before.alerts.all === 0 && first !== null) newAlerts.delete(formatAlert(first));
   return {
     remembered: { toldAlerts, ...(refired.length === 0 ? {} : { flapping: countRefires(before, refired, now) }) },
-    messages: joinedMessage(fresh),
+    messages: joinedMessage(newAlerts),
     isRepeat: unseen.length === 0,
   };
 }
 
-function joinedMessage(fresh: ReadonlyMap<string, FiredAlert>): readonly Message[] {
-  const [first, second] = fresh.values();
+function joinedMessage(newAlerts: ReadonlyMap<string, FiredAlert>): readonly Message[] {
+  const [first, second] = newAlerts.values();
   if (first === undefined) return [];
   if (second === undefined) return [alertMessage(first)];
-  return [notice("warn", [`${fresh.size} more alerts began to fire: ${formatFirst([...fresh.keys()])}.`])];
+  return [notice("warn", [`${newAlerts.size} more alerts began to fire: ${formatFirst([...newAlerts.keys()])}.`])];
 }
 
 function countRefires({ flapping }: Incident, refired: readonly JoiningAlert[], now: number): Flapping {
   const { since, alerts } = isRecent(flapping, now) ? flapping : { since: now, alerts: [] };
   const byName = new Map(alerts.map((alert) => [alert.name, alert]));
-  for (const [name, some] of Map.groupBy(refired, ({ alert }) => alert.name)) {
+  for (const [name, alertsOfName] of Map.groupBy(refired, ({ alert }) => alert.name)) {
     const earlier = byName.get(name);
     const [message = name, other] = new Set(
-      [...some.map(({ alert }) => formatAlert(alert)), earlier?.says ?? []].flat(),
+      [...alertsOfName.map(({ alert }) => formatAlert(alert)), earlier?.says ?? []].flat(),
     );
     byName.set(name, { name, says: other === undefined ? message : name, returns: (earlier?.returns ?? 0) + 1 });
   }
@@ -84,17 +84,17 @@ export function flappingAfterEnd(
   now: number,
 ): Flapping | null {
   if (!isRecent(flapping, now)) return null;
-  const flaps = ended.every(({ name }) => flapping.alerts.some((alert) => alert.name === name));
-  return flaps ? { ...flapping, changedAt: now } : null;
+  const areAllFlapping = ended.every(({ name }) => flapping.alerts.some((alert) => alert.name === name));
+  return areAllFlapping ? { ...flapping, changedAt: now } : null;
 }
 
-const isClear = ({ alerts, truncatedGroups = [] }: Incident): boolean =>
+const hasNoFiringAlerts = ({ alerts, truncatedGroups = [] }: Incident): boolean =>
   alerts.firing === 0 && truncatedGroups.length === 0;
 
 const resolveButton = ({ id }: Incident) => commandButton("Resolve", `incident resolve ${id}`);
 
 export function allClear(incident: Incident): readonly Message[] {
-  if (!isClear(incident) || !isOngoing(incident)) return [];
+  if (!hasNoFiringAlerts(incident) || !isOngoing(incident)) return [];
   return [notice("ok", [`No alert of ${incident.id} fires any more.`], [resolveButton(incident)])];
 }
 
@@ -104,10 +104,12 @@ export function flappingMessage(incident: Incident, { since, alerts }: Flapping)
     alerts.map(({ says, returns }) => `${says} came back ${counted(returns, "time", "times")}`),
   );
   const { id, alerts: count } = incident;
-  const state = isClear(incident) ? `No alert of ${id} fires any more.` : `Alerts that fire now: ${count.firing}.`;
+  const state = hasNoFiringAlerts(incident)
+    ? `No alert of ${id} fires any more.`
+    : `Alerts that fire now: ${count.firing}.`;
   return notice(
     "warn",
     [`Alert ${counts} since `, time(since), `. ${state}`],
-    isClear(incident) && isOngoing(incident) ? [resolveButton(incident)] : [],
+    hasNoFiringAlerts(incident) && isOngoing(incident) ? [resolveButton(incident)] : [],
   );
 }

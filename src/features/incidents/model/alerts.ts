@@ -56,13 +56,13 @@ export function worstAlert(
   trusted: Readonly<Record<string, Severity>>,
 ): RatedAlert | null {
   const rated = alerts.map((alert): RatedAlert => {
-    const set = Object.hasOwn(trusted, alert.name) ? trusted[alert.name] : undefined;
+    const trustedSeverity = Object.hasOwn(trusted, alert.name) ? trusted[alert.name] : undefined;
     const { name, exporterNamespace } = alert;
     return {
       alert,
-      severity: set ?? proposedSeverity(alert, config),
+      severity: trustedSeverity ?? proposedSeverity(alert, config),
       severityBy:
-        set === undefined
+        trustedSeverity === undefined
           ? { kind: "proposed" }
           : { kind: "alert", name, ...(exporterNamespace === undefined ? {} : { exporterNamespace }) },
     };
@@ -71,10 +71,10 @@ export function worstAlert(
 }
 
 const severityRank = ({ severity, severityBy }: Omit<RatedAlert, "alert">): number =>
-  2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
+  2 * severities.indexOf(severity) + Number(severityAlertName(severityBy) === null && severityBy.kind !== "person");
 
 /** The name of the firing alert that set the severity, or null. */
-const settingAlert = (source: SeveritySource): string | null =>
+const severityAlertName = (source: SeveritySource): string | null =>
   source.kind === "alert" && source.hasStopped !== true ? source.name : null;
 
 /** An alert raises the severity. It never lowers it, and never overrules a person. */
@@ -86,14 +86,14 @@ export function withWorst(incident: Incident, worst: RatedAlert, now: number): I
 }
 
 /**
- * Counts the firing alerts that set the severity. `own` are new alerts about the incident's own service. One alert name
- * can fire once for each pod.
+ * Counts the firing alerts that set the severity. `serviceAlerts` are new alerts about the incident's own service. One alert
+ * name can fire once for each pod.
  */
-export function withSettingAlerts(before: Incident, after: Incident, own: readonly FiredAlert[]): Incident {
-  const name = settingAlert(after.severityBy);
+export function withSettingAlerts(before: Incident, after: Incident, serviceAlerts: readonly FiredAlert[]): Incident {
+  const name = severityAlertName(after.severityBy);
   if (name === null) return after;
-  const earlier = name === settingAlert(before.severityBy) ? (before.settingAlerts ?? 0) : 0;
-  return { ...after, settingAlerts: earlier + own.filter((alert) => alert.name === name).length };
+  const earlier = name === severityAlertName(before.severityBy) ? (before.settingAlerts ?? 0) : 0;
+  return { ...after, settingAlerts: earlier + serviceAlerts.filter((alert) => alert.name === name).length };
 }
 
 /**
@@ -102,7 +102,7 @@ export function withSettingAlerts(before: Incident, after: Incident, own: readon
  */
 export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAlert, "name">[]): IncidentStep {
   const { severityBy, severity, id } = incident;
-  const name = settingAlert(severityBy);
+  const name = severityAlertName(severityBy);
   const count = ended.filter((alert) => alert.name === name).length;
   if (name === null || count === 0 || !isOngoing(incident)) return { incident };
   const settingAlerts = Math.max(0, (incident.settingAlerts ?? 0) - count);
@@ -126,10 +126,10 @@ export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string 
 
 /** Returns ` for node a, node b`. Empty if the alerts name only a service, which the incident already names. */
 export function alertObjects(alerts: readonly Pick<FiredAlert, "object">[]): string {
-  const named = alerts.flatMap(({ object }) =>
+  const objectNames = alerts.flatMap(({ object }) =>
     object && !["Service", "Workload"].includes(object.kind) ? [formatAlertObject(object)] : [],
   );
-  return named.length === 0 ? "" : ` for ${formatFirst([...new Set(named)])}`;
+  return objectNames.length === 0 ? "" : ` for ${formatFirst([...new Set(objectNames)])}`;
 }
 
 export const formatFirst = (texts: readonly string[]): string =>

@@ -15,16 +15,16 @@ import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
 export function withChecklist(
   incident: Incident,
-  typed: string,
+  typedName: string,
   { by, config }: IncidentActionContext,
 ): IncidentStep | Refusal {
-  const normalized = typed.toLowerCase().replaceAll(/\s+/g, "-");
+  const normalized = typedName.toLowerCase().replaceAll(/\s+/g, "-");
   const found = config.checklists.find(({ name }) => name.toLowerCase() === normalized);
   if (found === undefined) {
     const commands = config.checklists.map(({ name }) => `incident checklist ${incident.id} ${name}`);
     return refuse(
       "bad-argument",
-      `There is no checklist “${typed}”.`,
+      `There is no checklist “${typedName}”.`,
       commands.length === 0 ? "An admin can add one to incidents.checklists." : `Type ${orCommands(commands)}`,
     );
   }

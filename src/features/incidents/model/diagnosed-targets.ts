@@ -8,7 +8,7 @@ import { serviceText } from "../../../core/records/incident-status.ts";
 import { incidentSubject } from "./alerts.ts";
 import { candidateNames } from "./open.ts";
 
-/** False once somebody has set another service. */
+/** Whether the incident's service is still the one that its alert names. It is not once somebody has set another. */
 export const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
   alert !== null && isDeepStrictEqual(incidentSubject(alert).service, service);
 
@@ -33,16 +33,16 @@ export function diagnosedTargets(incident: Incident): readonly string[] | null {
   if (service === null) return null;
   // An alert that names nothing at all is about one part of the cluster, and the bot can't tell which.
   if (service.name === null && object === null) return isOfOwnAlert(incident) && service.namespace === null ? [] : null;
-  const named = service.name === null ? [] : [serviceText(service)];
-  if (object === null || !isClusterObject(object)) return named;
-  const ofKind = (kind: string, name: string | null) =>
+  const serviceTargets = service.name === null ? [] : [serviceText(service)];
+  if (object === null || !isClusterObject(object)) return serviceTargets;
+  const targetWithKind = (kind: string, name: string | null) =>
     serviceText({ ...service, name: `${kind.toLowerCase()}/${name}` });
-  const own = ofKind(object.kind, object.name);
+  const objectTarget = targetWithKind(object.kind, object.name);
   // A Deployment may have the same name as a Job or its CronJob.
-  if (object.kind === "Job") return [own, ofKind("CronJob", service.name)];
+  if (object.kind === "Job") return [objectTarget, targetWithKind("CronJob", service.name)];
   return ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "CronJob"].includes(object.kind)
-    ? [own]
-    : [...named, own];
+    ? [objectTarget]
+    : [...serviceTargets, objectTarget];
 }
 
 /** The target whose pods and requests show the incident's impact. A Job has none, though a Deployment may have its name. */

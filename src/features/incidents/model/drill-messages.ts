@@ -6,20 +6,20 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 
-/** One line for each stage. Only what people achieved can meet a target. */
+/** Returns one line for each stage. A stage counts as reached only if people reached it, not the bot's own undo. */
 export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): readonly string[] {
   if (drill === undefined) return [];
   const { diagnosedAt, mendedAt, recoveredAt, targets } = drill;
-  const reached = {
+  const reachedAt = {
     acknowledge: acknowledgedAt,
     diagnose: mendedAt === null ? diagnosedAt : Math.min(diagnosedAt ?? mendedAt, mendedAt),
     mitigate: mendedAt,
     recover: mendedAt === null ? null : recoveredAt,
   };
   return drillStages.map((stage) => {
-    const [at, target] = [reached[stage], targets[`${stage}Ms`]];
-    const took = at === null ? Infinity : Math.max(1, Math.ceil((at - declaredAt) / 1_000)) * 1_000;
-    return `${took <= target ? "✓" : "✗"} ${stage}: ${at === null ? "not reached" : formatDuration(took)} (target ${formatDuration(target)})`;
+    const [at, target] = [reachedAt[stage], targets[`${stage}Ms`]];
+    const elapsedMs = at === null ? Infinity : Math.max(1, Math.ceil((at - declaredAt) / 1_000)) * 1_000;
+    return `${elapsedMs <= target ? "✓" : "✗"} ${stage}: ${at === null ? "not reached" : formatDuration(elapsedMs)} (target ${formatDuration(target)})`;
   });
 }
 

@@ -29,8 +29,8 @@ export function withProposal(incident: Incident, { plan, createdAt }: Request): 
   return changesService ? { ...incident, drill: { ...drill, diagnosedAt: createdAt } } : incident;
 }
 
-export function endDrillStep(incident: Incident, why: string, now: number): IncidentStep {
-  const text = `The drill has ended. ${why}`;
+export function endDrillStep(incident: Incident, reason: string, now: number): IncidentStep {
+  const text = `The drill has ended. ${reason}`;
   return {
     incident: { ...incident, state: "resolved", endedAt: now, changedAt: now },
     happened: [{ kind: "state", text }],

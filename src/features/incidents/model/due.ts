@@ -12,8 +12,8 @@ export function schedulesFor(
   // An alert of an unknown cluster still names its namespace.
   const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
   // The team that runs the exporter is also responsible for the nodes and probes that it reports on.
-  const routedBy = namespace ?? alert?.exporterNamespace ?? "";
-  return escalation.find(({ namespaces }) => namespaces?.includes(routedBy) ?? true)?.schedules ?? [];
+  const routingNamespace = namespace ?? alert?.exporterNamespace ?? "";
+  return escalation.find(({ namespaces }) => namespaces?.includes(routingNamespace) ?? true)?.schedules ?? [];
 }
 
 export function responseDue(from: number, severity: Severity, config: IncidentsConfig): number {

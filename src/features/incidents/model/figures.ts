@@ -30,21 +30,25 @@ function median(values: readonly number[]): number | null {
 }
 
 export function responseTimes(incidents: readonly Incident[]): Times {
-  const until = (key: "acknowledgedAt" | "endedAt") =>
+  const medianTimeTo = (key: "acknowledgedAt" | "endedAt") =>
     median(incidents.flatMap((incident) => (incident[key] === null ? [] : [incident[key] - incident.declaredAt])));
-  return { count: incidents.length, acknowledgeMs: until("acknowledgedAt"), resolveMs: until("endedAt") };
+  return { count: incidents.length, acknowledgeMs: medianTimeTo("acknowledgedAt"), resolveMs: medianTimeTo("endedAt") };
 }
 
 /** Sorts the newest month first, and within a month the service with the most incidents. */
 export function monthlyFigures(incidents: readonly Incident[], zone: string): readonly Figure[] {
   const isOneCluster = new Set(incidents.flatMap(({ service }) => service?.cluster ?? [])).size === 1;
-  const nameOf = ({ service }: Incident): string =>
+  const serviceLabel = ({ service }: Incident): string =>
     service === null
       ? "no service"
       : serviceText(service).slice(isOneCluster && service.namespace ? service.cluster.length + 1 : 0);
   return [...Map.groupBy(incidents, ({ declaredAt }) => momentText(declaredAt, zone).slice(0, 7))]
-    .flatMap(([month, some]) =>
-      [...Map.groupBy(some, nameOf)].map(([service, own]) => ({ month, service, ...responseTimes(own) })),
+    .flatMap(([month, inMonth]) =>
+      [...Map.groupBy(inMonth, serviceLabel)].map(([service, ofService]) => ({
+        month,
+        service,
+        ...responseTimes(ofService),
+      })),
     )
     .sort((a, b) => b.month.localeCompare(a.month) || b.count - a.count || a.service.localeCompare(b.service));
 }
@@ -59,20 +63,22 @@ export function figuresPicture(
   stage: "acknowledge" | "resolve",
   zone: string,
 ): Picture | null {
-  const msOf = (figure: Figure | undefined) => figure?.[`${stage}Ms`] ?? null;
-  const measured = figures.filter((figure) => msOf(figure) !== null).sort((a, b) => (msOf(b) ?? 0) - (msOf(a) ?? 0));
+  const durationMs = (figure: Figure | undefined) => figure?.[`${stage}Ms`] ?? null;
+  const measured = figures
+    .filter((figure) => durationMs(figure) !== null)
+    .sort((a, b) => (durationMs(b) ?? 0) - (durationMs(a) ?? 0));
   if (measured.length === 0) return null;
-  const middles = figures.map(({ month }) => monthMidpoint(month));
-  const [first, last] = [Math.min(...middles), Math.max(...middles)];
+  const midpoints = figures.map(({ month }) => monthMidpoint(month));
+  const [first, last] = [Math.min(...midpoints), Math.max(...midpoints)];
   const months: number[] = [];
   for (const day = new Date(first); day.getTime() <= last; day.setUTCMonth(day.getUTCMonth() + 1))
     months.push(day.getTime());
   const [unit, unitMs] =
-    (msOf(measured[0]) ?? 0) > 5 * hourMs ? (["hours", hourMs] as const) : (["minutes", 60_000] as const);
-  const series = [...Map.groupBy(measured, ({ service }) => service)].map(([name, own]) => ({
+    (durationMs(measured[0]) ?? 0) > 5 * hourMs ? (["hours", hourMs] as const) : (["minutes", 60_000] as const);
+  const series = [...Map.groupBy(measured, ({ service }) => service)].map(([name, ofService]) => ({
     name,
     points: months.map((at) => {
-      const ms = msOf(own.find(({ month }) => monthMidpoint(month) === at));
+      const ms = durationMs(ofService.find(({ month }) => monthMidpoint(month) === at));
       return [at, ms === null ? null : ms / unitMs] as const;
     }),
   }));

@@ -28,7 +28,7 @@ export function applyAct(incident: Incident, act: IncidentAct, context: Incident
   const { by, now } = context;
   switch (act.kind) {
     case "role":
-      return withRole(incident, act, context);
+      return assignRoleStep(incident, act, context);
     case "severity": {
       const text = `${by.name} ${act.severity === incident.severity ? "confirmed the severity" : `changed the severity from ${incident.severity} to`} ${act.severity}.`;
       return stakeholderUpdate(
@@ -107,7 +107,7 @@ function stakeholderUpdate(incident: Incident, entry: NewTimelineEntry, icon: Ic
   return { incident, happened: [entry], says: [notice(icon, [entry.text], [updateButton(incident)])] };
 }
 
-function withRole(
+function assignRoleStep(
   incident: Incident,
   { role, to }: Extract<IncidentAct, { kind: "role" }>,
   { by, now }: IncidentActionContext,
@@ -119,8 +119,8 @@ function withRole(
       `${to.name} already has the role ${role} in ${incident.id}.`,
       `To hand it over: \`/ops incident role ${incident.id} ${role} @PERSON\``,
     );
-  const isOwn = by.userId === to.userId;
-  const text = `${by.name} ${isOwn ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isOwn ? "" : ` to ${to.name}`}.`;
+  const isSelfAssigned = by.userId === to.userId;
+  const text = `${by.name} ${isSelfAssigned ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isSelfAssigned ? "" : ` to ${to.name}`}.`;
   const acknowledgedAt = incident.acknowledgedAt ?? (role === "lead" ? now : null);
   const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
   const notified = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
@@ -138,7 +138,7 @@ function resolveStep(incident: Incident, comment: string, { by, now, config }: I
   const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, comment);
   const resolved = notice("ok", [text], [updateButton(next)]);
   const { firing } = incident.alerts;
-  const more: Text = [
+  const footnote: Text = [
     firing === 0
       ? ""
       : `Alerts that still fire: ${firing}. ${incident.isDrill ? "If they go on, they open a real incident" : "They open no new incident"}. `,
@@ -151,7 +151,7 @@ function resolveStep(incident: Incident, comment: string, { by, now, config }: I
   return {
     incident: next,
     happened: [{ kind: "state", text }],
-    says: [{ ...resolved, parts: [...resolved.parts, { kind: "small", text: more }] }],
+    says: [{ ...resolved, parts: [...resolved.parts, { kind: "small", text: footnote }] }],
   };
 }
 

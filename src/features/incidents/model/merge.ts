@@ -18,11 +18,11 @@ export function mergeSteps(
 ): readonly [IncidentStep, IncidentStep] | Refusal {
   const ended = [from, into].find((incident) => !isOngoing(incident));
   if (ended !== undefined) return refuseEndedIncident(ended);
-  const why = mergeBlocker(from, into);
-  if (why !== null)
+  const blocker = mergeBlocker(from, into);
+  if (blocker !== null)
     return refuse(
       "bad-argument",
-      `${from.id} can't be merged into ${into.id}: ${why}.`,
+      `${from.id} can't be merged into ${into.id}: ${blocker}.`,
       `To end it instead: \`/ops incident resolve ${from.id}\``,
     );
   const text = `${by.name} merged ${from.id} into ${into.id}.`;

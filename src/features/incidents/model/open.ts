@@ -16,14 +16,14 @@ export function openIncident(
   declared: Declaration,
   { by, now, config }: IncidentActionContext,
 ): IncidentStep {
-  const named = {
+  const baseFields = {
     id,
     isPrivate: false,
     isDrill: false,
     ...declared,
     title: oneLine(declared.title, maxIncidentTitleLength),
   };
-  const title = named.title.toLowerCase();
+  const title = baseFields.title.toLowerCase();
   const checklist =
     config.checklists.find(({ words = [] }) => words.some((word) => title.includes(word.toLowerCase()))) ??
     config.checklists[0];
@@ -46,7 +46,7 @@ export function openIncident(
     roles: {},
     people: by.userId.startsWith(accountPrefix) ? [] : [by.userId],
     escalation: { steps: 0, at: now },
-    room: channelFor(named, 1, now),
+    room: newChannelRecord(baseFields, 1, now),
     formerChannels: [],
     linked: [],
     merged: [],
@@ -57,7 +57,7 @@ export function openIncident(
     cause: null,
     latest: null,
     checklist: checklist === undefined ? null : { name: checklist.name, items: checklist.items },
-    ...named,
+    ...baseFields,
   };
   return {
     incident,
@@ -69,11 +69,11 @@ export function openIncident(
 export function inNewChannel(incident: Incident, now: number): Incident {
   const { channelId } = incident.room;
   const formerChannels = [...incident.formerChannels, ...(channelId === null ? [] : [channelId])];
-  return { ...incident, formerChannels, room: channelFor(incident, formerChannels.length + 1, now) };
+  return { ...incident, formerChannels, room: newChannelRecord(incident, formerChannels.length + 1, now) };
 }
 
 /** A private incident's channel name reveals nothing, because Slack's admins see the names of private channels. */
-function channelFor(
+function newChannelRecord(
   incident: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
   count: number,
   now: number,

@@ -8,13 +8,14 @@ import { plottedQuery, queryToPlot } from "./alerts.ts";
 
 /** Returns arguments for `metrics`, best first: what the diagnosis plotted, the alert's query, the service's errors. */
 export function metricsToPlot({ alert, service, diagnosed }: Incident): readonly string[] {
-  const named = (name: string | undefined) => (name && service?.name ? [`${name} ${serviceText(service)}`] : []);
+  const serviceMetric = (name: string | undefined) =>
+    name && service?.name ? [`${name} ${serviceText(service)}`] : [];
   const query = queryToPlot(alert, service);
   return [
     ...new Set([
-      ...named(diagnosed?.metric),
+      ...serviceMetric(diagnosed?.metric),
       ...(query === null ? [] : [plottedQuery(query).query]),
-      ...named("errors"),
+      ...serviceMetric("errors"),
     ]),
   ];
 }
@@ -51,13 +52,14 @@ export function incidentPicture(
   { metric, zone }: { readonly metric: string | null; readonly zone: string },
 ): Picture {
   const rule = plottedQuery(alert?.query ?? "");
-  const own = alert !== null && metric === rule.query ? { title: alertPlotTitle(alert), bounds: rule.bounds } : {};
+  const alertOverrides =
+    alert !== null && metric === rule.query ? { title: alertPlotTitle(alert), bounds: rule.bounds } : {};
   const releases = [...picture.moments.filter(isRelease), ...(diagnosed?.releases ?? [])].filter(
     ({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs,
   );
   return {
     ...picture,
-    ...own,
+    ...alertOverrides,
     zone,
     moments: [...new Map(releases.map((release) => [release.says, release])).values()],
   };

@@ -5,10 +5,10 @@ import type { Line, Picture } from "../../../core/messages/picture.ts";
 export type Recovery = { readonly at: number } | "not-yet" | "unseen";
 
 /** Without a threshold, a value is bad if it deviates this many times more from the baseline than any earlier value. */
-const timesNoise = 5;
+const noiseFactor = 5;
 /** The problem is over when at most this fraction of the deviation is left. */
-const partLeft = 0.1;
-const minUsualValues = 3;
+const recoveredFraction = 0.1;
+const minBaselineValues = 3;
 
 /** With several lines, the last one to recover counts. */
 export function findRecovery({ series, bounds }: Picture, startedAt: number): Recovery {
@@ -26,12 +26,14 @@ function lineRecovery({ points }: Line, startedAt: number, threshold: number | u
   // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
   const baseline = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
   const usual = baseline[Math.floor(baseline.length / 2)];
-  if (usual === undefined || baseline.length < minUsualValues) return "unseen";
+  if (usual === undefined || baseline.length < minBaselineValues) return "unseen";
   const deviation = (value: number): number => Math.abs(value - usual);
   const worst = Math.max(0, ...during.map(({ value }) => deviation(value)));
-  const isClear = worst > timesNoise * Math.max(...baseline.map(deviation)) && worst > Math.abs(usual) * 0.9;
+  const isAboveNoise = worst > noiseFactor * Math.max(...baseline.map(deviation)) && worst > Math.abs(usual) * 0.9;
   const isBad = (value: number): boolean =>
-    threshold === undefined ? isClear && deviation(value) > worst * partLeft : value > threshold !== usual > threshold;
+    threshold === undefined
+      ? isAboveNoise && deviation(value) > worst * recoveredFraction
+      : value > threshold !== usual > threshold;
   const last = during.findLastIndex(({ value }) => isBad(value));
   if (last === -1) return "unseen";
   const next = during[last + 1];

@@ -50,7 +50,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
     },
     ...drillParts(incident),
     ...line("Lead", [roles.lead?.name ?? (isOngoing(incident) ? "nobody yet. Who leads?" : "nobody"), ...others]),
-    ...findings(incident),
+    ...findingParts(incident),
     ...buttonRow(latest?.version === undefined ? [] : [reviewButton({ id: latest.request, version: latest.version })]),
     ...line(
       "Alerts",
@@ -82,17 +82,17 @@ function isInTitle(title: string, impact: string | null): boolean {
 
 function impactLines(incident: Incident): readonly Part[] {
   const { title, impact, measured } = incident;
-  const shown = (label: string, text: string | null) => line(label, isInTitle(title, text) ? null : text);
-  if (measured === undefined) return shown(hasRecovered(incident) ? "Earlier impact" : "Impact", impact);
+  const lineUnlessInTitle = (label: string, text: string | null) => line(label, isInTitle(title, text) ? null : text);
+  if (measured === undefined) return lineUnlessInTitle(hasRecovered(incident) ? "Earlier impact" : "Impact", impact);
   // Nothing is measured after the end.
-  if (!isOngoing(incident)) return shown("Earlier impact", pastText(measured) ?? impact);
+  if (!isOngoing(incident)) return lineUnlessInTitle("Earlier impact", pastText(measured) ?? impact);
   return [
-    ...shown("Impact", impactText(measured)),
-    ...(measured.metric === null ? shown("Earlier impact", impact) : []),
+    ...lineUnlessInTitle("Impact", impactText(measured)),
+    ...(measured.metric === null ? lineUnlessInTitle("Earlier impact", impact) : []),
   ];
 }
 
-function findings(incident: Incident): readonly Part[] {
+function findingParts(incident: Incident): readonly Part[] {
   const { cause, latest } = incident;
   const review: Text = latest?.reviewAt ? [" ", { kind: "link", url: latest.reviewAt, text: "Its card" }] : [];
   return [
@@ -180,7 +180,7 @@ export function openWork(incident: Incident): readonly Part[] {
     .filter(({ tickedBy }) => tickedBy === undefined)
     .map(({ title }) => title);
   return [
-    ...findings(incident),
+    ...findingParts(incident),
     ...line("Last update", incident.update?.text ?? null),
     ...line("Still to check", open.length === 0 ? null : open.join(" · ")),
   ];
@@ -207,10 +207,10 @@ export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): 
   }
   const impact = measured === undefined ? (hasRecovered(incident) ? null : incident.impact) : impactText(measured);
   const figures = impact === null ? "" : ` ${looksRecovered(incident) ? "" : "Impact: "}${impact}.`;
-  const doing = latest === null ? "" : ` ${latest.says}`;
-  if (state === "mitigated") return `This is mitigated, and we are watching it.${figures}${doing}`;
+  const latestText = latest === null ? "" : ` ${latest.says}`;
+  if (state === "mitigated") return `This is mitigated, and we are watching it.${figures}${latestText}`;
   const first = looksRecovered(incident) ? "It looks recovered, and we are watching it." : "We are working on it.";
-  return `${first} It began at ${began}.${figures}${doing}`;
+  return `${first} It began at ${began}.${figures}${latestText}`;
 }
 
 /** Tells the recipients of the last update that the incident has ended or was reopened, because that update is now wrong. */

@@ -30,39 +30,41 @@ export type IncidentTask =
   | "archive-public";
 
 /** A task is due whenever its `reason` changes. null means that there is nothing to do. */
-type Need = { readonly reason: string; readonly at?: number } | null;
+type TaskTrigger = { readonly reason: string; readonly at?: number } | null;
 
-function taskNeeds(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, Need>> {
+function taskTriggers(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, TaskTrigger>> {
   const { room, endedAt, people } = incident;
-  const when = (isNeeded: boolean, reason = ""): Need => (isNeeded ? { reason: `${room.name} ${reason}` } : null);
-  const at = (due: number | null, reason = ""): Need => (due === null ? null : { reason: `${due} ${reason}`, at: due });
+  const dueIf = (isNeeded: boolean, reason = ""): TaskTrigger =>
+    isNeeded ? { reason: `${room.name} ${reason}` } : null;
+  const dueAt = (due: number | null, reason = ""): TaskTrigger =>
+    due === null ? null : { reason: `${due} ${reason}`, at: due };
   const hasChannel = room.channelId !== null && !room.isArchived;
   const canPost = channelOf(incident) !== null && isOngoing(incident);
   const uninvited = people.filter((userId) => !room.invited.includes(userId));
   return {
-    room: when(room.channelId === null && room.fallback === null),
-    topic: when(hasChannel && room.topic !== channelTopic(incident), channelTopic(incident)),
-    invite: when(hasChannel && uninvited.length > 0, uninvited.join()),
-    pin: when(hasChannel),
-    diagnose: when(canPost, evidenceKey(incident)),
-    alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
-    plot: when(canPost && lacksPlot(incident) && incident.alert !== null, evidenceKey(incident)),
+    room: dueIf(room.channelId === null && room.fallback === null),
+    topic: dueIf(hasChannel && room.topic !== channelTopic(incident), channelTopic(incident)),
+    invite: dueIf(hasChannel && uninvited.length > 0, uninvited.join()),
+    pin: dueIf(hasChannel),
+    diagnose: dueIf(canPost, evidenceKey(incident)),
+    alert: dueIf(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
+    plot: dueIf(canPost && lacksPlot(incident) && incident.alert !== null, evidenceKey(incident)),
     // The job repeats by itself. A change, or the end of the alerts, only makes its next run earlier.
-    measure: when(
+    measure: dueIf(
       isMeasurable(incident),
       `${evidenceKey(incident)} ${incident.changedAt} ${incident.alerts.firing > 0}`,
     ),
-    escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
-    // The task is due whenever the people with a role are needed: after a change, an alert or a reminder.
-    roles: when(
+    escalate: dueAt(escalationDue(incident, config), String(incident.escalation.steps)),
+    // Check that the holders of roles are still active whenever they may have to act: after a change, an alert or a reminder.
+    roles: dueIf(
       isOngoing(incident) && Object.keys(incident.roles).length > 0,
       `${incident.changedAt} ${incident.alerts.all} ${incident.remindedAt}`,
     ),
-    remind: at(reminderDue(incident, config)),
-    report: when(incident.state === "resolved" && channelOf(incident) !== null, String(endedAt)),
-    canvas: when(hasChannel && incident.report?.newest !== undefined, String(incident.report?.newest?.version)),
-    archive: at(hasChannel && endedAt !== null ? endedAt + config.archiveAfterMs : null),
-    "archive-public": at(hasLeftPublic(incident) && endedAt !== null ? endedAt + config.archiveAfterMs : null),
+    remind: dueAt(reminderDue(incident, config)),
+    report: dueIf(incident.state === "resolved" && channelOf(incident) !== null, String(endedAt)),
+    canvas: dueIf(hasChannel && incident.report?.newest !== undefined, String(incident.report?.newest?.version)),
+    archive: dueAt(hasChannel && endedAt !== null ? endedAt + config.archiveAfterMs : null),
+    "archive-public": dueAt(hasLeftPublic(incident) && endedAt !== null ? endedAt + config.archiveAfterMs : null),
   };
 }
 
@@ -95,15 +97,15 @@ export function jobsAfter(
   after: Incident,
   { config, now }: Omit<IncidentActionContext, "by">,
 ): readonly Job[] {
-  const earlier = before === null ? null : taskNeeds(before, config);
-  return Object.entries(taskNeeds(after, config)).flatMap(([task, need]): Job[] => {
-    if (need === null || need.reason === earlier?.[task as IncidentTask]?.reason) return [];
+  const earlier = before === null ? null : taskTriggers(before, config);
+  return Object.entries(taskTriggers(after, config)).flatMap(([task, trigger]): Job[] => {
+    if (trigger === null || trigger.reason === earlier?.[task as IncidentTask]?.reason) return [];
     return [
       {
         id: task === "measure" ? measureJobId(after) : `incident:${after.id}:${task}:${after.revision}`,
         kind: "incident",
         request: noRequest,
-        dueAt: need.at ?? now,
+        dueAt: trigger.at ?? now,
       },
     ];
   });

@@ -30,8 +30,8 @@ export async function listAlerts(
       const since = await source.startedAt();
       const alerts = isRefusal(since) ? since : await source.firing(alertSenders(deps));
       // A restart in between would mix the lists of two processes.
-      const isGood = !isRefusal(since) && !isRefusal(alerts) && since === (await source.startedAt());
-      return isGood ? [{ key: source.key, since, alerts }] : [];
+      const isConsistent = !isRefusal(since) && !isRefusal(alerts) && since === (await source.startedAt());
+      return isConsistent ? [{ key: source.key, since, alerts }] : [];
     }),
   );
   const answered = answers.flat();

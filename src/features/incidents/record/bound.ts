@@ -25,9 +25,9 @@ export async function bindToIncident(deps: Deps, tx: Tx, request: Request): Prom
 /** These jobs are stored with the incident's change, so that a crash loses none. */
 export function boundJobs(deps: Deps, before: Incident | null, after: Incident): readonly Job[] {
   if (before === null || powersKey(before) === powersKey(after)) return [];
-  const ending = after.state === "resolved" ? (after.bound ?? []) : [];
+  const requestsToEnd = after.state === "resolved" ? (after.bound ?? []) : [];
   return [
-    ...ending.map((id) => buildJob(deps, after, `end-bound:${id}`)),
+    ...requestsToEnd.map((id) => buildJob(deps, after, `end-bound:${id}`)),
     ...(asksAboutIncidents(deps.policy()) ? [buildJob(deps, after, `decide-again:${after.revision}`)] : []),
   ];
 }

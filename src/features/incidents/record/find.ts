@@ -30,10 +30,11 @@ export async function findIncident(
   typedId: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
-  const here =
+  const channelIncidents =
     typedId === undefined && !commandContext.incident ? await fallbackIncidents(deps, commandContext.channelId) : [];
-  const id = typedId ?? commandContext.incident?.id ?? (here.length === 1 ? here[0]?.id : undefined);
-  if (id === undefined) return askWhichIncident(deps, commandContext, here.length > 1);
+  const id =
+    typedId ?? commandContext.incident?.id ?? (channelIncidents.length === 1 ? channelIncidents[0]?.id : undefined);
+  if (id === undefined) return askWhichIncident(deps, commandContext, channelIncidents.length > 1);
   const incident = await deps.store.incidents.get(id);
   if (incident === null) return noSuchIncident(id);
   if (await mayKnow(deps, incident, commandContext)) return incident;
@@ -46,12 +47,12 @@ export async function findToChange(
   typedId: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
-  const here = commandContext.incident?.id;
-  if (typedId === undefined || here === undefined || typedId === here)
+  const channelIncidentId = commandContext.incident?.id;
+  if (typedId === undefined || channelIncidentId === undefined || typedId === channelIncidentId)
     return findIncident(deps, typedId, commandContext);
   return refuse(
     "bad-argument",
-    `This is the channel of ${here}, not of ${typedId}.`,
+    `This is the channel of ${channelIncidentId}, not of ${typedId}.`,
     `Type it in another channel. If “${typedId}” is part of your text, put the text in quotes.`,
   );
 }

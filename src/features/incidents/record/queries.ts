@@ -31,22 +31,22 @@ export function asFinding(answer: Message | Refusal, { incident }: CommandContex
 /** Runs in the background, so a read is answered even while the store is down. */
 export function noteQuery(
   deps: Deps,
-  { person, incident, message: typedIn }: CommandContext,
+  { person, incident, message: sourceMessage }: CommandContext,
   parsed: Parsed,
   answer: Message,
 ): void {
   if (incident === undefined || !isOngoing(incident)) return;
   const isPersonal = !isAnsweredToAll(parsed.action.name);
-  const textOf = (line: Parsed | Refusal) =>
+  const formatCommand = (line: Parsed | Refusal) =>
     isRefusal(line) ? null : commandText(line.action, line.typed, { place: line });
-  const command = textOf(parsed);
+  const command = formatCommand(parsed);
   const entry: NewTimelineEntry = {
     kind: "query",
     text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
-    ...(typedIn === undefined ? {} : { message: { channelId: typedIn.channelId, ts: typedIn.ts } }),
+    ...(sourceMessage === undefined ? {} : { message: { channelId: sourceMessage.channelId, ts: sourceMessage.ts } }),
   };
   const matches = (item: ChecklistItem) =>
-    item.command !== undefined && textOf(parse(escapedText(item.command), deps.verbs)) === command;
+    item.command !== undefined && formatCommand(parse(escapedText(item.command), deps.verbs)) === command;
   // A personal query is noted only where the checklist asks for it, and never with its answer.
   if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && matches(item))) return;
   changeIncident(deps, { id: incident.id, actor: person }, (current) => ({

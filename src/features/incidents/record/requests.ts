@@ -45,8 +45,8 @@ export async function noteRequestInIncident(
     await tx.incidents.putEntry(
       requestEntry(before, request, record, `${request.id}: ${plainText(sentence(renderClause(record, names)))}`),
     );
-  const isNews = request.endedAt !== null || records.some(({ code }) => code === "request.created");
-  if (!isNews && before.latest?.request !== request.id) return;
+  const isCreatedOrEnded = request.endedAt !== null || records.some(({ code }) => code === "request.created");
+  if (!isCreatedOrEnded && before.latest?.request !== request.id) return;
   const isPending = request.state === "pending";
   const latest = {
     request: request.id,
@@ -54,7 +54,7 @@ export async function noteRequestInIncident(
     reviewAt: isPending ? deps.linkTo(request.card) : null,
     ...(isPending ? { version: request.version } : {}),
   };
-  if (!isNews && isDeepStrictEqual(latest, before.latest)) return;
+  if (!isCreatedOrEnded && isDeepStrictEqual(latest, before.latest)) return;
   await storeIncidentStep(
     deps,
     tx,

@@ -87,9 +87,9 @@ export async function storeIncidentStep(
 function stateUpdates(before: Incident | null, incident: Incident): readonly OutboxMessage[] {
   const { id, update, announcedIn, isPrivate, revision } = incident;
   if (before === null || isOngoing(before) === isOngoing(incident) || update === null || isPrivate) return [];
-  const readers = update.sentTo ?? announcedIn;
-  if (readers === null || readers === channelOf(incident)) return [];
-  return [postTo(readers, `${id}:state:${revision}`, stateUpdate(incident))];
+  const updateChannel = update.sentTo ?? announcedIn;
+  if (updateChannel === null || updateChannel === channelOf(incident)) return [];
+  return [postTo(updateChannel, `${id}:state:${revision}`, stateUpdate(incident))];
 }
 
 /** These would flood the audit channel. They are still in the audit log. */

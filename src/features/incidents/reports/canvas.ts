@@ -48,8 +48,8 @@ async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Re
         "The channel's canvas holds other text, which stays as it is.",
         `Get the report as a file: \`/ops incident report ${id}\``,
       );
-    const written = await writtenVersion(tx, current, text);
-    if (written !== null) return markSynced(current, written);
+    const botVersion = await writtenVersion(tx, current, text);
+    if (botVersion !== null) return markSynced(current, botVersion);
     const next = await addVersion(deps, tx, { incident: current, actor: null, source: "canvas", markdown: text });
     return markSynced(next, newestVersion(next));
   });
@@ -63,9 +63,9 @@ export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal 
   const report = await newestReport(deps.store, incident);
   if (canvas === undefined || report === null || canvas.version === report.version || incident.room.isArchived)
     return null;
-  const done =
+  const result =
     (await deps.incidentChannels.writeCanvas(canvas.channelId, report.markdown)) ?? (await saveCanvas(deps, incident));
-  return isRefusal(done) ? done : null;
+  return isRefusal(result) ? result : null;
 }
 
 /** For callers that can go on without the canvas. Returns a warning, or "". */

@@ -40,21 +40,21 @@ async function redraft(commandDeps: CommandDeps, before: Incident, actor: Person
   const { deps } = commandDeps;
   const { incident, report } = await readStored(deps, before);
   // After archiving, retention may prune the incident's requests, so a new draft would have less information.
-  const isSettled = report !== null && (report.source !== "draft" || incident.room.isArchived);
-  if ((isSettled && actor === null) || checkVersionLimit(incident) !== null) return true;
+  const isFrozen = report !== null && (report.source !== "draft" || incident.room.isArchived);
+  if ((isFrozen && actor === null) || checkVersionLimit(incident) !== null) return true;
   const facts = await reportFacts(deps, incident);
-  const earlier = report?.plots.find(({ source }) => "metric" in source) ?? null;
-  if (actor === null && draftWith(facts, earlier).markdown === report?.markdown) return true;
-  const isKept = earlier !== null && isPlotComplete(earlier, incident, deps.clock.now());
-  const draft = draftWith(facts, (isKept ? null : await wholePlot(commandDeps, incident)) ?? earlier);
-  let isNext = true;
+  const earlierPlot = report?.plots.find(({ source }) => "metric" in source) ?? null;
+  if (actor === null && buildDraft(facts, earlierPlot).markdown === report?.markdown) return true;
+  const keepsPlot = earlierPlot !== null && isPlotComplete(earlierPlot, incident, deps.clock.now());
+  const draft = buildDraft(facts, (keepsPlot ? null : await wholePlot(commandDeps, incident)) ?? earlierPlot);
+  let isStillNewest = true;
   await changeIncident(deps, { id: incident.id, actor }, async (current, tx) => {
-    isNext = newestVersion(current) === newestVersion(incident);
-    return isNext
+    isStillNewest = newestVersion(current) === newestVersion(incident);
+    return isStillNewest
       ? { incident: await addVersion(deps, tx, { ...draft, incident: current, actor, source: "draft" }) }
       : null;
   });
-  return isNext;
+  return isStillNewest;
 }
 
 /** Soon after the end, a plot without the recovery is read again. Read days later, it would have fewer points. */
@@ -63,8 +63,11 @@ function isPlotComplete({ picture }: Plot, { endedAt }: Incident, now: number): 
   return now > endedAt + 2 * hourMs || picture.moments.some(({ says }) => says === recoveredMark);
 }
 
-function draftWith(facts: ReportFacts, whole: Plot | null): Required<Pick<Report, "markdown" | "plots" | "summary">> {
-  const plots = (whole === null ? facts.plots : [whole]).map(({ picture, source }) => {
+function buildDraft(
+  facts: ReportFacts,
+  fullPlot: Plot | null,
+): Required<Pick<Report, "markdown" | "plots" | "summary">> {
+  const plots = (fullPlot === null ? facts.plots : [fullPlot]).map(({ picture, source }) => {
     const read = { metric: "metric" in source ? source.metric : null, zone: facts.zone };
     return { source, picture: fitToIncident(incidentPicture(picture, facts.incident, read), facts) };
   });

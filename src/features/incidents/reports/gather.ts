@@ -59,7 +59,7 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
 
 async function gatherRequests(
   { store, linkTo }: Deps,
-  reported: Incident,
+  reportedIncident: Incident,
   entries: readonly TimelineEntry[],
 ): Promise<readonly ReportedRequest[]> {
   const requests: ReportedRequest[] = [];
@@ -72,25 +72,29 @@ async function gatherRequests(
       at,
       ...(request === null || isHidden
         ? { url: null, summary: text }
-        : { url: linkTo(request.card), summary: formatRequestSummary(request), ...reportedChange(request, reported) }),
+        : {
+            url: linkTo(request.card),
+            summary: formatRequestSummary(request),
+            ...reportedChange(request, reportedIncident),
+          }),
     });
   }
   return requests.sort((a, b) => a.at - b.at);
 }
 
 function formatRequestSummary(request: Request): string {
-  const voted = (choice: string, verb: string) => {
+  const formatVoters = (choice: string, verb: string) => {
     const names = activeVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
     return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${verb} it.`;
   };
   const breakGlass = activeBreakGlassUse(request);
-  const unvoted = isApprovedWithRun(request)
+  const noVoteText = isApprovedWithRun(request)
     ? ` It was approved with ${request.under.request}.`
     : " It needed no approval.";
   return [
     `${request.plan.title} ${formatState(request)}. ${formatRequester(request.requester)} requested it.`,
-    request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",
-    voted("deny", "denied"),
+    request.requirement === null ? noVoteText : formatVoters("approve", "approved") || " Nobody approved it.",
+    formatVoters("deny", "denied"),
     breakGlass === null ? "" : ` ${breakGlass.by.name} used break-glass: ${breakGlass.reason}`,
   ].join("");
 }

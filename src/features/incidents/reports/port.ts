@@ -56,7 +56,7 @@ export function incidentReportsPort(commandDeps: CommandDeps): IncidentReports {
         ? found
         : (checkNotMerged(found) ??
             checkReportText(found, markdown) ??
-            save(deps, found, { markdown, actor: commandContext.person }));
+            saveReport(deps, found, { markdown, actor: commandContext.person }));
     },
     list: async (declaredSince, limit) => ({
       ongoing: await ongoingIncidents(deps.store),
@@ -96,13 +96,13 @@ function checkReportText({ id }: Incident, markdown: string): Refusal | null {
       "Shorten it.",
     );
   // The wrong file could be the report of a private incident.
-  const named = /^# (?:Incident|Drill) report (inc-\d+)/.exec(markdown.trim())?.[1] ?? id;
-  return named === id
+  const headingId = /^# (?:Incident|Drill) report (inc-\d+)/.exec(markdown.trim())?.[1] ?? id;
+  return headingId === id
     ? null
-    : refuse("bad-argument", `Its heading says that this is the report of ${named}, not of ${id}.`, hint);
+    : refuse("bad-argument", `Its heading says that this is the report of ${headingId}, not of ${id}.`, hint);
 }
 
-async function save(
+async function saveReport(
   deps: Deps,
   found: Incident,
   { markdown, actor }: { readonly markdown: string; readonly actor: Person },

@@ -40,11 +40,11 @@ function resolvedMessages({ id }: Incident, shown: ShownReport | null): readonly
         draftCommand,
       ]),
     ];
-  const kept = notice("info", [
+  const editedNotice = notice("info", [
     "People have edited the report, so the bot left it as it is. For a new draft: ",
     draftCommand,
   ]);
-  return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [kept])];
+  return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [editedNotice])];
 }
 
 export async function postReport(commandDeps: CommandDeps, incident: Incident): Promise<undefined> {
@@ -69,12 +69,12 @@ export async function postFinalReport(commandDeps: CommandDeps, incident: Incide
   if (incident.state !== "resolved" || endedAt === null || channelId === null || room.isArchived) return null;
   const at = deps.clock.now();
   const closing = incident.report?.closing;
-  const { since, key: posted } = closing?.endedAt === endedAt ? closing : { since: at, key: null };
+  const { since, key: postedKey } = closing?.endedAt === endedAt ? closing : { since: at, key: null };
   const againAt = at + Math.round(Math.min(60_000, Math.max(300, (at - since) / 5)));
-  const isOver = at - since >= maxWaitMs;
-  if (!isOver && posted !== null && !(await isPostedWhole(deps.store, posted))) return againAt;
+  const hasTimedOut = at - since >= maxWaitMs;
+  if (!hasTimedOut && postedKey !== null && !(await isPostedWithFiles(deps.store, postedKey))) return againAt;
   const shown = await tryReport(commandDeps, incident);
-  if (isOver) {
+  if (hasTimedOut) {
     deps.log.warn("archiving no longer waits for the report", { incident: id });
     return null;
   }
@@ -82,7 +82,7 @@ export async function postFinalReport(commandDeps: CommandDeps, incident: Incide
   if (report === null) return null;
   const warning = shown?.warning ?? "";
   const key = `report:${room.name}:${endedAt}:${report.version}`;
-  if (key === posted) return warning === "" ? null : againAt;
+  if (key === postedKey) return warning === "" ? null : againAt;
   await changeIncident(deps, { id, actor: null }, async (current, tx) => {
     if (current.endedAt !== endedAt || current.room.channelId !== channelId || current.report?.closing?.key === key)
       return null;
@@ -92,6 +92,6 @@ export async function postFinalReport(commandDeps: CommandDeps, incident: Incide
   return againAt;
 }
 
-async function isPostedWhole({ outbox }: Store, key: string): Promise<boolean> {
+async function isPostedWithFiles({ outbox }: Store, key: string): Promise<boolean> {
   return (await outbox.sent(key)) !== null && (await outbox.unsent(filesAsTextKey(key))) !== "waiting";
 }

@@ -32,7 +32,7 @@ export function workloadsBehind(
     return kind === undefined ? [] : [{ ...entry, namespace, name, environment, target, key }];
   });
   const byPlace = Map.groupBy(containers, ({ environment, namespace, key }) => `${environment} ${namespace} ${key}`);
-  const moved = containers.flatMap((container) => {
+  const outdated = containers.flatMap((container) => {
     const before = environmentBefore(order, container.environment) ?? "";
     const namespace = translateNamespace(order, before, { namespace: container.namespace, of: container.environment });
     const sources = byPlace.get(`${before} ${namespace} ${container.key}`) ?? [];
@@ -41,7 +41,7 @@ export function workloadsBehind(
     if (!isOneVersion(sources.map(({ version }) => version)) || !isBehind(container.version, next)) return [];
     return [{ ...container, before, move: `${formatVersion(container.version)} → ${formatVersion(next)}` }];
   });
-  return [...Map.groupBy(moved, ({ target }) => target).values()].flatMap((all) =>
+  return [...Map.groupBy(outdated, ({ target }) => target).values()].flatMap((all) =>
     all.slice(0, 1).map(({ target, name, environment, before }) => ({
       target,
       name,
@@ -55,7 +55,12 @@ export function workloadsBehind(
 const workloadPattern = /^([^/]+)\/(deployment|statefulset|daemonset|rollout)\/(\S+)(?: (\S+))?$/;
 
 function isBehind(image: string, next: string): boolean {
-  const [here = "", there = ""] = [image, next].map((ref) => /^v?(\d+(?:\.\d+)+)$/.exec(parseImage(ref).tag)?.[1]);
-  const isAhead = here !== "" && there !== "" && here.localeCompare(there, "en", { numeric: true }) > 0;
+  const [currentVersion = "", nextVersion = ""] = [image, next].map(
+    (ref) => /^v?(\d+(?:\.\d+)+)$/.exec(parseImage(ref).tag)?.[1],
+  );
+  const isAhead =
+    currentVersion !== "" &&
+    nextVersion !== "" &&
+    currentVersion.localeCompare(nextVersion, "en", { numeric: true }) > 0;
   return !isAhead && !isOneVersion([image, next]);
 }

@@ -57,7 +57,7 @@ export function runningImages({ holder, runner, pods: selected }: ObservedWorklo
     return notPromotable("has a pod that is not ready");
   const images = new Map<string, string>();
   for (const [container, image] of imagesOfWorkload(holder.object)) {
-    if (!pods.every((pod) => runsAsWritten(pod, container, image)))
+    if (!pods.every((pod) => runsDeclaredImage(pod, container, image)))
       return notPromotable(`has a pod that does not run ${shortImage(image)} yet`);
     const [digest = "", ...others] = new Set(pods.map((pod) => podImageDigest(pod, container, image)).filter(Boolean));
     const isPinned = parseImage(image).digest !== "";
@@ -88,12 +88,14 @@ function isRolledOut({ ref, object }: Live): boolean {
 }
 
 /** An admission webhook may have changed the pod's registry, or added a digest. */
-function runsAsWritten(pod: KubeObject, container: string, image: string): boolean {
-  const [written, runs] = [image, imagesOfPodSpec(pod.spec).get(container) ?? ""].map((ref) =>
+function runsDeclaredImage(pod: KubeObject, container: string, image: string): boolean {
+  const [declared, actual] = [image, imagesOfPodSpec(pod.spec).get(container) ?? ""].map((ref) =>
     parseImage(shortImage(ref)),
   );
-  if (written === undefined || written.repository !== runs?.repository) return false;
-  return written.digest === "" ? (written.tag || "latest") === (runs.tag || "latest") : written.digest === runs.digest;
+  if (declared === undefined || declared.repository !== actual?.repository) return false;
+  return declared.digest === ""
+    ? (declared.tag || "latest") === (actual.tag || "latest")
+    : declared.digest === actual.digest;
 }
 
 /**

@@ -24,7 +24,7 @@ export interface Source extends RunningImages {
 }
 
 /** A service is often a Rollout in production and a Deployment before it. */
-const interchangeable = ["deployments.apps", rolloutResource];
+const interchangeableResources = ["deployments.apps", rolloutResource];
 
 /** Refuses if any cluster can't be read, because it may run something else. */
 export async function readSource(clusters: Clusters, query: SourceQuery): Promise<Source | Refusal> {
@@ -34,21 +34,23 @@ export async function readSource(clusters: Clusters, query: SourceQuery): Promis
   const candidates = clusters
     .all()
     .flatMap((info) => (info.environment === environment && clusters.get(info.name)) || []);
-  const read = await Promise.all(candidates.map((cluster) => readIn(clusters, cluster, { ...query, namespace })));
+  const read = await Promise.all(
+    candidates.map((cluster) => readInCluster(clusters, cluster, { ...query, namespace })),
+  );
   const found = read.filter((result): result is RunningImages => result !== null && !isRefusal(result));
-  const missing = `There is no workload ${namespace}/${workload.name} in ${environment}.`;
+  const missingMessage = `There is no workload ${namespace}/${workload.name} in ${environment}.`;
   const hint = `What runs where: \`/ops versions ${workload.name}\``;
   const [first] = found;
   const refusal = read.find(isRefusal);
-  if (refusal !== undefined || first === undefined) return refusal ?? refuse("not-promotable", missing, hint);
+  if (refusal !== undefined || first === undefined) return refusal ?? refuse("not-promotable", missingMessage, hint);
   const names = found.map(({ holder }) => fullName(holder.ref));
-  if (!found.every((other) => runsTheSame(first, other)))
+  if (!found.every((other) => runsSameImages(first, other)))
     return refuse("not-promotable", `${names.join(" and ")} do not run the same images.`, hint);
   const since = Math.max(...found.map(({ healthySince }) => healthySince ?? Number.NaN));
   return { ...first, names, healthySince: Number.isNaN(since) ? null : since };
 }
 
-async function readIn(
+async function readInCluster(
   clusters: Clusters,
   cluster: Cluster,
   { workload: { resource, name }, namespace, checkReadable }: SourceQuery & { readonly namespace: string },
@@ -58,7 +60,10 @@ async function readIn(
   if (isRefusal(identity)) return identity;
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
-  for (const candidate of new Set([resource, ...(interchangeable.includes(resource) ? interchangeable : [])])) {
+  for (const candidate of new Set([
+    resource,
+    ...(interchangeableResources.includes(resource) ? interchangeableResources : []),
+  ])) {
     const kind = kinds.find((served) => resourceName({ kind: served }) === candidate);
     if (kind === undefined) continue;
     const ref = { cluster: cluster.info.name, kind, namespace, name, uid: "" };
@@ -69,7 +74,7 @@ async function readIn(
   return null;
 }
 
-function runsTheSame({ images }: RunningImages, { images: others }: RunningImages): boolean {
+function runsSameImages({ images }: RunningImages, { images: others }: RunningImages): boolean {
   return (
     images.size === others.size && [...images].every(([name, image]) => isSameImage(image, others.get(name) ?? ""))
   );

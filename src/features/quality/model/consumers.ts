@@ -35,22 +35,26 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
   if (whole.length === 0)
     return refuse("cluster-unreachable", `The consumers of ${shortName(ref)} could not be listed. ${gaps[0]}`, hint);
   const labelOf = ({ object }: Live) => textAt(object, "metadata", "labels", label);
-  const isOurs = (cronJob: Live) =>
+  const consumesDataset = (cronJob: Live) =>
     (["", "true"].includes(labelOf(cronJob)) ? cronJob.ref.namespace : labelOf(cronJob)) === ref.namespace;
   const labelled = items.filter((item) => item.ref.uid !== ref.uid);
-  const consumers = labelled.filter(isOurs);
+  const consumers = labelled.filter(consumesDataset);
   if (consumers.length > maxConsumers) {
     const message = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${maxConsumers}.`;
     return refuse("bad-argument", message, hint);
   }
-  const others = labelled
-    .filter((cronJob) => !isOurs(cronJob))
+  const notHeldNotes = labelled
+    .filter((cronJob) => !consumesDataset(cronJob))
     .slice(0, 5)
     .map(
       (cronJob) =>
         `${shortName(cronJob.ref)} is not held: its label says ${quoted(labelOf(cronJob))}, not “${ref.namespace}”.`,
     );
-  return { dataset, consumers, notes: [...gaps.map((gap) => `Consumers may be missing. Not read: ${gap}`), ...others] };
+  return {
+    dataset,
+    consumers,
+    notes: [...gaps.map((gap) => `Consumers may be missing. Not read: ${gap}`), ...notHeldNotes],
+  };
 }
 
 /**

@@ -43,8 +43,8 @@ export async function findDatasets(ports: ReadContext, target: Target): Promise<
     const dataset = await readDataset(ports.clusters, target.object);
     return isRefusal(dataset) ? dataset : { statuses: [await readDatasetStatus(ports, dataset)], gaps: [] };
   }
-  const only = targetCluster(target);
-  const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
+  const onlyCluster = targetCluster(target);
+  const names = onlyCluster === null ? ports.clusters.all().map(({ name }) => name) : [onlyCluster];
   const lists = await Promise.all(
     names.map(async (name) => {
       const cluster = requireCluster(ports.clusters, name);
@@ -60,8 +60,9 @@ export async function findDatasets(ports: ReadContext, target: Target): Promise<
   const statuses = await mapConcurrently(all.slice(0, maxDatasets), concurrency, (item) =>
     readDatasetStatus(ports, item),
   );
-  const over = all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
-  return { statuses: statuses.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...over] };
+  const limitGaps =
+    all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
+  return { statuses: statuses.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...limitGaps] };
 }
 
 const worstFirst = (a: DatasetStatus, b: DatasetStatus): number =>

@@ -54,7 +54,7 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
   return {
     changes: edits.map(changeOf),
     goals: edits.map(({ live }) => ({ kind: "present", object: live.ref })),
-    // Helm and kubectl leave alone what their manifests don't name.
+    // Only a GitOps owner is a risk: Helm and kubectl don't touch fields that their manifests don't set.
     risks: edits
       .flatMap(({ live }) => ownershipFacts(live.object, fullName(live.ref), noRelated))
       .filter(({ kind }) => kind === "gitops-owns"),

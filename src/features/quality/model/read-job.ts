@@ -22,7 +22,7 @@ export interface JobReadContext {
   readonly checkAllowed: (pod: ObjectRef) => Refusal | null;
 }
 
-/** A refusal is not a result of the Job, and a later try may read it. */
+/** A refusal means that the result could not be read this time. It is not the Job's result, and a later try may succeed. */
 export async function readJob(context: JobReadContext, job: Live): Promise<Validation | Refusal> {
   const pod = await lastPod(context.cluster, job);
   if (isRefusal(pod)) return pod;

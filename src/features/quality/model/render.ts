@@ -61,7 +61,9 @@ function renderSummary({ statuses, gaps, isOne }: QualityView): string {
   if (first === undefined) return gaps.length === 0 ? "No datasets found" : "Data quality: unknown";
   if (isOne)
     return `The gate of ${shortName(first.dataset.ref)} is ${first.gate.state === "passed" ? "open" : "closed"}`;
-  const counts = [...Map.groupBy(statuses, ({ gate }) => gate.state)].map(([state, some]) => `${some.length} ${state}`);
+  const counts = [...Map.groupBy(statuses, ({ gate }) => gate.state)].map(
+    ([state, inState]) => `${inState.length} ${state}`,
+  );
   return `Data quality${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
@@ -144,7 +146,7 @@ function renderButtons({ dataset, gate }: DatasetStatus): readonly Button[] {
 }
 
 /** More lines can't be told apart on a phone. The worst datasets come first. */
-const maxLines = 6;
+const maxPlotLines = 6;
 
 /** Plots the quality scores of datasets over time. One score is no trend, so it gets no line. */
 function buildPlot(
@@ -152,12 +154,12 @@ function buildPlot(
   { now, zone }: { readonly now: number; readonly zone: string },
 ): readonly Attachment[] {
   const scored = statuses.filter(({ ended }) => ended.filter(({ tally }) => tally !== null).length > 1);
-  const series = scored.slice(0, maxLines).map(({ dataset, ended }) => ({
+  const series = scored.slice(0, maxPlotLines).map(({ dataset, ended }) => ({
     name: shortName(dataset.ref),
     points: ended.toReversed().map(({ at, tally }) => [at, tally === null ? null : qualityScore(tally)] as const),
   }));
   if (series.length === 0) return [];
-  const title = `Checks that passed${scored.length > maxLines ? `, ${maxLines} of ${scored.length} datasets` : ""}`;
+  const title = `Checks that passed${scored.length > maxPlotLines ? `, ${maxPlotLines} of ${scored.length} datasets` : ""}`;
   const times = series.flatMap(({ points }) => points.map(([at]) => at));
   const span = { fromMs: Math.min(...times), untilMs: Math.max(now, ...times) };
   const picture: Picture = { title, unit: "share", ...span, zone, series, moments: [], bounds: [] };

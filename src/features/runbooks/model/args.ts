@@ -18,13 +18,18 @@ export function runbookNamed(runbooks: readonly Runbook[], typed: string): Runbo
   const name = typed.toLowerCase();
   const found = runbooks.find((runbook) => runbook.name === name);
   if (found !== undefined) return found;
-  const near = nearest(
+  const similarNames = nearest(
     name,
     runbooks.map((runbook) => runbook.name),
   );
-  const cronJob = /^[a-z0-9][a-z0-9.-]*$/.test(name) ? `If it is a CronJob: \`/ops run cronjob/${name}\`. ` : "";
-  const hint = near.length > 0 ? `Did you mean ${orCommands(near.map((candidate) => `run ${candidate}`))}? ` : "";
-  return refuse("no-such-target", `There is no runbook “${typed}”.`, `${hint}${cronJob}Runbooks: \`/ops runbooks\``);
+  const cronJobHint = /^[a-z0-9][a-z0-9.-]*$/.test(name) ? `If it is a CronJob: \`/ops run cronjob/${name}\`. ` : "";
+  const hint =
+    similarNames.length > 0 ? `Did you mean ${orCommands(similarNames.map((candidate) => `run ${candidate}`))}? ` : "";
+  return refuse(
+    "no-such-target",
+    `There is no runbook “${typed}”.`,
+    `${hint}${cronJobHint}Runbooks: \`/ops runbooks\``,
+  );
 }
 
 export function chosenRunbook(

@@ -6,7 +6,7 @@ import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
 type DeclaredParameters = Pick<Runbook, "name" | "parameters">;
-type Given = ReadonlyMap<string, string>;
+type GivenValues = ReadonlyMap<string, string>;
 
 /**
  * Returns a value for every parameter. `missing-argument` means that all given values are valid, so a form can ask for
@@ -16,54 +16,54 @@ export function readValues(
   runbook: DeclaredParameters,
   typed: Readonly<Record<string, string>>,
 ): Record<string, string> | Refusal {
-  const given: Given = new Map(Object.entries(typed));
+  const given: GivenValues = new Map(Object.entries(typed));
   const unknown = [...given.keys()].find((key) => !runbook.parameters.some(({ name }) => name === key));
-  if (unknown !== undefined) return unknownKey(runbook, given, unknown);
+  if (unknown !== undefined) return refuseUnknownKey(runbook, given, unknown);
   const values: Record<string, string> = {};
   for (const parameter of runbook.parameters) {
     const text = given.get(parameter.name) ?? parameter.default?.toString();
     if (text === undefined) continue;
-    const why = checkParameterValue(parameter, text);
-    if (why !== null)
+    const problem = checkParameterValue(parameter, text);
+    if (problem !== null)
       return refuse(
         "bad-argument",
-        `${parameter.name} can't be “${displayValue(text)}”. It ${why}.`,
-        hint(runbook, given),
+        `${parameter.name} can't be “${displayValue(text)}”. It ${problem}.`,
+        exampleHint(runbook, given),
       );
     values[parameter.name] = canonicalValue(parameter, text);
   }
   const missing = runbook.parameters.map(({ name }) => name).filter((name) => !Object.hasOwn(values, name));
   if (missing.length === 0) return values;
   const message = `Runbook ${runbook.name} needs a value for ${missing.join(", ")}.`;
-  return refuse("missing-argument", message, hint(runbook, given));
+  return refuse("missing-argument", message, exampleHint(runbook, given));
 }
 
-function unknownKey(runbook: DeclaredParameters, given: Given, key: string): Refusal {
+function refuseUnknownKey(runbook: DeclaredParameters, given: GivenValues, key: string): Refusal {
   const names = runbook.parameters.map(({ name }) => name);
   const message = `Runbook ${runbook.name} has no parameter “${displayValue(key)}”.`;
-  const [near] = nearest(key, names, 1);
-  if (near === undefined)
-    return refuse("bad-argument", message, `It takes ${names.join(", ") || "none"}. ${hint(runbook, given)}`);
-  const corrected = new Map([[near, given.get(key) ?? ""], ...given]);
-  return refuse("bad-argument", message, `Did you mean ${near}? ${hint(runbook, corrected)}`);
+  const [similarName] = nearest(key, names, 1);
+  if (similarName === undefined)
+    return refuse("bad-argument", message, `It takes ${names.join(", ") || "none"}. ${exampleHint(runbook, given)}`);
+  const corrected = new Map([[similarName, given.get(key) ?? ""], ...given]);
+  return refuse("bad-argument", message, `Did you mean ${similarName}? ${exampleHint(runbook, corrected)}`);
 }
 
 /** Suggests the whole command, with the valid values kept and an example for each wrong or missing one. */
-function hint({ name, parameters }: DeclaredParameters, given: Given): string {
+function exampleHint({ name, parameters }: DeclaredParameters, given: GivenValues): string {
   const pairs = parameters.flatMap((parameter) => {
     const text = given.get(parameter.name);
     if (text === undefined && parameter.default !== undefined) return [];
     const isKept = text !== undefined && !text.includes("`") && checkParameterValue(parameter, text) === null;
-    const value = isKept ? canonicalValue(parameter, text) : example(parameter, text ?? "");
+    const value = isKept ? canonicalValue(parameter, text) : exampleValue(parameter, text ?? "");
     return [`${parameter.name}=${/[\s']/.test(value) ? `"${value}"` : value}`];
   });
   return `For example: \`/ops run ${[name, ...pairs].join(" ")}\``;
 }
 
-function example(parameter: Parameter, typed: string): string {
+function exampleValue(parameter: Parameter, typed: string): string {
   const choices = parameter.enum?.map(String) ?? [];
-  const usual = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
-  const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...usual];
+  const genericValues = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
+  const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...genericValues];
   return String(
     all.find((value) => value !== undefined && checkParameterValue(parameter, String(value)) === null) ?? "VALUE",
   );

@@ -17,19 +17,19 @@ export async function readVersions(
   reader: ClusterReader,
   targets: readonly CheckContext["target"][],
 ): Promise<VersionsRead> {
-  const { found, gaps } = await readAcross<RunningVersion>(reader, targets, async (here, missing) => {
-    const cluster = here.cluster.info.name;
-    const kinds = await here.cluster.kinds();
-    const denied = isRefusal(kinds) ? kinds.message : here.ports.checks.denies("versions", [here.scope]);
-    if (denied !== null) missing(denied);
+  const { found, gaps } = await readAcross<RunningVersion>(reader, targets, async (context, reportGap) => {
+    const cluster = context.cluster.info.name;
+    const kinds = await context.cluster.kinds();
+    const denied = isRefusal(kinds) ? kinds.message : context.ports.checks.denies("versions", [context.scope]);
+    if (denied !== null) reportGap(denied);
     if (denied !== null || isRefusal(kinds)) return [];
-    const { items } = await here.list(...workloadKinds);
+    const { items } = await context.list(...workloadKinds);
     const workloads = items.flatMap(({ ref, object }) =>
       runningVersions(cluster, `${ref.namespace}/${ref.kind.singular}/${ref.name}`, object),
     );
-    if (here.namespace !== null) return workloads;
-    const [health, nodes] = await Promise.all([here.cluster.health(), here.list("nodes")]);
-    if (!health.reachable) missing(health.message);
+    if (context.namespace !== null) return workloads;
+    const [health, nodes] = await Promise.all([context.cluster.health(), context.list("nodes")]);
+    if (!health.reachable) reportGap(health.message);
     return [
       ...(health.reachable ? [{ cluster, what: controlPlane, version: health.version }] : []),
       ...nodes.items.map(({ object }) => ({

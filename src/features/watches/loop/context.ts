@@ -9,15 +9,15 @@ import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { ActiveWatch, TopicContext } from "../topic.ts";
 import type { Task } from "./tasks.ts";
 
-type Given = Pick<TopicContext, "cluster" | "watches" | "changed" | "notices" | "otherNotices" | "state">;
+type CheckInput = Pick<TopicContext, "cluster" | "watches" | "changed" | "notices" | "otherNotices" | "state">;
 
-export function topicContext(commandDeps: CommandDeps, { channelId, account }: Task, given: Given): TopicContext {
+export function topicContext(commandDeps: CommandDeps, { channelId, account }: Task, input: CheckInput): TopicContext {
   const { deps } = commandDeps;
-  const { cluster, watches } = given;
+  const { cluster, watches } = input;
   const { name } = cluster.info;
   const namespaces = watches.map(({ scope }) => scope.namespace);
   return {
-    ...given,
+    ...input,
     channelId,
     account,
     namespaces: namespaces.includes(null) ? null : [...new Set(namespaces.filter((namespace) => namespace !== null))],

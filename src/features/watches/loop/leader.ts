@@ -11,32 +11,32 @@ import { storeWakeup } from "../wake.ts";
 const leaseMs = 12_000;
 const pollMs = 4_000;
 
-export async function leadWatches(commandDeps: CommandDeps, stopping: AbortSignal): Promise<void> {
+export async function leadWatches(commandDeps: CommandDeps, stopSignal: AbortSignal): Promise<void> {
   const { deps } = commandDeps;
   const { store, clock, log } = deps;
   let isFirst = true;
-  while (!stopping.aborted) {
-    // A process that is alone with its store is woken for each new watch.
+  while (!stopSignal.aborted) {
+    // With a store that only this process uses, each new watch wakes the loop, so it need not poll.
     let waitMs = store.exclusive ? hourMs : pollMs;
     try {
       // The last watch may have ended just before a crash, with its messages still open.
       const hasWork = (await hasWatches(deps)) || (isFirst && (await store.watchNotices.all()).length > 0);
       isFirst = false;
-      if (hasWork && (await takeLease(deps))) await lead(commandDeps, stopping);
+      if (hasWork && (await takeLease(deps))) await lead(commandDeps, stopSignal);
     } catch (error) {
       log.warn("watches stopped: retrying", { error: error instanceof Error ? error : String(error) });
       waitMs = pollMs;
     }
-    await storeWakeup(store).wait(clock, waitMs, stopping);
+    await storeWakeup(store).wait(clock, waitMs, stopSignal);
   }
 }
 
-async function lead(commandDeps: CommandDeps, stopping: AbortSignal): Promise<void> {
+async function lead(commandDeps: CommandDeps, stopSignal: AbortSignal): Promise<void> {
   const { deps } = commandDeps;
   const { store } = deps;
   const ended = new AbortController();
-  const signal = AbortSignal.any([stopping, ended.signal]);
-  const renewing = store.exclusive ? null : renew(deps, signal).finally(() => ended.abort());
+  const signal = AbortSignal.any([stopSignal, ended.signal]);
+  const renewing = store.exclusive ? null : renewLease(deps, signal).finally(() => ended.abort());
   // Each write takes the lease again, so a replica that has stalled and lost it posts nothing.
   const transact: Store["transact"] = (work) =>
     store.transact(async (tx) => {
@@ -60,7 +60,7 @@ const takeLease = async (deps: Deps): Promise<boolean> =>
   deps.store.exclusive || deps.store.transact((tx) => takeLeaseIn(deps, tx));
 
 /** Resolves when another replica may have held the lease, and so may have changed the notices. */
-async function renew(deps: Deps, signal: AbortSignal): Promise<void> {
+async function renewLease(deps: Deps, signal: AbortSignal): Promise<void> {
   while (true) {
     const until = deps.clock.now() + leaseMs;
     await deps.clock.wait(pollMs, signal);

@@ -61,7 +61,7 @@ export async function runLoop(loop: LoopDeps, openTopics: readonly OpenTopic[] =
   }
 }
 
-interface Parts {
+interface LoopParts {
   readonly notices: Notices;
   readonly tasks: Tasks;
   readonly subscriptions: Subscriptions;
@@ -70,13 +70,13 @@ interface Parts {
 
 class Checks {
   readonly #loop: LoopDeps;
-  readonly #parts: Parts;
+  readonly #parts: LoopParts;
   readonly #running = new Map<string, { readonly cluster: string; readonly ended: Promise<void> }>();
   readonly #checkedAt = new WeakMap<Task, number>();
   readonly #following = new Set<string>();
-  readonly #warm = new Set<string>();
+  readonly #warmClusters = new Set<string>();
 
-  constructor(loop: LoopDeps, parts: Parts) {
+  constructor(loop: LoopDeps, parts: LoopParts) {
     this.#loop = loop;
     this.#parts = parts;
   }
@@ -88,16 +88,19 @@ class Checks {
     let nextAt = Number.POSITIVE_INFINITY;
     for (const task of this.#parts.tasks.all()) {
       if (task.dueAt === Number.POSITIVE_INFINITY || this.#running.has(task.id)) continue;
-      const at = this.#isWarm(task.cluster) ? Math.max(task.dueAt, this.#lastAt(task) + minGapMs) : now + minGapMs;
+      const at = this.#isWarm(task.cluster)
+        ? Math.max(task.dueAt, this.#lastCheckedAt(task) + minGapMs)
+        : now + minGapMs;
       if (at <= now) due.push(task);
       else nextAt = Math.min(nextAt, at);
     }
-    const busy = new Map<string, number>();
-    for (const { cluster } of this.#running.values()) busy.set(cluster, (busy.get(cluster) ?? 0) + 1);
-    for (const task of due.sort((a, b) => this.#lastAt(a) - this.#lastAt(b))) {
-      const count = busy.get(task.cluster) ?? 0;
+    const runningByCluster = new Map<string, number>();
+    for (const { cluster } of this.#running.values())
+      runningByCluster.set(cluster, (runningByCluster.get(cluster) ?? 0) + 1);
+    for (const task of due.sort((a, b) => this.#lastCheckedAt(a) - this.#lastCheckedAt(b))) {
+      const count = runningByCluster.get(task.cluster) ?? 0;
       if (count >= maxChecksAtOnce) continue;
-      busy.set(task.cluster, count + 1);
+      runningByCluster.set(task.cluster, count + 1);
       this.#checkedAt.set(task, now);
       const ended = this.#check(task).then(() => {
         this.#running.delete(task.id);
@@ -124,15 +127,15 @@ class Checks {
     this.#following.delete(id);
   }
 
-  #lastAt(task: Task): number {
+  #lastCheckedAt(task: Task): number {
     return this.#checkedAt.get(task) ?? 0;
   }
 
   #isWarm(cluster: string): boolean {
     const { clusters } = this.#loop.handling.deps;
-    if (!this.#warm.has(cluster) && clusters.get(cluster)?.overview({ kind: "namespace", namespace: "" }))
-      this.#warm.add(cluster);
-    return this.#warm.has(cluster);
+    if (!this.#warmClusters.has(cluster) && clusters.get(cluster)?.overview({ kind: "namespace", namespace: "" }))
+      this.#warmClusters.add(cluster);
+    return this.#warmClusters.has(cluster);
   }
 
   /** Never rejects. */

@@ -41,9 +41,9 @@ export class Tasks {
     this.#tasks = new Map();
     this.#byPlace = new Map();
     for (const topic of topics) {
-      const ofTopic = watches.filter((watch) => watch.topics.includes(topic.name));
-      for (const [id, own] of Map.groupBy(ofTopic, (watch) => taskId(watch, topic)))
-        this.#add(id, topic, own, before.get(id));
+      const topicWatches = watches.filter((watch) => watch.topics.includes(topic.name));
+      for (const [id, taskWatches] of Map.groupBy(topicWatches, (watch) => taskId(watch, topic)))
+        this.#add(id, topic, taskWatches, before.get(id));
     }
     return true;
   }

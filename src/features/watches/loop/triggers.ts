@@ -38,19 +38,19 @@ export class Triggers {
 
   /** Call it after the tasks have changed. */
   update(): void {
-    const wanted = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
+    const needed = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
     for (const { cluster, topic } of this.#tasks.all())
       for (const resource of topicResources(topic)) {
-        const entry = wanted.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
-        wanted.set(`${cluster} ${resource}`, entry);
+        const entry = needed.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
+        needed.set(`${cluster} ${resource}`, entry);
         entry.topics.add(topic);
       }
     for (const [key, { stop }] of this.#subscriptions)
-      if (!wanted.has(key)) {
+      if (!needed.has(key)) {
         stop.abort();
         this.#subscriptions.delete(key);
       }
-    for (const [key, entry] of wanted) {
+    for (const [key, entry] of needed) {
       const existing = this.#subscriptions.get(key);
       if (existing === undefined) this.#subscribe(key, { ...entry, stop: new AbortController(), isForbidden: false });
       else existing.topics = entry.topics;
@@ -77,7 +77,7 @@ export class Triggers {
     const listener = (event: ObjectEvent): void => {
       // The watch that fills the caches must go on, whatever a topic does.
       try {
-        this.#take(subscription, event);
+        this.#handleEvent(subscription, event);
       } catch (error) {
         warn(error);
       }
@@ -89,7 +89,7 @@ export class Triggers {
     for (const topic of topics) for (const task of this.#tasks.at(cluster, topic, null)) markChanged(task, null);
   }
 
-  #take(subscription: Subscription, event: ObjectEvent): void {
+  #handleEvent(subscription: Subscription, event: ObjectEvent): void {
     const { cluster, resource, topics } = subscription;
     if (event.type === "unavailable" || event.type === "listed") {
       const isForbidden = event.type === "unavailable" && event.reason === "forbidden";

@@ -26,7 +26,7 @@ export interface Watches {
   /** The person gets one direct message for each scope. */
   untilHealthy(scopes: readonly WatchScope[], forMs: number): Promise<Message | Refusal>;
   list(channelId: string): Promise<WatchList>;
-  /** The channel's mutable or muted messages about an object or a namespace of this name. */
+  /** The channel's messages about an object or a namespace of this name that can be muted or are muted. */
   messagesAbout(channelId: string, name: string): Promise<readonly Notice[]>;
   /** Ends the watches that a command started, and notifies their channel. */
   end(watches: readonly Watch[]): Promise<Message | Refusal>;

@@ -18,7 +18,7 @@ interface TopicReads {
 }
 
 const workloads = ["statefulsets.apps", "daemonsets.apps"];
-const none: Reads = { verbs: [], resources: [] };
+const noReads: Reads = { verbs: [], resources: [] };
 
 export const topicReads: Readonly<Record<WatchTopic, TopicReads>> = {
   problems: {
@@ -39,7 +39,7 @@ export const topicReads: Readonly<Record<WatchTopic, TopicReads>> = {
       resources: ["pods", "pods/log"],
     },
   },
-  alerts: { system: "alertmanager", needs: { verbs: ["alerts"], resources: [] }, shows: none },
+  alerts: { system: "alertmanager", needs: { verbs: ["alerts"], resources: [] }, shows: noReads },
   "outside-changes": {
     needs: { verbs: ["changes"], resources: ["deployments.apps"] },
     shows: { verbs: ["describe"], resources: [...workloads, "configmaps", "secrets"] },

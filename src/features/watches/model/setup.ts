@@ -1,4 +1,4 @@
-// The rule that lets an account read, as refusals and `doctor` tell an admin to add it.
+// Formats the policy rule that lets an account read. Refusals and `doctor` tell an admin to add it.
 
 export function readRule(account: string, system?: string): string {
   const when = `actions: read, subjects: "account:${account}", ${system === undefined ? "" : `system: ${system}, `}assurance: none`;

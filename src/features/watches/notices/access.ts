@@ -39,8 +39,8 @@ export async function checkAccess(
   const refusal = await check(creator);
   if (refusal !== null && creator.isLapsed === true) {
     // A sign-in that expires overnight must not move a private incident's messages to the watch's channel.
-    const before = await check(withLastGroups(creator));
-    return before === null ? "unknown" : orUnknown(before, "denied");
+    const refusalWithLastGroups = await check(withLastGroups(creator));
+    return refusalWithLastGroups === null ? "unknown" : orUnknown(refusalWithLastGroups, "denied");
   }
   if (refusal !== null) return orUnknown(refusal, "denied");
   const channelId = channelOf(incident);

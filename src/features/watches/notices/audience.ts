@@ -38,29 +38,29 @@ export async function incidentsFor(
 export async function askAudience(
   { people }: Pick<Deps, "people">,
   questions: readonly Question[],
-  ask: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
+  checkAccess: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
 ): Promise<Audience> {
   const channelIds = questions.flatMap(({ draft: { place, state, channelId }, incidents }) => [
     ...incidents.map((incident) => channelOf(incident) ?? ""),
     // For a continuing watch, its own channel is checked together with its rights.
     place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
   ]);
-  const refused = new Map<string, Access>();
+  const refusedChannels = new Map<string, Access>();
   for (const id of new Set(channelIds.filter((channelId) => channelId !== ""))) {
     const channel = await people.channel(id);
-    if (isRefusal(channel)) refused.set(id, channel.code === "shared-channel" ? "wrong-channel" : "unknown");
+    if (isRefusal(channel)) refusedChannels.set(id, channel.code === "shared-channel" ? "wrong-channel" : "unknown");
   }
   const answers = new Map<string, Access>();
   for (const { draft, incidents } of questions)
     for (const incident of incidents) {
       if (answers.has(incidentKey(incident, draft))) continue;
-      const access = await ask(incident, noticeScopes(draft));
-      const ofChannel = access === "allowed" ? refused.get(channelOf(incident) ?? "") : undefined;
-      answers.set(incidentKey(incident, draft), ofChannel ?? access);
+      const access = await checkAccess(incident, noticeScopes(draft));
+      const channelAccess = access === "allowed" ? refusedChannels.get(channelOf(incident) ?? "") : undefined;
+      answers.set(incidentKey(incident, draft), channelAccess ?? access);
     }
   return {
     accessFor: (incident, draft) => answers.get(incidentKey(incident, draft)) ?? "unknown",
-    shared: new Set([...refused].flatMap(([id, access]) => (access === "wrong-channel" ? id : []))),
+    shared: new Set([...refusedChannels].flatMap(([id, access]) => (access === "wrong-channel" ? id : []))),
   };
 }
 

@@ -5,9 +5,9 @@ import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Impact } from "../topic.ts";
 
 /** Pods that started together fail a few seconds apart. */
-const atOnceMs = 15_000;
+const simultaneousMs = 15_000;
 /** A fault takes a while to show its full effect, and people are already reading its message. */
-const unfoldsWithinMs = 3 * minuteMs;
+const growsWithinMs = 3 * minuteMs;
 /** This is less than a day, so that a job that fails every night is posted every night. */
 const remindAfterMs = 20 * hourMs;
 /** A program that fails with a different message each time must not flood the channel. */
@@ -32,36 +32,36 @@ export const firstNotified = (
 
 /** Judges an open observation of a notice that already has a message. */
 export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerdict {
-  const fresh = firstNotified(impact, now);
+  const current = firstNotified(impact, now);
   const isOpen = before.state === "open";
   const notified = before.notified;
-  // Earlier releases did not store this. A returning problem may have any cause, so it notifies.
-  if (notified === undefined) return { isNews: !isOpen, notified: fresh };
+  // Earlier versions of the bot did not store `notified`. A problem that returns may have any cause, so it gets a new message.
+  if (notified === undefined) return { isNews: !isOpen, notified: current };
   if (impact.isSilenced === true)
     return { isNews: false, notified: { ...notified, level: 0, expectedLevel: 0, at: 0 } };
-  const unknown = fresh.causes.filter((cause) => !isKnown(notified.causes, cause));
+  const newCauses = current.causes.filter((cause) => !isKnown(notified.causes, cause));
   const refines = (cause: CausePath): boolean =>
     isOpen && (impact.isRefined === true || notified.causes.some((path) => startsWith(cause, path)));
-  const causes = leafCauses([...notified.causes, ...unknown]);
-  const { level, count } = acceptedImpact(notified, fresh, isOpen ? now - notified.at : Number.POSITIVE_INFINITY);
-  const isLarger = fresh.level > level || fresh.count >= Math.max(3 * count, count + 3);
-  const isAgain = (impact.lastAt ?? 0) - notified.at >= remindAfterMs && (before.muted?.until ?? 0) <= now;
-  return isLarger || isAgain || !unknown.every(refines)
-    ? { isNews: true, notified: { ...fresh, causes } }
+  const causes = leafCauses([...notified.causes, ...newCauses]);
+  const { level, count } = acceptedImpact(notified, current, isOpen ? now - notified.at : Number.POSITIVE_INFINITY);
+  const isLarger = current.level > level || current.count >= Math.max(3 * count, count + 3);
+  const needsReminder = (impact.lastAt ?? 0) - notified.at >= remindAfterMs && (before.muted?.until ?? 0) <= now;
+  return isLarger || needsReminder || !newCauses.every(refines)
+    ? { isNews: true, notified: { ...current, causes } }
     : { isNews: false, notified: { ...notified, causes, level, count } };
 }
 
 /** Returns the impact that a message of this age already covers. Its readers expect a new fault to grow. */
 function acceptedImpact(
   notified: NotifiedState,
-  fresh: NotifiedState,
+  current: NotifiedState,
   ageMs: number,
 ): Pick<NotifiedState, "level" | "count"> {
-  const isUnfolding = ageMs < unfoldsWithinMs;
-  const isExpected = ageMs < atOnceMs || (isUnfolding && fresh.level <= notified.expectedLevel);
+  const isGrowing = ageMs < growsWithinMs;
+  const isExpected = ageMs < simultaneousMs || (isGrowing && current.level <= notified.expectedLevel);
   return {
-    level: Math.max(notified.level, isExpected ? fresh.level : 0),
-    count: Math.max(notified.count, isUnfolding || notified.count === 0 ? fresh.count : 0),
+    level: Math.max(notified.level, isExpected ? current.level : 0),
+    count: Math.max(notified.count, isGrowing || notified.count === 0 ? current.count : 0),
   };
 }
 

@@ -14,7 +14,7 @@ import { firstNotified, judgeNews } from "./needs-new-message.ts";
 const reopenWithinMs = 2 * hourMs;
 const maxTitleLength = 200;
 /** A dead node may affect thousands of objects. These are enough to find its incident. */
-const maxAbout = 200;
+const maxAffectedObjects = 200;
 
 /** A notice that has no place yet gets a new message. */
 export type Draft = Omit<Notice, "place"> & {
@@ -33,7 +33,7 @@ export function nextNotice(task: Task, before: Notice | null, observation: Obser
   const isOpen = observation.state === "open";
   const message = observation.message === undefined ? null : mapMessage(observation.message, redact);
   if (isOpen && message === null) throw new Error(`the open observation ${observation.key} has no message`);
-  const about = observation.about.slice(0, maxAbout);
+  const about = observation.about.slice(0, maxAffectedObjects);
   const content = {
     title: oneLine(observation.title, maxTitleLength),
     about,
@@ -43,7 +43,7 @@ export function nextNotice(task: Task, before: Notice | null, observation: Obser
     ...(observation.impact?.isIntermittent !== undefined && { isIntermittent: observation.impact.isIntermittent }),
   };
   const endedAt = isOpen ? null : (observation.endedAt ?? now);
-  if (before === null || (isOpen && isPast(before, now))) {
+  if (before === null || (isOpen && isTooOldToReopen(before, now))) {
     if (message === null) return null;
     const { id, channelId, cluster, topic } = task;
     const { key, state, since } = observation;
@@ -61,9 +61,9 @@ export function nextNotice(task: Task, before: Notice | null, observation: Obser
 /** Applies an open observation to a notice that is open, or that ended recently. */
 function updateOrReopen(notice: Notice, observation: Observation, now: number): Draft {
   const verdict = observation.impact === undefined ? null : judgeNews(notice, observation.impact, now);
-  const kept = { ...notice, ...(verdict && { notified: verdict.notified }) };
+  const updated = { ...notice, ...(verdict && { notified: verdict.notified }) };
   // A mute applies only to what its message reported.
-  const next = verdict?.isNews === true ? { ...kept, muted: null, isNews: true as const } : kept;
+  const next = verdict?.isNews === true ? { ...updated, muted: null, isNews: true as const } : updated;
   if (notice.state === "open") return next;
   const since = Math.max(observation.since, notice.endedAt ?? 0);
   const count = verdict?.isNews === true ? { times: 1, firstSince: since } : { times: notice.times + 1 };
@@ -71,7 +71,7 @@ function updateOrReopen(notice: Notice, observation: Observation, now: number): 
 }
 
 /** Whether the notice ended too long ago for anybody to see its message change. */
-function isPast(notice: Notice, now: number): boolean {
+function isTooOldToReopen(notice: Notice, now: number): boolean {
   if (notice.state === "unwatched") return true;
   return notice.endedAt !== null && now - notice.endedAt > reopenWithinMs && !isMuted(notice, now);
 }

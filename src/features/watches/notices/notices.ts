@@ -43,7 +43,7 @@ export class Notices {
   readonly #channels = new Map<string, Map<string, Notice>>();
   readonly #states = new Map<string, Json>();
   #writing: Promise<unknown> = Promise.resolve();
-  #keptAt = 0;
+  #maintainedAt = 0;
   #readAt = 0;
 
   private constructor(deps: Deps, transact: Store["transact"], rights: Rights) {
@@ -88,9 +88,9 @@ export class Notices {
       state !== undefined && JSON.stringify(state) !== JSON.stringify(this.#states.get(task.id) ?? null);
     if ((changed.length === 0 && !isNewState) || !isCurrent()) return;
     const edits = changed.map(
-      ([id, observation]): Edit => ({ id, channelId, next: (was) => nextNotice(task, was, observation, now) }),
+      ([id, observation]): Edit => ({ id, channelId, next: (before) => nextNotice(task, before, observation, now) }),
     );
-    const { audience } = await this.#ask(task, edits);
+    const { audience } = await this.#prepareEdits(task, edits);
     await this.#enqueueWrite(async () => {
       if (!isCurrent()) return;
       await this.#write(edits, audience, async (tx) => {
@@ -109,8 +109,8 @@ export class Notices {
    */
   async maintain(tasks: Tasks, hasNewTasks: boolean): Promise<readonly Task[]> {
     const now = this.#deps.clock.now();
-    if (!hasNewTasks && now - this.#keptAt < upkeepEveryMs) return [];
-    this.#keptAt = now;
+    if (!hasNewTasks && now - this.#maintainedAt < upkeepEveryMs) return [];
+    this.#maintainedAt = now;
     await this.#enqueueWrite(async () => {
       if (now - this.#readAt >= rereadEveryMs && this.#all().some(isOpen)) await this.#read();
       const all = this.#all();
@@ -118,7 +118,7 @@ export class Notices {
       const edits = all
         .filter((notice) => isOpen(notice) && taskWatches(tasks.get(notice.task), notice).length === 0)
         .map(({ id, channelId }) => ({ id, channelId, next }));
-      if (edits.length > 0) await this.#write(edits, (await this.#ask(null, edits)).audience);
+      if (edits.length > 0) await this.#write(edits, (await this.#prepareEdits(null, edits)).audience);
       await this.#remove(
         noticesToRemove(all, now),
         [...this.#states.keys()].filter((id) => tasks.get(id) === undefined),
@@ -137,9 +137,9 @@ export class Notices {
     const edits = [...this.#channelNotices(task.channelId).values()]
       .filter((notice) => notice.task === task.id && isFollowed(task, notice))
       .map(({ id, channelId }) => ({ id, channelId, next }));
-    const { audience, incidents, drafts } = await this.#ask(task, edits);
+    const { audience, incidents, drafts } = await this.#prepareEdits(task, edits);
     const placing = { incidents, audience, others: [], limit: 1, now };
-    // A notice that stays held would otherwise cost a rights check each time.
+    // If nothing would change, skip the rights check, which a notice that stays held would otherwise cause each time.
     const isSame = drafts.every(
       ({ draft, before }) => draft === before && isDeepStrictEqual(choosePlace(draft, before, placing), before.place),
     );
@@ -192,7 +192,7 @@ export class Notices {
   }
 
   /** `task` is null if its watches have ended. Nothing then goes to an incident. */
-  async #ask(task: Task | null, edits: readonly Edit[]) {
+  async #prepareEdits(task: Task | null, edits: readonly Edit[]) {
     const existing = edits.map((edit) => ({ edit, before: this.#channelNotices(edit.channelId).get(edit.id) ?? null }));
     const stored = existing.flatMap(({ before }) => before ?? []);
     const incidents = edits.length === 0 ? [] : await incidentsFor(this.#deps.store, stored);
@@ -237,10 +237,15 @@ export class Notices {
           continue;
         }
         await putNotice(tx, notice, before, now);
-        const left = before?.state === "open" && before.place.key !== notice.place.key ? before : null;
-        if (left?.place.kind === "channel")
-          await putLiving(tx, channelId, left.place.key, movedMessage(left, draft.isNews ? "Got worse" : "Came back"));
-        if (left?.place.kind === "digest") digests.set(left.place.key, channelId);
+        const vacated = before?.state === "open" && before.place.key !== notice.place.key ? before : null;
+        if (vacated?.place.kind === "channel")
+          await putLiving(
+            tx,
+            channelId,
+            vacated.place.key,
+            movedMessage(vacated, draft.isNews ? "Got worse" : "Came back"),
+          );
+        if (vacated?.place.kind === "digest") digests.set(vacated.place.key, channelId);
         if (notice.place.kind === "digest" && digestRow(notice) !== (before && digestRow(before)))
           digests.set(notice.place.key, channelId);
       }

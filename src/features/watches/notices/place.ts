@@ -11,7 +11,7 @@ export const limitWindowMs = 10 * minuteMs;
 /** A digest collects problems for this long. An edit notifies nobody, so those that are still open are then posted again. */
 export const digestOpenMs = 2 * minuteMs;
 
-/** These may use two thirds of a channel's limit, so that a wave of releases does not push a problem into a digest. */
+/** These topics may use only two thirds of a channel's limit, so that many releases do not push a problem into a digest. */
 const routineTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
 
 export interface PlacementContext {
@@ -36,10 +36,13 @@ export function candidatesFor(
   if (place === null) return related;
   // A message links to a public incident about the same thing. A private incident can't be linked, so a returning
   // notice moves into it.
-  const privateOnes = state === "open" && before?.state === "over" ? related.filter(({ isPrivate }) => isPrivate) : [];
-  if (place.kind !== "incident") return privateOnes;
-  const own = incidents.filter(({ id }) => id === place.incident);
-  return state === "over" ? own : [...new Set([...privateOnes, ...own.filter(isOngoing), ...related])];
+  const privateIncidents =
+    state === "open" && before?.state === "over" ? related.filter(({ isPrivate }) => isPrivate) : [];
+  if (place.kind !== "incident") return privateIncidents;
+  const currentIncidents = incidents.filter(({ id }) => id === place.incident);
+  return state === "over"
+    ? currentIncidents
+    : [...new Set([...privateIncidents, ...currentIncidents.filter(isOngoing), ...related])];
 }
 
 /** Returns the notice with the place that was chosen for it. */
@@ -52,11 +55,11 @@ export function placeNotice(
   const place = choosePlace(draft, before, placing);
   const isMoved = draft.place === null || draft.isNews === true || draft.place.key !== place.key;
   const isEdit = place.kind === "digest" && placing.posted.has(place.key);
-  return { ...notice, place, ...((isMoved ? isEdit && isBad(draft) : isUnannounced) && { isUnannounced: true }) };
+  return { ...notice, place, ...((isMoved ? isEdit && isProblem(draft) : isUnannounced) && { isUnannounced: true }) };
 }
 
 /** A release is routine until it fails. */
-const isBad = ({ state, topic, notified }: Draft): boolean =>
+const isProblem = ({ state, topic, notified }: Draft): boolean =>
   state === "open" && (!routineTopics.includes(topic) || (notified?.causes.length ?? 0) > 0);
 
 export function choosePlace(draft: Draft, before: Notice | null, context: PlacementContext): NoticePlace {
@@ -65,38 +68,42 @@ export function choosePlace(draft: Draft, before: Notice | null, context: Placem
   const current = place?.kind === "incident" ? place : null;
   for (const incident of candidatesFor(draft, before, context.incidents)) {
     const access = context.audience.accessFor(incident, draft);
-    if (access === "allowed") return inIncident(draft, incident);
+    if (access === "allowed") return incidentPlace(draft, incident);
     // If access is unknown, the notice stays in its incident.
     const stays = access === "unknown" && incident.id === current?.incident;
-    if (stays || (incident.isPrivate && access !== "denied")) return { ...inIncident(draft, incident), isHeld: true };
+    if (stays || (incident.isPrivate && access !== "denied"))
+      return { ...incidentPlace(draft, incident), isHeld: true };
   }
   if (current !== null && state === "over") return { ...current, isHeld: true };
-  return place === null || current !== null || draft.isNews === true ? inChannel(draft, context) : place;
+  return place === null || current !== null || draft.isNews === true ? channelOrDigestPlace(draft, context) : place;
 }
 
 /** All channels that watch the object share this message, and share the next one too if they see the same change. */
-function inIncident(draft: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
+function incidentPlace(draft: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
   const { cluster, topic, key, place, notified, isNews } = draft;
   const channelId = channelOf(incident) ?? "";
-  const here = { kind: "incident", incident: incident.id, channelId } as const;
-  const isHere = place?.kind === "incident" && place.incident === incident.id && place.channelId === channelId;
-  if (isHere && isNews !== true) return { ...here, key: place.key };
-  const suffix = isHere ? ` ${JSON.stringify([notified?.causes.at(-1), notified?.level, notified?.count])}` : "";
-  return { ...here, key: `watch:${channelId}:${noticeId(`${incident.id} ${cluster} ${topic}`, key + suffix)}` };
+  const basePlace = { kind: "incident", incident: incident.id, channelId } as const;
+  const isAlreadyInIncident =
+    place?.kind === "incident" && place.incident === incident.id && place.channelId === channelId;
+  if (isAlreadyInIncident && isNews !== true) return { ...basePlace, key: place.key };
+  const suffix = isAlreadyInIncident
+    ? ` ${JSON.stringify([notified?.causes.at(-1), notified?.level, notified?.count])}`
+    : "";
+  return { ...basePlace, key: `watch:${channelId}:${noticeId(`${incident.id} ${cluster} ${topic}`, key + suffix)}` };
 }
 
-function inChannel(draft: Draft, { others, limit, now }: PlacementContext): NoticePlace {
+function channelOrDigestPlace(draft: Draft, { others, limit, now }: PlacementContext): NoticePlace {
   const recent = others
     .map(({ place }) => place)
     .filter((place) => place.kind !== "incident")
     .filter((place) => place.at > now - limitWindowMs);
-  const own = routineTopics.includes(draft.topic) && !isBad(draft) ? Math.ceil((limit * 2) / 3) : limit;
+  const allowedMessages = routineTopics.includes(draft.topic) && !isProblem(draft) ? Math.ceil((limit * 2) / 3) : limit;
   // Reusing the earlier message's key would make this an edit, so the key must differ even if the clock has not moved.
   const at = draft.place?.kind === "channel" ? Math.max(now, draft.place.at + 1) : now;
-  if (recent.filter(({ kind }) => kind === "channel").length < own)
+  if (recent.filter(({ kind }) => kind === "channel").length < allowedMessages)
     return { kind: "channel", key: `watch:${draft.id}:${at}`, at };
   const digest = recent
-    .filter((place) => place.kind === "digest" && (!isBad(draft) || place.at > now - digestOpenMs))
+    .filter((place) => place.kind === "digest" && (!isProblem(draft) || place.at > now - digestOpenMs))
     .sort((a, b) => b.at - a.at)[0];
   return digest ?? { kind: "digest", key: `watch-digest:${draft.channelId}:${now}`, at: now };
 }

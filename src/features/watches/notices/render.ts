@@ -16,29 +16,29 @@ export const canMute = ({ topic, place }: Notice): boolean =>
   mutableTopics.includes(topic) && place.kind !== "incident";
 
 export function noticeMessage(notice: Notice, now: number): Message {
-  const { title, state, muted, message: own, id } = notice;
+  const { title, state, muted, message: topicMessage, id } = notice;
   if (state === "unwatched") return oneLineMessage("info", [`No longer watched: ${title}`]);
-  if (own === null) return withParts(overMessage(notice), renderRecurrences(notice));
-  if (state === "over") return withParts(own, renderRecurrences(notice));
+  if (topicMessage === null) return withParts(overMessage(notice), renderRecurrences(notice));
+  if (state === "over") return withParts(topicMessage, renderRecurrences(notice));
   if (muted !== null && isMuted(notice, now) && notice.place.kind !== "incident") {
-    const by: Text = ["Muted by ", personName(muted.by.userId), " until ", time(muted.until), "."];
+    const mutedByText: Text = ["Muted by ", personName(muted.by.userId), " until ", time(muted.until), "."];
     const unmute = { action: "run-command", label: "Unmute", value: `watch unmute ${id}` } as const;
     return withParts(oneLineMessage("info", [title]), [
-      { kind: "small", text: by },
+      { kind: "small", text: mutedByText },
       { kind: "buttons", buttons: [unmute] },
     ]);
   }
   const hasIncident = notice.place.kind === "incident" || notice.incident !== undefined;
-  const parts = hasIncident ? own.parts.flatMap(withoutDeclaring) : own.parts;
+  const parts = hasIncident ? topicMessage.parts.flatMap(withoutDeclareButton) : topicMessage.parts;
   const mute = { action: "run-command", label: "Mute", value: `watch mute ${id}` } as const;
-  const withMute = { ...own, parts: canMute(notice) ? withButton(parts, mute) : parts };
+  const withMute = { ...topicMessage, parts: canMute(notice) ? withButton(parts, mute) : parts };
   return withParts(withMute, [...renderRecurrences(notice), ...incidentLine(notice)]);
 }
 
 /** Replaces the message of a notice that was posted again. */
-export const movedMessage = ({ title }: Notice, why: "Came back" | "Got worse"): Message =>
+export const movedMessage = ({ title }: Notice, cause: "Came back" | "Got worse"): Message =>
   oneLineMessage("info", [
-    why === "Came back"
+    cause === "Came back"
       ? `Came back, and continues in a newer message: ${title}`
       : `Got worse, and continues in a newer message. Until then: ${title}`,
   ]);
@@ -57,7 +57,7 @@ const withParts = (message: Message, parts: readonly Part[]): Message => ({
 /** The title of a problem is `PLACE: DIAGNOSIS`, and a diagnosis is in the present tense. */
 function overMessage(notice: Notice): Message {
   const { title, topic } = notice;
-  const lead = `Over after ${formatLasted(notice)}: `;
+  const lead = `Over after ${formatNoticeDuration(notice)}: `;
   const [, place, diagnosis] = (topic === "problems" && /^(.+?): (.+)$/.exec(title)) || [];
   if (diagnosis === undefined) return oneLineMessage("ok", [lead + title]);
   return message(lead + title, [
@@ -66,7 +66,7 @@ function overMessage(notice: Notice): Message {
   ]);
 }
 
-function formatLasted({ since, endedAt }: Notice): string {
+function formatNoticeDuration({ since, endedAt }: Notice): string {
   const ms = Math.max(0, (endedAt ?? since) - since);
   return formatDuration(ms < 2 * minuteMs ? ms : ms - (ms % minuteMs));
 }
@@ -80,7 +80,7 @@ const incidentLine = ({ incident }: Notice): readonly Piece[] =>
     ? []
     : [{ kind: "small", text: [`Incident ${incident.id}: `, { kind: "channel", channelId: incident.channelId }] }];
 
-const withoutDeclaring = (part: Part): readonly Part[] =>
+const withoutDeclareButton = (part: Part): readonly Part[] =>
   part.kind === "list" ? [part] : keepButtons([part], ({ value }) => !value.startsWith("incident "));
 
 function withButton(parts: readonly Part[], button: Button): readonly Part[] {
@@ -96,11 +96,14 @@ export function digestMessage(notices: readonly Notice[]): Message {
   const open = notices.filter(({ state }) => state === "open");
   const sorted = [...open, ...notices.filter(({ state }) => state !== "open")];
   const summary = `Digest: ${counted(notices.length, "more update")}, ${open.length === 0 ? "none" : open.length} open`;
-  const rows = sorted.slice(0, maxDigestRows).map(({ title, state, times, message: own }): readonly Piece[] => {
-    const icon = state === "open" ? "warn" : state === "over" && own === null ? "ok" : "info";
-    const lead = state === "unwatched" ? "No longer watched: " : state === "over" && own === null ? "Over: " : "";
-    return [{ kind: "text", icon, text: [`${lead}${title}${times === 1 ? "" : ` (${times} times)`}`] }];
-  });
+  const rows = sorted
+    .slice(0, maxDigestRows)
+    .map(({ title, state, times, message: topicMessage }): readonly Piece[] => {
+      const icon = state === "open" ? "warn" : state === "over" && topicMessage === null ? "ok" : "info";
+      const lead =
+        state === "unwatched" ? "No longer watched: " : state === "over" && topicMessage === null ? "Over: " : "";
+      return [{ kind: "text", icon, text: [`${lead}${title}${times === 1 ? "" : ` (${times} times)`}`] }];
+    });
   return message(summary, [
     { kind: "heading", icon: open.length === 0 ? "ok" : "warn", text: summary },
     { kind: "list", rows, others: sorted.length - rows.length, toSee: "Ask `/ops diagnose` or `/ops changes`." },

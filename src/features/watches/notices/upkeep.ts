@@ -8,12 +8,12 @@ import { type Draft, isMuted } from "./next.ts";
 import { digestOpenMs, limitWindowMs, relatedIncidents } from "./place.ts";
 
 /** Notices are kept longer than the bot remembers changes, so that no change is posted twice. */
-const keptMs = 2 * dayMs;
+const retentionMs = 2 * dayMs;
 /**
  * An edit notifies nobody, so a problem that has returned and persists is posted again. Repeating episodes are already
  * counted in the message, so they wait until it is old.
  */
-const lasting = { forMs: lastingMs, intermittentAgeMs: hourMs };
+const repostAfter = { forMs: lastingMs, intermittentAgeMs: hourMs };
 /**
  * These topics make a new notice for each event, and need only an object's latest notice to know what they have posted.
  * Without the older notices, a failed release that is deployed again is called a rollback.
@@ -22,19 +22,19 @@ const eventTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
 /** The limit for all channels together. A notice takes about 3 kB. */
 const maxSuperseded = 2_000;
 /** For this long after its end, a notice may count toward its channel's message limit. */
-const settledMs = limitWindowMs;
+const countsTowardLimitMs = limitWindowMs;
 
 /** Returns the notices that ended two days ago, and the oldest superseded ones if there are too many. */
 export function noticesToRemove(notices: readonly Notice[], now: number): readonly Notice[] {
   const expired = notices.filter((notice) => isExpired(notice, now));
-  const superseded = supersededAmong(notices).filter((notice) => endTime(notice) < now - settledMs);
+  const superseded = supersededAmong(notices).filter((notice) => endTime(notice) < now - countsTowardLimitMs);
   return superseded.length > maxSuperseded
     ? [...new Set([...expired, ...superseded.sort(latestFirst).slice(maxSuperseded)])]
     : expired;
 }
 
 const isExpired = (notice: Notice, now: number): boolean =>
-  notice.endedAt !== null && now - notice.endedAt > keptMs && !isMuted(notice, now);
+  notice.endedAt !== null && now - notice.endedAt > retentionMs && !isMuted(notice, now);
 
 /** Returns the ended events that were followed by another with the same subject and objects. */
 function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
@@ -60,14 +60,15 @@ export function keptNotice(notice: Notice, incidents: readonly Incident[], now: 
   if (notice.state !== "open") return null;
   const { place, incident: linked, ...rest } = notice;
   if (place.kind === "incident") {
-    const own = incidents.find(({ id }) => id === place.incident);
-    const isThere = own !== undefined && isOngoing(own) && channelOf(own) === place.channelId;
-    return isThere && !place.isHeld ? null : notice;
+    const currentIncident = incidents.find(({ id }) => id === place.incident);
+    const isStillInIncident =
+      currentIncident !== undefined && isOngoing(currentIncident) && channelOf(currentIncident) === place.channelId;
+    return isStillInIncident && !place.isHeld ? null : notice;
   }
   if (notice.muted !== null) return isMuted(notice, now) ? null : { ...notice, muted: null };
   const related = relatedIncidents(notice, incidents);
-  const isOld = notice.isIntermittent !== true || now - place.at >= lasting.intermittentAgeMs;
-  const hasLasted = notice.times > 1 && place.at < notice.since && now - notice.since >= lasting.forMs && isOld;
+  const isOld = notice.isIntermittent !== true || now - place.at >= repostAfter.intermittentAgeMs;
+  const hasLasted = notice.times > 1 && place.at < notice.since && now - notice.since >= repostAfter.forMs && isOld;
   const needsOwnMessage = notice.isUnannounced === true && now - place.at >= digestOpenMs;
   // If there is an incident, people already know. A message that moved there would also point to a private incident.
   if ((hasLasted || needsOwnMessage) && related.length === 0) return { ...rest, place: null };

@@ -29,18 +29,18 @@ export async function findChannel({ channelId }: Deps, name: string): Promise<st
  */
 export async function accountOfChannel(deps: Deps, channelId: string, before?: string): Promise<string | Refusal> {
   const { account: defaultAccount, channels } = deps.inForce().watches;
-  let kept: string | undefined;
+  let keptAccount: string | undefined;
   for (const { channel, account } of channels) {
     if (account === undefined) continue;
     const id = await findChannel(deps, channel);
     if (isRefusal(id)) return id;
     if (id === channelId) return account;
-    if (id === null && account === before) kept = account;
+    if (id === null && account === before) keptAccount = account;
   }
-  return kept ?? defaultAccount ?? noAccount(deps);
+  return keptAccount ?? defaultAccount ?? refuseNoAccount(deps);
 }
 
-const noAccount = ({ config }: Deps): Refusal => ({
+const refuseNoAccount = ({ config }: Deps): Refusal => ({
   ...refuse(
     "no-watch-account",
     "The configuration names no account for this channel's watches.",

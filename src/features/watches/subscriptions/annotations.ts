@@ -33,13 +33,13 @@ interface Source {
 export class Annotations {
   readonly #deps: Deps;
   readonly #signal: AbortSignal;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
   readonly #sources: readonly Source[];
 
-  constructor(deps: Deps, signal: AbortSignal, changed: () => void) {
+  constructor(deps: Deps, signal: AbortSignal, onChange: () => void) {
     this.#deps = deps;
     this.#signal = signal;
-    this.#changed = changed;
+    this.#onChange = onChange;
     this.#sources = deps.clusters
       .all()
       .flatMap(({ name }) => annotatable.map(({ kind, resource }) => ({ cluster: name, kind, resource, found: null })));
@@ -62,15 +62,15 @@ export class Annotations {
     const listener = (event: ObjectEvent): void => {
       const isListed = source.found === found;
       if (event.type === "put" || event.type === "removed") {
-        if (applyEvent(found, source, event) && isListed) this.#changed();
+        if (applyEvent(found, source, event) && isListed) this.#onChange();
       } else if (event.type === "listed" && isListed && found.size > 0) {
-        // The watch was lost. Only a list into an empty map shows what was deleted meanwhile.
+        // The watch connection was lost. Subscribe again with an empty map, so that objects deleted meanwhile disappear.
         stop.abort();
         this.#follow(source);
       } else if (event.type !== "unavailable" || event.reason === "no-kind") {
         if (event.type === "unavailable") found.clear();
         source.found = found;
-        this.#changed();
+        this.#onChange();
       }
     };
     const { clusters, log } = this.#deps;

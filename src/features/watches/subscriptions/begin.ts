@@ -15,8 +15,8 @@ import { checkLimits } from "./limits.ts";
 import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts, type Readers } from "./rights.ts";
 import { notify, putWatch, watchesChanged, watchId } from "./stored.ts";
 
-export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWatch): Promise<Message | Refusal> {
-  const { channelId, scopes, forMs } = wanted;
+export async function beginWatches(deps: Deps, creator: Person, requested: WantedWatch): Promise<Message | Refusal> {
+  const { channelId, scopes, forMs } = requested;
   const name =
     deps.checkAuditWritable() ?? (await checkChannel(deps, channelId)) ?? (await accountOfChannel(deps, channelId));
   if (isRefusal(name)) return name;
@@ -27,7 +27,7 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
   const watches: Watch[] = [];
   const notes = new Set<string>();
   for (const scope of scopes) {
-    const chosen = await chooseTopics(deps, { creator, account }, scope, wanted.topics);
+    const chosen = await chooseTopics(deps, { creator, account }, scope, requested.topics);
     if (isRefusal(chosen)) return chosen;
     const { topics, leftOut } = chosen;
     const refusal = checkMayWatch(deps, creator, { scope, topics });
@@ -35,9 +35,9 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
     for (const note of leftOut) notes.add(note);
     if (topics.includes("problems") && !(await mayReadNodes(deps, creator, scope)))
       notes.add(`${creator.name} may not read nodes, so no message says what is wrong with one.`);
-    const hides = await mustHideRollouts(deps, creator, { scope, topics });
-    if (isRefusal(hides)) return hides;
-    if (hides && (await hasRollouts(deps, scope)))
+    const hidesRollouts = await mustHideRollouts(deps, creator, { scope, topics });
+    if (isRefusal(hidesRollouts)) return hidesRollouts;
+    if (hidesRollouts && (await hasRollouts(deps, scope)))
       notes.add(`${creator.name} may not read Argo Rollouts, so their releases and changes are left out.`);
     const common = {
       source: "command",
@@ -46,19 +46,20 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
       account: name,
       policy,
     } as const;
-    const optional = { ...(forMs !== null && { expiresAt: now + forMs }), ...(hides && { hidesRollouts: hides }) };
+    const optional = { ...(forMs !== null && { expiresAt: now + forMs }), ...(hidesRollouts && { hidesRollouts }) };
     watches.push({ id: watchId("command", channelId, scope), channelId, scope, topics, ...common, ...optional });
   }
   const announcement = await deps.store.transact(async (tx) => {
     const before = await tx.watches.all();
     const tooMany = checkLimits(before, watches);
     if (tooMany !== null) return tooMany;
-    const earlier = (watch: Watch) => before.find(({ id }) => id === watch.id);
-    if (watches.every((watch) => isSame(watch, earlier(watch)))) return describe(watches, "already watches", notes);
+    const findStored = (watch: Watch) => before.find(({ id }) => id === watch.id);
+    if (watches.every((watch) => isSame(watch, findStored(watch))))
+      return describeWatches(watches, "already watches", notes);
     // A problem that began before the command was repeated is still reported.
     for (const watch of watches)
-      await putWatch(deps, tx, { ...watch, createdAt: earlier(watch)?.createdAt ?? now }, creator);
-    const announcement = describe(watches, "now watches", notes);
+      await putWatch(deps, tx, { ...watch, createdAt: findStored(watch)?.createdAt ?? now }, creator);
+    const announcement = describeWatches(watches, "now watches", notes);
     await notify(deps, tx, channelId, announcement);
     return { ...announcement, repeats: channelId };
   });
@@ -109,22 +110,27 @@ async function chooseTopics(
   deps: Deps,
   readers: Readers,
   scope: WatchScope,
-  wanted: readonly WatchTopic[] | null,
+  requested: readonly WatchTopic[] | null,
 ): Promise<ChosenTopics | Refusal> {
-  const refusalsOf = async (topics: readonly WatchTopic[], check: (topic: WatchTopic) => Promise<Refusal | null>) => {
+  const checkTopics = async (topics: readonly WatchTopic[], check: (topic: WatchTopic) => Promise<Refusal | null>) => {
     const all = await Promise.all(topics.map(check));
     return { passed: topics.filter((_, index) => all[index] === null), refusals: all.filter(isRefusal) };
   };
-  const shown = await refusalsOf(wanted ?? watchTopics, (topic) => checkAccount(deps, readers.account, scope, topic));
-  const [first] = shown.refusals;
-  const unanswered = shown.refusals.find(isUnanswered);
+  const accountCheck = await checkTopics(requested ?? watchTopics, (topic) =>
+    checkAccount(deps, readers.account, scope, topic),
+  );
+  const [first] = accountCheck.refusals;
+  const unanswered = accountCheck.refusals.find(isUnanswered);
   if (unanswered !== undefined) return unanswered;
   // The topic `alerts` alone does not test the account's rights in the cluster.
-  if (first !== undefined && (wanted !== null || shown.passed.every((topic) => topic === "alerts"))) return first;
-  const { passed, refusals } = await refusalsOf(shown.passed, (topic) => checkCreator(deps, readers, scope, topic));
+  if (first !== undefined && (requested !== null || accountCheck.passed.every((topic) => topic === "alerts")))
+    return first;
+  const { passed, refusals } = await checkTopics(accountCheck.passed, (topic) =>
+    checkCreator(deps, readers, scope, topic),
+  );
   const refusal = refusals.find(isUnanswered) ?? refusals[0];
   if (refusal === undefined) {
-    const reported = shown.refusals.filter(({ code }) => code !== "no-such-system");
+    const reported = accountCheck.refusals.filter(({ code }) => code !== "no-such-system");
     return { topics: passed, leftOut: reported.map((refused) => `Left out: ${refused.message}`) };
   }
   if (isUnanswered(refusal)) return refusal;
@@ -134,20 +140,20 @@ async function chooseTopics(
   return { ...refusal, hint: `You may watch less: \`/ops watch ${formatArguments(scope)} --topics ${passed.join()}\`` };
 }
 
-function describe(watches: readonly Watch[], verbPhrase: string, notes: ReadonlySet<string>): Message {
+function describeWatches(watches: readonly Watch[], verbPhrase: string, notes: ReadonlySet<string>): Message {
   const lines = watches.map(({ scope, topics, expiresAt }) => [
     `This channel ${verbPhrase} `,
     bold(formatScope(scope)),
     ...(expiresAt === undefined ? [] : [" until ", time(expiresAt)]),
     `: ${formatTopics(topics)}.`,
   ]);
-  const by = watches[0]?.createdBy;
+  const creator = watches[0]?.createdBy;
   const parts: readonly Part[] = [
     ...lines.map((text) => ({ kind: "text", icon: "ok", text }) as const),
     ...[...notes].map((note) => ({ kind: "small", text: [note] }) as const),
     {
       kind: "small",
-      text: [...(by ? ["By ", mention(by.userId), ". "] : []), ...sentence("To end it: `/ops unwatch`")],
+      text: [...(creator ? ["By ", mention(creator.userId), ". "] : []), ...sentence("To end it: `/ops unwatch`")],
     },
   ];
   return message(lines.map(plainText).join(" "), parts);

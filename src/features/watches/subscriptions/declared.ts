@@ -27,14 +27,14 @@ const separators = /[\s,;[\]"']+/;
 const maxChannelsNamed = 10;
 
 const bareChannelName = (channel: string): string => channel.replace(/^#/, "").toLowerCase();
-const quoted = (text: string): string => `“${oneLine(redact(text), 80)}”`;
+const quote = (text: string): string => `“${oneLine(redact(text), 80)}”`;
 
 /** `undecided` holds the ids of the watches whose channel Slack has not resolved yet. */
-export function declaredWatches(given: Declarations): {
+export function declaredWatches(declarations: Declarations): {
   watches: readonly DeclaredWatch[];
   undecided: ReadonlySet<string>;
 } {
-  const { config, channelIds } = given;
+  const { config, channelIds } = declarations;
   const byId = new Map<string, DeclaredWatch>();
   const undecided = new Set<string>();
   const add = (entry: WatchChannelConfig, wanted: Pick<DeclaredWatch, "source" | "scope" | "topics">): void => {
@@ -48,11 +48,11 @@ export function declaredWatches(given: Declarations): {
   };
   for (const entry of config.channels)
     for (const watch of entry.watch)
-      for (const cluster of watch.clusters ?? given.clusters)
+      for (const cluster of watch.clusters ?? declarations.clusters)
         add(entry, { source: "configuration", scope: toScope(cluster, watch), topics: watch.topics ?? watchTopics });
   const ignored: DeclaredWatch[] = [];
   const configured = byId.size;
-  for (const { scope, channels, topics: written } of given.annotated) {
+  for (const { scope, channels, topics: written } of declarations.annotated) {
     const topics = written.trim() === "" ? watchTopics : readTopics(written);
     for (const name of new Set(
       channels.split(separators).filter(Boolean).slice(0, maxChannelsNamed).map(bareChannelName),
@@ -69,8 +69,8 @@ export function declaredWatches(given: Declarations): {
           topics: [],
           suspended,
         });
-      if (entry === undefined) ignore(`${quoted(name)} is not among the channels that the bot's admin has listed.`);
-      else if (isRefusal(topics)) ignore(`${topicsAnnotation} has ${quoted(written)}. ${topics.hint}`);
+      if (entry === undefined) ignore(`${quote(name)} is not among the channels that the bot's admin has listed.`);
+      else if (isRefusal(topics)) ignore(`${topicsAnnotation} has ${quote(written)}. ${topics.hint}`);
       else if (byId.size - configured >= maxAnnotated) ignore(`Annotations can begin at most ${maxAnnotated} watches.`);
       else add(entry, { source: "annotation", scope, topics });
     }

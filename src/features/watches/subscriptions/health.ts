@@ -17,14 +17,16 @@ const overviewScope = ({ namespace }: WatchScope): OverviewScope =>
 
 /** Returns null for a Rollout, since Rollouts are not cached. */
 export function cachedHealth(cluster: Cluster, scope: WatchScope, now: number): Health | null {
-  return scope.workload?.kind === "Rollout" ? null : healthIn(cluster.overview(overviewScope(scope)), scope, now);
+  return scope.workload?.kind === "Rollout"
+    ? null
+    : healthFromOverview(cluster.overview(overviewScope(scope)), scope, now);
 }
 
 export async function readHealth(cluster: Cluster, scope: WatchScope, now: number): Promise<Health | Refusal> {
   if (scope.workload?.kind === "Rollout") return rolloutHealth(cluster, scope.namespace, scope.workload.name);
   const overview = await cluster.loadOverview(overviewScope(scope));
   if (isRefusal(overview)) return overview;
-  if (overview?.isPartial !== true) return healthIn(overview, scope, now);
+  if (overview?.isPartial !== true) return healthFromOverview(overview, scope, now);
   const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
   return refuse("cluster-forbids", `You may not list all workloads and pods in ${place}.`, "See `/ops whoami`");
 }
@@ -32,7 +34,7 @@ export async function readHealth(cluster: Cluster, scope: WatchScope, now: numbe
 const isReady = ({ health, ready, desired }: WorkloadRow): boolean =>
   health === "healthy" || (health === "paused" && ready >= desired);
 
-function healthIn(overview: Overview | null, { namespace, workload }: WatchScope, now: number): Health {
+function healthFromOverview(overview: Overview | null, { namespace, workload }: WatchScope, now: number): Health {
   if (overview === null || !overview.live) return { kind: "unknown" };
   const { workloads, troubled, pods } = overview;
   // A repeating problem counts as unhealthy, even though all pods are ready between two episodes.

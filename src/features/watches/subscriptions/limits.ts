@@ -12,10 +12,10 @@ export const maxIgnored = 100;
 export function checkLimits(stored: readonly Watch[], wanted: readonly Watch[]): Refusal | null {
   const fromCommands = stored.filter(({ source }) => source === "command");
   const added = wanted.filter(({ id }) => !fromCommands.some((watch) => watch.id === id));
-  const here = fromCommands.filter(({ channelId }) => channelId === wanted[0]?.channelId);
+  const inChannel = fromCommands.filter(({ channelId }) => channelId === wanted[0]?.channelId);
   const hint = "Watch a namespace or a label in place of many workloads. To see what can end: `/ops watches`";
   if (added.length === 0) return null;
-  if (here.length + added.length > maxInChannel)
+  if (inChannel.length + added.length > maxInChannel)
     return refuse("too-many-watches", `A channel or a person can have at most ${maxInChannel} watches.`, hint);
   if (fromCommands.length + added.length > maxTyped)
     return refuse("too-many-watches", `Commands can begin at most ${maxTyped} watches in all.`, hint);

@@ -13,7 +13,7 @@ import { HealthWaits } from "./until-healthy.ts";
 
 /** A watch that another replica began or ended takes effect within this time. */
 const reloadMs = 4_000;
-const healthMs = 2_000;
+const healthPollMs = 2_000;
 const retryMs = 5_000;
 
 export class Subscriptions {
@@ -42,7 +42,7 @@ export class Subscriptions {
     this.#loaded = { ...now, text };
     if (isSame && text === before.text) return this.#active;
     this.#stored = stored;
-    const active = stored.flatMap((watch) => this.#activeOf(watch) ?? []);
+    const active = stored.flatMap((watch) => this.#toActiveWatch(watch) ?? []);
     const creators = new Map(stored.map(({ id, createdBy }) => [id, createdBy?.userId]));
     const groups = Map.groupBy(active, ({ channelId, scope }) => `${channelId} ${scope.cluster}`);
     this.#active = [...groups.values()].flatMap((group) => {
@@ -65,14 +65,14 @@ export class Subscriptions {
     const { store } = this.#loop.handling.deps;
     const answers = watches.map(async ({ id, account, topics, hidesRollouts }) => {
       const watch = await store.watches.get(id);
-      const active = watch && this.#activeOf(watch);
+      const active = watch && this.#toActiveWatch(watch);
       if (!watch || active?.account.human !== account.human || active.topics.join() !== topics.join()) return false;
       return active.hidesRollouts === hidesRollouts && this.#rechecks.holds(watch);
     });
     return (await Promise.all(answers)).every(Boolean);
   }
 
-  #activeOf(watch: Watch): ActiveWatch | null {
+  #toActiveWatch(watch: Watch): ActiveWatch | null {
     const { id, channelId, topics, scope, createdAt: since, suspended, hidesRollouts } = watch;
     const account = accountNamed(this.#loop.handling.deps, watch.account);
     if (account === null || suspended !== undefined) return null;
@@ -90,13 +90,15 @@ export class Subscriptions {
       let nextAt = clock.now() + retryMs;
       try {
         const personal = this.#stored.filter(({ isUntilHealthy }) => isUntilHealthy);
-        const ofChannels = this.#stored.filter(({ isUntilHealthy, channelId }) => !isUntilHealthy && channelId !== "");
+        const channelWatches = this.#stored.filter(
+          ({ isUntilHealthy, channelId }) => !isUntilHealthy && channelId !== "",
+        );
         waits.startDue(personal);
         nextAt = Math.min(
           reconciler.startDue(),
-          this.#rechecks.startDue(ofChannels),
-          personal.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + healthMs,
-          await this.#expire(ofChannels),
+          this.#rechecks.startDue(channelWatches),
+          personal.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + healthPollMs,
+          await this.#expire(channelWatches),
         );
       } catch (error) {
         if (!signal.aborted) log.warn("watches could not be kept up to date: retrying", { error: String(error) });
@@ -110,15 +112,15 @@ export class Subscriptions {
     const { handling, transact } = this.#loop;
     const { deps } = handling;
     const now = deps.clock.now();
-    const endOf = ({ expiresAt }: Watch): number => expiresAt ?? Number.POSITIVE_INFINITY;
-    for (const watch of watches.filter((item) => endOf(item) <= now)) {
+    const expiryTime = ({ expiresAt }: Watch): number => expiresAt ?? Number.POSITIVE_INFINITY;
+    for (const watch of watches.filter((item) => expiryTime(item) <= now)) {
       await transact(async (tx) => {
         if (await isUnchanged(tx, watch))
           await stopWatch(deps, tx, watch, { cause: "expiry", message: "Its time is over." });
       });
       watchesChanged(deps);
     }
-    return Math.min(...watches.map(endOf).filter((at) => at > now));
+    return Math.min(...watches.map(expiryTime).filter((at) => at > now));
   }
 }
 

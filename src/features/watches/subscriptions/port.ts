@@ -32,8 +32,8 @@ export function watchesPort(deps: Deps, person: Person): Watches {
       };
     },
     async messagesAbout(channelId, name) {
-      const isNamed = ({ kind, namespace, name: own }: NamedObject): boolean =>
-        [own, namespace, `${namespace}/${own}`, `${kind.toLowerCase()}/${own}`].includes(name);
+      const isNamed = ({ kind, namespace, name: objectName }: NamedObject): boolean =>
+        [objectName, namespace, `${namespace}/${objectName}`, `${kind.toLowerCase()}/${objectName}`].includes(name);
       return (await deps.store.watchNotices.all()).filter(
         (item) =>
           item.channelId === channelId && item.state !== "unwatched" && canMute(item) && item.about.some(isNamed),
@@ -67,13 +67,19 @@ async function endWatches(deps: Deps, person: Person, watches: readonly Watch[])
       await removeWatch(deps, tx, watch, { actor: person, message: `${person.name} ended it.` });
       ended.push(watch);
     }
-    const names = (watches: readonly Watch[]) => bold(watches.map(({ scope }) => formatScope(scope)).join(", "));
-    const ofChannel = ended.filter(({ isUntilHealthy }) => !isUntilHealthy);
-    const [first] = ofChannel;
+    const formatScopes = (watches: readonly Watch[]) => bold(watches.map(({ scope }) => formatScope(scope)).join(", "));
+    const channelWatches = ended.filter(({ isUntilHealthy }) => !isUntilHealthy);
+    const [first] = channelWatches;
     if (ended.length === 0) return refuse("already-so", "That watch has ended already.", "See `/ops watches`");
-    if (first === undefined) return notice("ok", ["You won't be told about ", names(ended), "."]);
-    const by = mention(person.account.userId);
-    const announcement = notice("info", ["This channel no longer watches ", names(ofChannel), ". ", by, " ended it."]);
+    if (first === undefined) return notice("ok", ["You won't be told about ", formatScopes(ended), "."]);
+    const endedBy = mention(person.account.userId);
+    const announcement = notice("info", [
+      "This channel no longer watches ",
+      formatScopes(channelWatches),
+      ". ",
+      endedBy,
+      " ended it.",
+    ]);
     await notify(deps, tx, first.channelId, announcement);
     return { ...announcement, repeats: first.channelId };
   });

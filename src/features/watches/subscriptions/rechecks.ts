@@ -14,9 +14,9 @@ import { judgeWatch, type Verdict } from "./verdict.ts";
 const freshMs = 5_000;
 const retryMs = 10_000;
 /** The pause between the checks that a new policy or the end of an outage makes due. */
-const paceMs = 1_000;
-/** The pause between two checks of watches that have nothing to post. They take turns. */
-const turnMs = (count: number): number => (count <= 20 ? minuteMs / 2 : minuteMs);
+const urgentGapMs = 1_000;
+/** The pause between two routine checks. Watches that have nothing to post are checked one at a time, in rotation. */
+const routineGapMs = (count: number): number => (count <= 20 ? minuteMs / 2 : minuteMs);
 /** This many checks a minute bypass the Slack cache. Further ones use cached answers, and one listing for all channels. */
 const maxFreshChecks = 10;
 
@@ -27,7 +27,7 @@ interface CheckRecord {
   readonly verdict: Verdict;
 }
 
-const holdsAsStored = (verdict: Verdict, { account, hidesRollouts }: Watch): boolean =>
+const confirmsStoredWatch = (verdict: Verdict, { account, hidesRollouts }: Watch): boolean =>
   verdict.kind === "holds" && verdict.account === account && verdict.hidesRollouts === hidesRollouts;
 
 export class Rechecks {
@@ -50,9 +50,9 @@ export class Rechecks {
   async holds(watch: Watch): Promise<boolean> {
     const last = this.#checked.get(watch.id);
     const ageMs = this.#loop.handling.deps.clock.now() - (last?.at ?? 0);
-    const isFresh = last?.of === this.#keyOf(watch) && ageMs >= 0 && ageMs < freshMs;
+    const isFresh = last?.of === this.#checkKey(watch) && ageMs >= 0 && ageMs < freshMs;
     const verdict = isFresh ? last.verdict : await this.#check(watch);
-    return holdsAsStored(verdict, watch);
+    return confirmsStoredWatch(verdict, watch);
   }
 
   /** Starts the checks that are due, and returns when to call it again. */
@@ -64,14 +64,14 @@ export class Rechecks {
     const lastAt = ({ id }: Watch): number => this.#checked.get(id)?.at ?? 0;
     const idle = watches.filter(({ id }) => !this.#running.has(id)).sort((a, b) => lastAt(a) - lastAt(b));
     const { digest } = policy();
-    const urgent = idle.find((watch) =>
+    const urgentWatch = idle.find((watch) =>
       this.isPaused(watch)
         ? Math.abs(now - lastAt(watch)) >= retryMs
-        : watch.policy !== digest && this.#checked.get(watch.id)?.of !== this.#keyOf(watch),
+        : watch.policy !== digest && this.#checked.get(watch.id)?.of !== this.#checkKey(watch),
     );
-    if (urgent !== undefined) void this.#check(urgent);
-    if (urgent !== undefined || this.#running.size > 0) return now + paceMs;
-    const everyMs = turnMs(watches.length);
+    if (urgentWatch !== undefined) void this.#check(urgentWatch);
+    if (urgentWatch !== undefined || this.#running.size > 0) return now + urgentGapMs;
+    const everyMs = routineGapMs(watches.length);
     // Suspended watches have their own turns, so that they resume soon.
     for (const group of ["active", "suspended"] as const) {
       if (Math.abs(now - this.#turnAt[group]) < everyMs) continue;
@@ -83,7 +83,7 @@ export class Rechecks {
     return idle.some((watch) => this.isPaused(watch)) ? Math.min(nextTurn, now + retryMs) : nextTurn;
   }
 
-  #keyOf(watch: Watch): string {
+  #checkKey(watch: Watch): string {
     const { policy: _, ...rest } = watch;
     return JSON.stringify([rest, this.#loop.handling.deps.policy().digest]);
   }
@@ -95,7 +95,7 @@ export class Rechecks {
     if (running !== undefined)
       return running.then(() => {
         const last = this.#checked.get(watch.id);
-        return last?.of === this.#keyOf(watch) ? last.verdict : this.#check(watch);
+        return last?.of === this.#checkKey(watch) ? last.verdict : this.#check(watch);
       });
     const check = this.#judge(watch).finally(() => this.#running.delete(watch.id));
     this.#running.set(watch.id, check);
@@ -105,7 +105,7 @@ export class Rechecks {
   async #judge(watch: Watch): Promise<Verdict> {
     const { handling, signal } = this.#loop;
     const { deps } = handling;
-    const [of, { digest }, wasPaused] = [this.#keyOf(watch), deps.policy(), this.isPaused(watch)];
+    const [of, { digest }, wasPaused] = [this.#checkKey(watch), deps.policy(), this.isPaused(watch)];
     let verdict: Verdict = { kind: "unknown" };
     try {
       const isFresh = this.#takeFreshCheck();
@@ -136,7 +136,7 @@ export class Rechecks {
     if (verdict.kind === "unknown") return;
     const isAlreadyStored =
       verdict.kind === "holds"
-        ? suspended === undefined && holdsAsStored(verdict, watch) && watch.policy === policy
+        ? suspended === undefined && confirmsStoredWatch(verdict, watch) && watch.policy === policy
         : suspended === verdict.message;
     if (isAlreadyStored) return;
     await transact(async (tx) => {
@@ -144,8 +144,8 @@ export class Rechecks {
       if (verdict.kind === "stops") return stopWatch(deps, tx, watch, verdict);
       const { account, hidesRollouts } = verdict;
       await tx.watches.put({ ...rest, account, policy, ...(hidesRollouts && { hidesRollouts }) });
-      const goesOn = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
-      if (suspended !== undefined) await notify(deps, tx, watch.channelId, goesOn);
+      const resumedNotice = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
+      if (suspended !== undefined) await notify(deps, tx, watch.channelId, resumedNotice);
     });
     watchesChanged(deps);
   }

@@ -61,7 +61,7 @@ export class Reconciler {
     const snapshot = annotations?.snapshot();
     const annotated = snapshot?.annotated ?? [];
     const { watches, undecided } = declaredWatches({ config, clusters, channelIds: this.#channelIds, annotated });
-    const wanted = new Set(watches.map(({ id }) => id));
+    const declaredIds = new Set(watches.map(({ id }) => id));
     // While a cluster is unreachable, a channel that was removed from the configuration still loses its watches.
     const mayStay = ({ id, source, scope, channelId, account }: Watch): boolean =>
       undecided.has(id) ||
@@ -74,7 +74,9 @@ export class Reconciler {
         ));
     const differences = (stored: readonly Watch[]) => {
       const byId = new Map(stored.map((watch) => [watch.id, watch]));
-      const ended = stored.filter((watch) => watch.source !== "command" && !wanted.has(watch.id) && !mayStay(watch));
+      const ended = stored.filter(
+        (watch) => watch.source !== "command" && !declaredIds.has(watch.id) && !mayStay(watch),
+      );
       const begun = watches.filter((watch) => !isStored(watch, byId.get(watch.id)));
       return { byId, ended, begun, count: ended.length + begun.length };
     };
@@ -94,8 +96,8 @@ export class Reconciler {
   }
 
   /** Annotations are followed only if the configuration lists a channel that they can name. */
-  #follow(isWanted: boolean): Annotations | null {
-    if (!isWanted) {
+  #follow(isNeeded: boolean): Annotations | null {
+    if (!isNeeded) {
       this.#following?.stop.abort();
       this.#following = null;
     } else if (this.#following === null) {
@@ -118,10 +120,10 @@ export class Reconciler {
       if (isRefusal(id)) break;
       ids.set(name, id);
     }
-    const isOneMissing = [...ids.values()].includes(null);
-    const inMs = ids.size < names.length ? retryMs : isOneMissing ? lookupAgainMs : Number.POSITIVE_INFINITY;
+    const isAnyMissing = [...ids.values()].includes(null);
+    const delayMs = ids.size < names.length ? retryMs : isAnyMissing ? lookupAgainMs : Number.POSITIVE_INFINITY;
     this.#channelIds = ids;
-    this.#nextCheckAt = deps.clock.now() + inMs;
+    this.#nextCheckAt = deps.clock.now() + delayMs;
   }
 }
 

@@ -56,7 +56,7 @@ export function checkMayWatch(
   return decision.kind === "deny" ? refuseDenied(decision, { verb: "watch" }) : null;
 }
 
-function allows(deps: Deps, person: Person, scope: WatchScope, { verb, system }: Read): boolean {
+function policyAllows(deps: Deps, person: Person, scope: WatchScope, { verb, system }: Read): boolean {
   const place =
     system === undefined ? scopeTarget(scope) : ({ kind: "system", system, cluster: scope.cluster } as const);
   return mayRead(deps, person, { verb, places: [place] });
@@ -85,10 +85,10 @@ function checkAccountPolicy(deps: Deps, account: Person, scope: WatchScope, topi
   const { system, needs } = topicReads[topic];
   if (system !== undefined && deps.systems.instances(system).length === 0)
     return refuse("no-such-system", `The topic ${topic} needs ${system}, which is not configured.`, "Leave it out.");
-  const verb = needs.verbs.find((name) => !allows(deps, account, scope, { verb: name, system }));
+  const verb = needs.verbs.find((name) => !policyAllows(deps, account, scope, { verb: name, system }));
   if (verb === undefined) return null;
   const rule = readRule(account.account.userId.replace("account:", ""), system);
-  return forAdmin(
+  return refuseForAdmin(
     "no-rule",
     `The policy does not let the account “${account.name}” use “${verb}” on ${formatScope(scope)}.`,
     `If watches should show it, the bot's admin can add the rule ${rule}`,
@@ -101,26 +101,30 @@ export async function checkAccount(
   scope: WatchScope,
   topic: WatchTopic,
 ): Promise<Refusal | null> {
-  const byPolicy = checkAccountPolicy(deps, account, scope, topic);
+  const policyRefusal = checkAccountPolicy(deps, account, scope, topic);
   // A cluster-wide watch is not checked against RBAC: an account that is bound in only some namespaces shows those.
-  if (byPolicy !== null || scope.namespace === null) return byPolicy;
+  if (policyRefusal !== null || scope.namespace === null) return policyRefusal;
   const missing = await forbiddenResources(deps, account, scope, topicReads[topic].needs.resources);
   const user = account.runsAs?.user;
-  const print = `apply the output of countersign rbac --cluster ${scope.cluster}`;
+  const applyRbacHint = `apply the output of countersign rbac --cluster ${scope.cluster}`;
   if (isRefusal(missing))
     return missing.code === "cluster-forbids"
-      ? forAdmin(missing.code, `The bot may not act as ${user} in ${scope.cluster}.`, `Its admin must ${print}.`)
+      ? refuseForAdmin(
+          missing.code,
+          `The bot may not act as ${user} in ${scope.cluster}.`,
+          `Its admin must ${applyRbacHint}.`,
+        )
       : missing;
   if (missing.length === 0) return null;
-  const bind = `run kubectl -n ${scope.namespace} create rolebinding watches --clusterrole view --user ${user}`;
-  return forAdmin(
+  const bindRoleHint = `run kubectl -n ${scope.namespace} create rolebinding watches --clusterrole view --user ${user}`;
+  return refuseForAdmin(
     "cluster-forbids",
     `The account “${account.name}” may not list ${missing.join(", ")} in ${scope.cluster}:${scope.namespace}.`,
-    `The cluster's admin can ${user === watchesUserName(deps.config.installation) ? print : bind}`,
+    `The cluster's admin can ${user === watchesUserName(deps.config.installation) ? applyRbacHint : bindRoleHint}`,
   );
 }
 
-const forAdmin = (...args: Parameters<typeof refuse>): Refusal => ({ ...refuse(...args), byOthers: true });
+const refuseForAdmin = (...args: Parameters<typeof refuse>): Refusal => ({ ...refuse(...args), byOthers: true });
 
 export interface Readers {
   readonly creator: Person;
@@ -146,14 +150,18 @@ export async function checkCreator(
     ...signals.map((signal) => ({ verb: "diagnose", system: signal.system })),
   ];
   const read = reads.find(
-    (candidate) => !allows(deps, creator, scope, candidate) && allows(deps, account, scope, candidate),
+    (candidate) => !policyAllows(deps, creator, scope, candidate) && policyAllows(deps, account, scope, candidate),
   );
   if (read !== undefined) {
     const what = read.system === undefined ? `use “${read.verb}” on ${place}` : `read ${read.system}`;
     return refuseMissingRight("denied-by-policy", what, `Details: \`/ops can-i ${read.verb.replace(" ", "-")}\``);
   }
-  const named = scope.workload?.kind === "Rollout" ? [rolloutResource] : [];
-  const missing = await forbiddenResources(deps, creator, scope, [...needs.resources, ...shows.resources, ...named]);
+  const rolloutResources = scope.workload?.kind === "Rollout" ? [rolloutResource] : [];
+  const missing = await forbiddenResources(deps, creator, scope, [
+    ...needs.resources,
+    ...shows.resources,
+    ...rolloutResources,
+  ]);
   if (isRefusal(missing)) return missing;
   const optional = missing.filter((resource) => !needs.resources.includes(resource));
   const deniedToAccount = await forbiddenResources(deps, account, scope, optional);

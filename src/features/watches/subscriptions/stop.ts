@@ -26,9 +26,9 @@ export async function stopWatch(deps: Deps, tx: Tx, watch: Watch, { message, cau
 
 function stopNotice({ scope, channelId }: Watch, { message, cause }: Stop, ends: boolean): Message {
   const where: Text = cause === "channel" ? [" in ", { kind: "channel", channelId }] : [];
-  const again = ends && cause !== "channel" ? ` To begin it again: \`/ops watch ${formatArguments(scope)}\`` : "";
+  const restartHint = ends && cause !== "channel" ? ` To begin it again: \`/ops watch ${formatArguments(scope)}\`` : "";
   const text = ["The watch of ", bold(formatScope(scope)), ...where, ends ? " has ended. " : " is suspended. "];
-  return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(message + again)]);
+  return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(message + restartHint)]);
 }
 
 export const closedChannel = {
@@ -38,7 +38,7 @@ export const closedChannel = {
 } as const;
 
 /** Source: docs.slack.dev/reference/methods/chat.postMessage */
-const byError: readonly (readonly [string, string])[] = [
+const messagesByError: readonly (readonly [string, string])[] = [
   ["is_archived", closedChannel.archived],
   ["not_in_channel", closedChannel["not-a-member"]],
   ["channel_not_found", closedChannel.gone],
@@ -46,11 +46,11 @@ const byError: readonly (readonly [string, string])[] = [
 
 /** Called when Slack has permanently refused a message. Most reasons concern only the message, and stop no watch. */
 export async function stopInChannel(deps: Deps, channelId: string, reason: string): Promise<void> {
-  const [, message] = byError.find(([code]) => reason.includes(code)) ?? [];
-  const isHere = (watch: Watch): boolean => watch.channelId === channelId && watch.isUntilHealthy !== true;
-  if (message === undefined || !(await deps.store.watches.all()).some(isHere)) return;
+  const [, message] = messagesByError.find(([code]) => reason.includes(code)) ?? [];
+  const isInChannel = (watch: Watch): boolean => watch.channelId === channelId && watch.isUntilHealthy !== true;
+  if (message === undefined || !(await deps.store.watches.all()).some(isInChannel)) return;
   await deps.store.transact(async (tx) => {
-    for (const watch of (await tx.watches.all()).filter(isHere))
+    for (const watch of (await tx.watches.all()).filter(isInChannel))
       await stopWatch(deps, tx, watch, { message, cause: "channel" });
   });
   watchesChanged(deps);

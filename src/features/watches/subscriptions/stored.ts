@@ -17,7 +17,7 @@ export function watchId(source: Watch["source"], channel: string, scope: WatchSc
 }
 
 export async function putWatch(deps: Deps, tx: Tx, watch: Watch, actor: Person | null): Promise<void> {
-  await record(deps, tx, watch, { actor, message: null });
+  await auditWatch(deps, tx, watch, { actor, message: null });
   await tx.watches.put(watch);
 }
 
@@ -27,14 +27,14 @@ export interface WatchEnding {
 }
 
 export async function removeWatch(deps: Deps, tx: Tx, watch: Watch, watchEnding: WatchEnding): Promise<void> {
-  await record(deps, tx, watch, watchEnding);
+  await auditWatch(deps, tx, watch, watchEnding);
   await tx.watches.remove(watch.id);
 }
 
 type AuditFields = Pick<WatchEnding, "actor"> & { readonly message: string | null };
 
 /** A watch without a channel never started, so it gets no audit event. */
-async function record(deps: Deps, tx: Tx, watch: Watch, { actor, message }: AuditFields): Promise<void> {
+async function auditWatch(deps: Deps, tx: Tx, watch: Watch, { actor, message }: AuditFields): Promise<void> {
   const { id, source, scope, topics, channelId: channel } = watch;
   if (channel === "") return;
   const details = {

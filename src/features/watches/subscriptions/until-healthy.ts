@@ -21,7 +21,7 @@ import { isUnchanged, notify, putWatch, removeWatch, watchesChanged, watchId } f
 /** A pod that crashes is ready for a moment after each start. */
 const steadyMs = 15_000;
 /** The retry interval for objects that the caches don't hold, and after a call that got no answer. */
-const askAgainMs = 10_000;
+const recheckMs = 10_000;
 
 export async function beginUntilHealthy(
   deps: Deps,
@@ -32,7 +32,7 @@ export async function beginUntilHealthy(
   const { userId } = person.account;
   const createdAt = deps.clock.now();
   const expiresAt = createdAt + forMs;
-  const shared = {
+  const commonFields = {
     source: "command",
     createdBy: toPersonRef(person),
     createdAt,
@@ -41,8 +41,8 @@ export async function beginUntilHealthy(
   } as const;
   const watches: Watch[] = [];
   for (const scope of scopes) {
-    const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...shared };
-    const health = await healthFor(deps, person, watch);
+    const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...commonFields };
+    const health = await readHealthAs(deps, person, watch);
     if (isRefusal(health)) return health;
     if (health.kind === "gone")
       return refuse("no-such-target", `There is no workload at ${formatScope(scope)}.`, "See `/ops status`");
@@ -64,7 +64,7 @@ export async function beginUntilHealthy(
   return notice("wait", ["You get a direct message when ", waited, " is healthy, or else at ", time(expiresAt), "."]);
 }
 
-async function healthFor(deps: Deps, person: Person, watch: Watch): Promise<Health | Refusal> {
+async function readHealthAs(deps: Deps, person: Person, watch: Watch): Promise<Health | Refusal> {
   const { scope } = watch;
   const denied = checkMayWatch(deps, person, watch);
   if (denied !== null) return denied;
@@ -83,7 +83,7 @@ export class HealthWaits {
   readonly #loop: LoopDeps;
   readonly #steadySince = new Map<string, number>();
   /** Infinity while a check is running. */
-  readonly #askAt = new Map<string, number>();
+  readonly #nextCheckAt = new Map<string, number>();
 
   constructor(loop: LoopDeps) {
     this.#loop = loop;
@@ -93,18 +93,18 @@ export class HealthWaits {
     const { clock, clusters, log } = this.#loop.handling.deps;
     const now = clock.now();
     const keys = new Set(watches.map(watchKey));
-    for (const byKey of [this.#steadySince, this.#askAt])
+    for (const byKey of [this.#steadySince, this.#nextCheckAt])
       for (const key of byKey.keys()) if (!keys.has(key)) byKey.delete(key);
     for (const watch of watches) {
       const key = watchKey(watch);
       const cluster = clusters.get(watch.scope.cluster);
       const cached = cluster === null ? null : cachedHealth(cluster, watch.scope, now);
       const mayBeOver = cached === null || this.#isSteady(key, cached);
-      if ((!mayBeOver && now < (watch.expiresAt ?? 0)) || now < (this.#askAt.get(key) ?? 0)) continue;
-      this.#askAt.set(key, Number.POSITIVE_INFINITY);
+      if ((!mayBeOver && now < (watch.expiresAt ?? 0)) || now < (this.#nextCheckAt.get(key) ?? 0)) continue;
+      this.#nextCheckAt.set(key, Number.POSITIVE_INFINITY);
       this.#checkWatch(watch)
         .catch((error) => log.warn("a watch until healthy failed: retrying", { watch: watch.id, error: String(error) }))
-        .finally(() => this.#askAt.set(key, clock.now() + askAgainMs));
+        .finally(() => this.#nextCheckAt.set(key, clock.now() + recheckMs));
     }
   }
 
@@ -120,7 +120,7 @@ export class HealthWaits {
     const { deps } = handling;
     if (deps.clock.now() < (watch.expiresAt ?? 0) && (await awaitsCluster(deps, watch))) return;
     const person = await deps.people.person(watch.channelId);
-    const health = isRefusal(person) ? person : await healthFor(deps, person, watch);
+    const health = isRefusal(person) ? person : await readHealthAs(deps, person, watch);
     const isOver = isRefusal(health) ? !isUnanswered(health) : this.#isSteady(watchKey(watch), health);
     const now = deps.clock.now();
     if (signal.aborted || (!isOver && now < (watch.expiresAt ?? 0))) return;
@@ -143,17 +143,18 @@ function describeOutcome(
 ): { readonly summary: string; readonly message: Message } {
   const name = bold(formatScope(scope));
   const waited = formatSecondsToHours(now - createdAt);
-  const ended = (summary: string, more = "") => ({
+  const endedOutcome = (summary: string, more = "") => ({
     summary,
     message: notice("warn", ["Your watch of ", name, " has ended. ", ...sentence(summary + more)]),
   });
-  if (isRefusal(health)) return ended(isOver ? "You may no longer read it." : "It expired, and the state is unknown.");
-  if (health.kind === "gone") return ended("It no longer exists.");
+  if (isRefusal(health))
+    return endedOutcome(isOver ? "You may no longer read it." : "It expired, and the state is unknown.");
+  if (health.kind === "gone") return endedOutcome("It no longer exists.");
   if (health.kind === "healthy")
     return {
       summary: "It is healthy.",
       message: notice("ok", [name, ` is healthy: ${health.message}. You waited ${waited}.`]),
     };
-  if (health.kind === "unknown") return ended("It expired, and the state is unknown.");
-  return ended(`It is not healthy after ${waited}.`, ` To see why: \`/ops diagnose ${formatTarget(scope)}\``);
+  if (health.kind === "unknown") return endedOutcome("It expired, and the state is unknown.");
+  return endedOutcome(`It is not healthy after ${waited}.`, ` To see why: \`/ops diagnose ${formatTarget(scope)}\``);
 }

@@ -14,10 +14,10 @@ export type Verdict =
   | { readonly kind: "unknown" }
   | ({ readonly kind: "stops" } & Stop);
 
-const unknown: Verdict = { kind: "unknown" };
+const unknownVerdict: Verdict = { kind: "unknown" };
 const stopVerdict = (cause: Stop["cause"], message: string): Verdict => ({ kind: "stops", cause, message });
 const refusalVerdict = (refusal: Refusal): Verdict =>
-  isUnanswered(refusal) ? unknown : stopVerdict("rights", refusal.message);
+  isUnanswered(refusal) ? unknownVerdict : stopVerdict("rights", refusal.message);
 
 /** With `isFresh`, the channel and the creator are read from Slack and not from the cache. */
 export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Promise<Verdict> {
@@ -28,7 +28,7 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
   if (isRefusal(name)) return refusalVerdict(name);
   const account = accountNamed(deps, name);
-  if (account === null || (await awaitsCluster(deps, watch))) return unknown;
+  if (account === null || (await awaitsCluster(deps, watch))) return unknownVerdict;
   if (deps.clusters.get(scope.cluster) === null)
     return stopVerdict("rights", `The cluster ${scope.cluster} is no longer configured.`);
   // A topic that the account can't read shows nothing, but doesn't stop the other topics.
@@ -38,7 +38,7 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
     if (refusal === null) break;
     refusals.push(refusal);
   }
-  if (refusals.some(isUnanswered)) return unknown;
+  if (refusals.some(isUnanswered)) return unknownVerdict;
   if (refusals[0] !== undefined && refusals.length === topics.length) return refusalVerdict(refusals[0]);
   if (createdBy === undefined) return { kind: "holds", account: name };
   if (isFresh)
@@ -50,24 +50,24 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   if (isRefusal(creator))
     return creator.code === "not-a-member"
       ? stopVerdict("rights", `${createdBy.name}, who began it, is no longer a full member of the workspace.`)
-      : unknown;
-  const lost = await lostRight(deps, watch, { creator, account });
-  if (lost === null) {
-    const hides = await mustHideRollouts(deps, creator, watch);
-    return isRefusal(hides)
-      ? refusalVerdict(hides)
-      : { kind: "holds", account: name, ...(hides && { hidesRollouts: true }) };
+      : unknownVerdict;
+  const lostRight = await findLostRight(deps, watch, { creator, account });
+  if (lostRight === null) {
+    const hidesRollouts = await mustHideRollouts(deps, creator, watch);
+    return isRefusal(hidesRollouts)
+      ? refusalVerdict(hidesRollouts)
+      : { kind: "holds", account: name, ...(hidesRollouts && { hidesRollouts: true }) };
   }
-  if (isUnanswered(lost)) return unknown;
+  if (isUnanswered(lostRight)) return unknownVerdict;
   if (creator.isLapsed === true)
     return stopVerdict(
       "sign-in",
       `The sign-in of ${creator.name}, who began it, has expired. It goes on after \`/ops login\``,
     );
-  return refusalVerdict(lost);
+  return refusalVerdict(lostRight);
 }
 
-async function lostRight(
+async function findLostRight(
   deps: Deps,
   watch: Watch,
   readers: Parameters<typeof checkCreator>[1],
@@ -93,5 +93,5 @@ async function judgeChannel(
     return channel.closed === undefined ? null : stopVerdict("channel", closedChannel[channel.closed]);
   if (channel.code === "shared-channel") return stopVerdict("channel", channel.message);
   const state = await incidentChannels.state(channelId).catch(() => null);
-  return state === "gone" ? stopVerdict("channel", closedChannel.gone) : unknown;
+  return state === "gone" ? stopVerdict("channel", closedChannel.gone) : unknownVerdict;
 }

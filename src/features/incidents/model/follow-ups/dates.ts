@@ -14,7 +14,7 @@ export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => mo
 /** Represents a day as its midnight in UTC, so that days can be added across a daylight saving change. */
 const toUtcDay = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
 
-/** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
+/** Returns the last minute of the day that was typed. `3d` and `2w` count from the time `from`. */
 export function readDue(
   typed: string,
   { now, config }: Omit<IncidentActionContext, "by">,
@@ -23,10 +23,10 @@ export function readDue(
   const today = toUtcDay(now, config);
   const day = parseDay(typed.toLowerCase(), today, toUtcDay(from, config));
   if (day >= today && day <= today + 366 * dayMs) return firstMomentAt(day + dayMs - 60_000, config.timeZone);
-  const why = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
+  const problem = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
   return refuse(
     "bad-argument",
-    `“${typed}” is ${why}.`,
+    `“${typed}” is ${problem}.`,
     `Write it like tomorrow, friday, 3d, 2w or ${dueText(now + 7 * dayMs, config)}.`,
   );
 }

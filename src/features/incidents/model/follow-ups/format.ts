@@ -12,7 +12,7 @@ import { dueText } from "./dates.ts";
 
 export const followUpId = ({ incident, followUp }: IncidentFollowUp): string => `${incident.id}.${followUp.number}`;
 
-const drillMark = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
+const drillPrefix = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
 
 /** Show this only to people who may see its incident. */
 export function followUpLine(entry: IncidentFollowUp, { now, config }: Omit<IncidentActionContext, "by">): Text {
@@ -22,7 +22,7 @@ export function followUpLine(entry: IncidentFollowUp, { now, config }: Omit<Inci
   const trouble = doneAt === null && filing?.trouble ? sentence(` · ${filing.trouble.says}`) : [];
   return [
     bold(followUpId(entry)),
-    ` ${drillMark(entry.incident)}${text} · ${owner.name} · ${state}`,
+    ` ${drillPrefix(entry.incident)}${text} · ${owner.name} · ${state}`,
     ...link,
     ...trouble,
   ];
@@ -31,10 +31,10 @@ export function followUpLine(entry: IncidentFollowUp, { now, config }: Omit<Inci
 /** Shows only the id for a private incident, because a direct message outlasts membership of the incident. */
 export function ownerMessage(
   heading: string,
-  all: readonly IncidentFollowUp[],
+  entries: readonly IncidentFollowUp[],
   context: Omit<IncidentActionContext, "by">,
 ): Message {
-  const parts = all.slice(0, 10).flatMap((entry): Part[] => {
+  const parts = entries.slice(0, 10).flatMap((entry): Part[] => {
     const id = followUpId(entry);
     return [
       {
@@ -49,8 +49,8 @@ export function ownerMessage(
       ]),
     ];
   });
-  const more: Part[] = all.length > 10 ? [{ kind: "small", text: sentence("To see all: `/ops followups`") }] : [];
-  return message(`${heading}: ${all.map(followUpId).join(", ")}`, [
+  const more: Part[] = entries.length > 10 ? [{ kind: "small", text: sentence("To see all: `/ops followups`") }] : [];
+  return message(`${heading}: ${entries.map(followUpId).join(", ")}`, [
     { kind: "text", text: [bold(heading)] },
     ...parts,
     ...more,
@@ -62,10 +62,10 @@ export function ticketDraft(entry: IncidentFollowUp, config: IncidentsConfig): T
   const id = followUpId(entry);
   // The time distinguishes the incidents of two bots that share a project.
   const marker = `cs${incident.id.replace("-", "")}n${followUp.number}t${incident.declaredAt.toString(36)}`;
-  if (incident.isPrivate) return { marker, title: `${drillMark(incident)}Follow-up ${id}`, lines: [id] };
+  if (incident.isPrivate) return { marker, title: `${drillPrefix(incident)}Follow-up ${id}`, lines: [id] };
   return {
     marker,
-    title: `${drillMark(incident)}${id}: ${followUp.text}`,
+    title: `${drillPrefix(incident)}${id}: ${followUp.text}`,
     lines: [
       followUp.text,
       `Owner: ${followUp.owner.name}`,

@@ -57,8 +57,8 @@ export function actOnFollowUp(
   const { followUp, incident } = entry;
   const { by, now, config } = context;
   const id = followUpId(entry);
-  const refuseAlready = (what: string) =>
-    refuse("already-so", `${id} ${what}.`, `See it: \`/ops followups ${incident.id}\``);
+  const refuseAlready = (statusText: string) =>
+    refuse("already-so", `${id} ${statusText}.`, `See it: \`/ops followups ${incident.id}\``);
   if (followUp.doneAt !== null) return refuseAlready("is already done");
   switch (act.kind) {
     case "done":
@@ -80,12 +80,16 @@ export function actOnFollowUp(
     }
     case "ticket":
       return followUp.ticket === null
-        ? refile(followUp, id, context)
+        ? requestTicketAgain(followUp, id, context)
         : refuseAlready(`already has the ticket ${followUp.ticket.id}`);
   }
 }
 
-function refile(followUp: FollowUp, id: string, { by, now, config }: IncidentActionContext): FollowUpStep | Refusal {
+function requestTicketAgain(
+  followUp: FollowUp,
+  id: string,
+  { by, now, config }: IncidentActionContext,
+): FollowUpStep | Refusal {
   const { round = 0, sent = null } = followUp.filing ?? {};
   if (config.tracker === undefined)
     return refuse(

@@ -25,43 +25,43 @@ const holdMs = { metric: 30_000, pods: 2 * minuteMs };
 const maxHoldMs = 30 * minuteMs;
 
 /** After each relapse a recovery must last four times as long, so that a service that flaps causes few messages. */
-const recoveryHold = (kind: keyof typeof holdMs, relapses: number): number =>
+const recoveryHoldMs = (kind: keyof typeof holdMs, relapses: number): number =>
   Math.min(maxHoldMs, holdMs[kind] * 4 ** relapses);
 
 export function judgeSample(before: MeasuredImpact | undefined, impactSample: ImpactSample): Judgement {
-  if (impactSample.reading !== null) return byMetric(before, impactSample.reading, impactSample);
+  if (impactSample.reading !== null) return judgeByMetric(before, impactSample.reading, impactSample);
   return before === undefined && impactSample.pods?.state !== "failing"
     ? { measured: undefined }
-    : byPods(before, impactSample);
+    : judgeByPods(before, impactSample);
 }
 
-const initial = { recoveredAt: null, relapses: 0 };
+const initialImpact = { recoveredAt: null, relapses: 0 };
 
-function byMetric(
+function judgeByMetric(
   before: MeasuredImpact | undefined,
   { metric, run }: MetricReading,
   { at, pods }: ImpactSample,
 ): Judgement {
-  const { recoveredAt, relapses } = before ?? initial;
+  const { recoveredAt, relapses } = before ?? initialImpact;
   // Pods that are down report no errors.
-  const down = pods?.ready === 0 ? pods : null;
-  const measured = { recoveredAt, relapses, metric, pods: down };
-  const quiet = { measured: { ...measured, metric: stabilize(before?.metric ?? null, metric) } };
-  if (down !== null) return recoveredAt === null ? quiet : relapse(measured);
-  if (run === null || run.isGood === (recoveredAt !== null)) return quiet;
-  const dueAt = run.since + (run.isGood ? recoveryHold("metric", relapses) : holdMs.metric);
-  if (at < dueAt) return { ...quiet, dueAt };
+  const downPods = pods?.ready === 0 ? pods : null;
+  const measured = { recoveredAt, relapses, metric, pods: downPods };
+  const noNews = { measured: { ...measured, metric: stabilize(before?.metric ?? null, metric) } };
+  if (downPods !== null) return recoveredAt === null ? noNews : relapse(measured);
+  if (run === null || run.isGood === (recoveredAt !== null)) return noNews;
+  const dueAt = run.since + (run.isGood ? recoveryHoldMs("metric", relapses) : holdMs.metric);
+  if (at < dueAt) return { ...noNews, dueAt };
   return run.isGood ? { measured: { ...measured, recoveredAt: run.since }, news: "recovery" } : relapse(measured);
 }
 
-function byPods(before: MeasuredImpact | undefined, { at, pods }: ImpactSample): Judgement {
-  const { recoveredAt, relapses } = before ?? initial;
+function judgeByPods(before: MeasuredImpact | undefined, { at, pods }: ImpactSample): Judgement {
+  const { recoveredAt, relapses } = before ?? initialImpact;
   const measured = { recoveredAt, relapses, metric: null, pods };
   if (recoveredAt !== null) return pods?.state === "failing" ? relapse(measured) : { measured };
   if (pods === null) return { measured: { ...before, ...measured } };
   if (pods.state !== "ready") return { measured };
   const readySince = before?.readySince ?? at;
-  const dueAt = readySince + recoveryHold("pods", relapses);
+  const dueAt = readySince + recoveryHoldMs("pods", relapses);
   if (at < dueAt) return { measured: { ...measured, readySince }, dueAt };
   return { measured: { ...measured, recoveredAt: readySince }, news: "recovery" };
 }

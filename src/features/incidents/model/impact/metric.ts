@@ -16,8 +16,8 @@ export function metricCandidates(incident: Incident): readonly MetricCandidate[]
   const { service, diagnosed } = incident;
   const kinds = diagnosed?.metric === "latency" ? (["latency", "errors"] as const) : (["errors"] as const);
   const hasRequests = service !== null && measuredTarget(incident) !== null;
-  const named = hasRequests ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
-  return [...named.map((candidate) => ({ ...candidate, isLow: false })), ...alertCandidate(incident)];
+  const requestMetrics = hasRequests ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
+  return [...requestMetrics.map((candidate) => ({ ...candidate, isLow: false })), ...alertCandidate(incident)];
 }
 
 function alertCandidate(incident: Incident): readonly MetricCandidate[] {
@@ -42,8 +42,8 @@ const worstValue = (values: readonly number[], isLow: boolean): number => (isLow
 
 /** An alert's query may cover many services. If some series name this service, only those count. */
 function servicePoints({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
-  const own = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
-  const samples = (own.length > 0 ? own : series).flatMap(({ points }) =>
+  const serviceSeries = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
+  const samples = (serviceSeries.length > 0 ? serviceSeries : series).flatMap(({ points }) =>
     points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
   );
   return [...Map.groupBy(samples, ({ at }) => at)]
@@ -55,7 +55,7 @@ function servicePoints({ series }: Picture, { service }: Incident, isLow: boolea
 }
 
 /** A problem from before the incident was reopened does not count. */
-const troubleFrom = ({ startedAt, declaredAt, openedAt }: Incident): number =>
+const troubleStartedAt = ({ startedAt, declaredAt, openedAt }: Incident): number =>
   openedAt > declaredAt ? openedAt : startedAt;
 
 type Limits = Pick<ImpactMetric, "bad" | "good">;
@@ -75,16 +75,16 @@ function metricThresholds(
   const baseline =
     usual !== undefined && usual < Math.min(alertAt, kind === "errors" ? 0.1 : alertAt) ? usual : undefined;
   if (kind === "latency" && baseline === undefined) return bounds.length === 0 ? null : { bad: alertAt, good: alertAt };
-  const [least, most] = kind === "errors" ? [0.02, 0.2] : [0.25, Number.POSITIVE_INFINITY];
-  const bad = Math.min(alertAt, most, Math.max(least, 3 * (baseline ?? 0)));
-  return { bad, good: Math.min(bad, Math.max(least / 2, 2 * (baseline ?? 0))) };
+  const [minLimit, maxLimit] = kind === "errors" ? [0.02, 0.2] : [0.25, Number.POSITIVE_INFINITY];
+  const bad = Math.min(alertAt, maxLimit, Math.max(minLimit, 3 * (baseline ?? 0)));
+  return { bad, good: Math.min(bad, Math.max(minLimit / 2, 2 * (baseline ?? 0))) };
 }
 
 const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isLow ? value < limit : value > limit);
 
 /** Returns null if the plot shows no problem during the incident. */
 export function troubledMetric(candidate: MetricCandidate, picture: Picture, incident: Incident): ImpactMetric | null {
-  const { threshold: _, ...named } = candidate;
+  const { threshold: _, ...candidateFields } = candidate;
   const { isLow } = candidate;
   const points = servicePoints(picture, incident, isLow);
   // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
@@ -92,11 +92,11 @@ export function troubledMetric(candidate: MetricCandidate, picture: Picture, inc
   const baseline = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
   const limits = metricThresholds(candidate, picture, baseline[Math.floor(baseline.length / 2)]);
   if (limits === null) return null;
-  const bad = points.filter(({ at, value }) => at >= troubleFrom(incident) && isBeyond(value, limits.bad, isLow));
+  const bad = points.filter(({ at, value }) => at >= troubleStartedAt(incident) && isBeyond(value, limits.bad, isLow));
   const last = bad.at(-1);
   // A single value may be noise.
   if (last === undefined || bad.length < 2) return null;
-  return { ...named, ...limits, unit: picture.unit, series: last.series, worst: last.value, value: null };
+  return { ...candidateFields, ...limits, unit: picture.unit, series: last.series, worst: last.value, value: null };
 }
 
 export interface MetricReading {
@@ -112,18 +112,18 @@ const maxStepMs = 60_000;
 export function readMetric(metric: ImpactMetric, picture: Picture | undefined, incident: Incident): MetricReading {
   const { isLow, bad, good } = metric;
   const points = picture === undefined ? [] : servicePoints(picture, incident, isLow);
-  const during = points.filter(({ at }) => at >= troubleFrom(incident)).map(({ value }) => value);
+  const during = points.filter(({ at }) => at >= troubleStartedAt(incident)).map(({ value }) => value);
   const worst = worstValue([metric.worst, ...during], isLow);
   const samples = points.filter(({ value, series }) => series >= metric.series || isBeyond(value, bad, isLow));
   const last = samples.at(-1);
   if (last === undefined || last.at < (picture?.untilMs ?? 0) - maxStepMs)
     return { metric: { ...metric, worst, value: null }, run: null };
   const isGood = !isBeyond(last.value, good, isLow);
-  const isAlike = ({ value }: Point) => (isGood ? !isBeyond(value, good, isLow) : isBeyond(value, bad, isLow));
+  const isInStreak = ({ value }: Point) => (isGood ? !isBeyond(value, good, isLow) : isBeyond(value, bad, isLow));
   const first = samples.findLast((_, index) => {
     const [earlier, point] = [samples[index - 1], samples[index]];
-    return earlier === undefined || !isAlike(earlier) || (point?.at ?? 0) - earlier.at > maxStepMs;
+    return earlier === undefined || !isInStreak(earlier) || (point?.at ?? 0) - earlier.at > maxStepMs;
   });
-  const run = isAlike(last) ? { isGood, since: (first ?? last).at } : null;
+  const run = isInStreak(last) ? { isGood, since: (first ?? last).at } : null;
   return { metric: { ...metric, worst, value: last.value }, run };
 }

@@ -58,19 +58,19 @@ export function impactText(measured: MeasuredImpact): string {
   return isAtWorst ? presentText(measured) : `${presentText(measured)}. ${pastText(measured)}`;
 }
 
-const byPods = "Judged by the pods: no metric that the bot can read shows this trouble.";
+const judgedByPodsNote = "Judged by the pods: no metric that the bot can read shows this trouble.";
 
 export function recoveryMessage({ id, state, alerts }: Incident, measured: MeasuredImpact, at: number): Message {
   const [present, past] = [presentText(measured), pastText(measured)];
-  const next =
+  const nextButton =
     state === "open"
       ? commandButton("Mark as mitigated", `incident mitigate ${id}`)
       : commandButton("Resolve", `incident resolve ${id}`);
   const firing = alerts.firing === 0 ? "" : ` Alerts that still fire: ${alerts.firing}.`;
-  return message(`${present}. ${past === null ? byPods : `${past}.`}`, [
+  return message(`${present}. ${past === null ? judgedByPodsNote : `${past}.`}`, [
     { kind: "text", icon: "ok", text: [bold(present), " since ", time(at), "."] },
-    { kind: "small", text: [`${past === null ? byPods : `${past}.`}${firing}`] },
-    ...buttonRow([{ ...next, style: "primary" }]),
+    { kind: "small", text: [`${past === null ? judgedByPodsNote : `${past}.`}${firing}`] },
+    ...buttonRow([{ ...nextButton, style: "primary" }]),
   ]);
 }
 
@@ -81,7 +81,7 @@ export function relapseMessage(incident: Incident, measured: MeasuredImpact): Me
   const reopen = state === "mitigated" ? [commandButton("Reopen", `incident reopen ${id}`)] : [];
   return message(`The trouble is back. ${present}`, [
     { kind: "text", icon: "stop", text: [...lead, bold("The trouble is back."), ` ${present}`] },
-    ...(measured.metric === null ? [{ kind: "small", text: [byPods] } as const] : []),
+    ...(measured.metric === null ? [{ kind: "small", text: [judgedByPodsNote] } as const] : []),
     ...buttonRow([...reopen, updateButton(incident)]),
   ]);
 }

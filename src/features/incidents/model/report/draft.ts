@@ -13,16 +13,16 @@ const privacyNote = "Share this report only with the incident's members.";
 export function draftReport(facts: ReportFacts): string {
   const { incident, requests, plots, zone } = facts;
   const { id, isDrill, isPrivate, title } = incident;
-  const orElse = (lines: readonly ReportLine[], text: string) =>
+  const orPlaceholder = (lines: readonly ReportLine[], text: string) =>
     lines.length > 0 ? lines : lineMaker(facts)("None recorded", text);
-  const done = requests.map(
+  const requestLines = requests.map(
     ({ at, summary, request, url }): ReportLine => ({
       label: zonedText(at, zone),
       text: summary,
       sources: [{ request, url }],
     }),
   );
-  const plotted = plots.map(
+  const plotLines = plots.map(
     ({ picture, source }, index): ReportLine => ({
       label: plotName(id, index),
       text: plotText(picture, zone),
@@ -35,11 +35,14 @@ export function draftReport(facts: ReportFacts): string {
       lines: [...summaryLines(facts), ...lineMaker(facts)("Private", isPrivate ? privacyNote : null)],
     },
     { title: "Impact", lines: impactLines(facts) },
-    { title: "Contributing factors", lines: orElse(factorLines(facts), "Add what else made it possible or worse.") },
+    {
+      title: "Contributing factors",
+      lines: orPlaceholder(factorLines(facts), "Add what else made it possible or worse."),
+    },
     { title: "Response", lines: responseLines(facts) },
-    { title: "What was done", lines: orElse(done, "Nobody requested a change through the bot.") },
-    { title: "Follow-ups", lines: orElse(followUpLines(facts), "Nobody has added a follow-up.") },
-    { title: "Plot", lines: plotted },
+    { title: "What was done", lines: orPlaceholder(requestLines, "Nobody requested a change through the bot.") },
+    { title: "Follow-ups", lines: orPlaceholder(followUpLines(facts), "Nobody has added a follow-up.") },
+    { title: "Plot", lines: plotLines },
     { title: "Timeline", lines: timelineLines(facts) },
   ]);
 }
@@ -47,10 +50,10 @@ export function draftReport(facts: ReportFacts): string {
 function factorLines(facts: ReportFacts): readonly ReportLine[] {
   const { merged } = facts;
   const line = lineMaker(facts);
-  const late = timelineEntries(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
+  const missedResponse = timelineEntries(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
   return [
     ...merged.flatMap((other) => line(`Likely cause of ${other.id} (guess)`, other.cause, findDiagnosis(facts, other))),
-    ...line("Response time missed", late?.text, late),
+    ...line("Response time missed", missedResponse?.text, missedResponse),
   ];
 }
 
@@ -76,7 +79,7 @@ function timelineLines(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const all = facts.entries.filter(({ kind, isDeleted }) => kind !== "join" && isDeleted !== true);
   const kept = new Set(all.toSorted((a, b) => noiseRank(a) - noiseRank(b)).slice(0, maxTimelineEntries));
-  const more = `These are the ${maxTimelineEntries} main entries. The command “incident timeline ${incident.id}” shows the others.`;
+  const shortenedNote = `These are the ${maxTimelineEntries} main entries. The command “incident timeline ${incident.id}” shows the others.`;
   return [
     ...all
       .filter((entry) => kept.has(entry))
@@ -87,6 +90,6 @@ function timelineLines(facts: ReportFacts): readonly ReportLine[] {
           entry,
         ),
       ),
-    ...line("Shortened", all.length > kept.size ? more : null),
+    ...line("Shortened", all.length > kept.size ? shortenedNote : null),
   ];
 }

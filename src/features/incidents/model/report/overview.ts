@@ -17,14 +17,21 @@ export function responseLines(facts: ReportFacts): readonly ReportLine[] {
     severityBy.kind === "proposed"
       ? "a proposal that nobody confirmed"
       : `set by ${severityBy.kind === "person" ? severityBy.person.name : `alert ${severityBy.name}`}`;
-  const rated = severityBy.kind === "proposed" ? undefined : (timelineEntries(facts, "severity").at(-1) ?? declared);
-  const held = incidentRoles.flatMap((role) => (roles[role] === undefined ? [] : [`${role} ${roles[role].name}`]));
-  const [given, ...later] = timelineEntries(facts, "role");
+  const severityEntry =
+    severityBy.kind === "proposed" ? undefined : (timelineEntries(facts, "severity").at(-1) ?? declared);
+  const roleHolders = incidentRoles.flatMap((role) =>
+    roles[role] === undefined ? [] : [`${role} ${roles[role].name}`],
+  );
+  const [firstRoleEntry, ...laterRoleEntries] = timelineEntries(facts, "role");
   return [
     ...line("Drill", incident.isDrill ? "This was an exercise. It does not count in the figures." : null, declared),
-    ...line("Severity", `${severity}, ${setBy}`, rated),
+    ...line("Severity", `${severity}, ${setBy}`, severityEntry),
     ...line("Outcome", state === "resolved" ? ended?.text : `It is ${state}, and not resolved yet.`, ended),
-    ...line("Roles", held.join(", ") || "Nobody took a role.", later.length === 0 ? given : undefined),
+    ...line(
+      "Roles",
+      roleHolders.join(", ") || "Nobody took a role.",
+      laterRoleEntries.length === 0 ? firstRoleEntry : undefined,
+    ),
     ...merged.flatMap((other) =>
       line(`Includes ${other.id}`, other.title, timelineEntries(facts, "declared", other)[0]),
     ),
@@ -38,10 +45,10 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const states = timelineEntries(facts, "state");
   const milestone = (label: string, at: number | null, entries: readonly TimelineEntry[]) =>
-    at === null ? [] : line(label, zonedText(at, zone), nearest(entries, at));
+    at === null ? [] : line(label, zonedText(at, zone), findEntryAt(entries, at));
   const isEstimated = startedAt < declaredAt;
   const began = `${zonedText(startedAt, zone)}, by the earliest evidence`;
-  const pause = openedAt > declaredAt ? ", including the time before it was reopened" : "";
+  const reopenedNote = openedAt > declaredAt ? ", including the time before it was reopened" : "";
   return [
     ...[incident, ...merged].flatMap((source) =>
       line(
@@ -54,7 +61,7 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
     ...line("Alerts", alerts.all === 0 ? null : `${alerts.all} fired, ${alerts.firing} still firing`),
     ...line(
       isEstimated ? "Duration (guess)" : "Duration",
-      endedAt === null ? null : `${lengthText(endedAt - startedAt)} from start to resolution${pause}`,
+      endedAt === null ? null : `${lengthText(endedAt - startedAt)} from start to resolution${reopenedNote}`,
     ),
     ...line("Started (guess)", isEstimated ? began : null),
     ...line("Declared", zonedText(declaredAt, zone), timelineEntries(facts, "declared")[0]),
@@ -85,6 +92,6 @@ function measuredLines(facts: ReportFacts): readonly ReportLine[] {
 }
 
 /** An entry is stamped a moment after the step that it records. */
-function nearest(entries: readonly TimelineEntry[], at: number): TimelineEntry | undefined {
+function findEntryAt(entries: readonly TimelineEntry[], at: number): TimelineEntry | undefined {
   return entries.find((entry) => entry.at >= at && entry.at < at + 60_000);
 }

@@ -22,10 +22,10 @@ export function plotText({ title, series, unit, fromMs, untilMs, moments }: Pict
     line.points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
   );
   const [peak] = points.sort((a, b) => b.value - a.value);
-  const highest =
+  const peakText =
     peak === undefined ? "No values." : `Peak: ${valueText(peak.value, unit)} at ${zonedText(peak.at, zone)}.`;
   const marks = moments.map(({ says }) => says).join(", ");
-  return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${highest}${marks === "" ? "" : ` Marked: ${marks}.`}`;
+  return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${peakText}${marks === "" ? "" : ` Marked: ${marks}.`}`;
 }
 
 /** After reopening, only a later recovery counts. */
@@ -44,13 +44,16 @@ export function recoveryInPlot(picture: Picture | undefined, incident: Incident)
  * the releases, the changes including the fix, and the recovery.
  */
 export function fitToIncident(
-  whole: Picture,
+  fullPicture: Picture,
   { incident, requests }: Pick<ReportFacts, "incident" | "requests">,
 ): Picture {
   const { mitigatedAt, endedAt } = incident;
-  const untilMs = Math.min(whole.untilMs, (endedAt ?? whole.untilMs) + marginMs);
-  const series = whole.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
-  const picture = { ...whole, untilMs, series };
+  const untilMs = Math.min(fullPicture.untilMs, (endedAt ?? fullPicture.untilMs) + marginMs);
+  const series = fullPicture.series.map(({ name, points }) => ({
+    name,
+    points: points.filter(([at]) => at <= untilMs),
+  }));
+  const picture = { ...fullPicture, untilMs, series };
   const recovery = recoveryInPlot(picture, incident);
   const fix = findFix(requests, incident, recovery);
   const changes = relevantChanges(requests, incident).map((request) => ({
@@ -58,7 +61,7 @@ export function fitToIncident(
     says: request === fix ? `fix: ${request.change.verb}` : request.change.verb,
   }));
   // A change of the pod template makes a release, which needs no mark of its own.
-  const releases = whole.moments.filter(
+  const releases = fullPicture.moments.filter(
     ({ atMs }) => !changes.some((change) => Math.abs(change.atMs - atMs) < sameChangeMs),
   );
   const end =

@@ -37,30 +37,32 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
   const { incident, requests, plots, zone } = facts;
   const line = lineMaker(facts);
   const recovery = recoveryInPlot(plots[0]?.picture, incident);
-  const normal = typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
+  const recoveryText =
+    typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
   const changeLine = (label: string, { request, url }: ReportedChange, text: string): readonly ReportLine[] => [
     { label, text, sources: [{ request, url }] },
   ];
   const label = "What fixed it";
   const fix = findFix(requests, incident, recovery);
   const stateEntry = timelineEntries(facts, "state").findLast(
-    ({ at, text }) => at >= incident.openedAt && comment.test(text),
+    ({ at, text }) => at >= incident.openedAt && commentPattern.test(text),
   );
   // A person's explanation is better than a guess based on a change of another object.
   if (stateEntry !== undefined && incident.state !== "open" && fix?.change.isOfService !== true)
     return line(
       label,
-      withFullStop(`${stateEntry.by?.name ?? "Somebody"} wrote: ${comment.exec(stateEntry.text)?.[1]}`),
+      withFullStop(`${stateEntry.by?.name ?? "Somebody"} wrote: ${commentPattern.exec(stateEntry.text)?.[1]}`),
       stateEntry,
     );
   if (fix !== undefined) {
     const end = incident.mitigatedAt === null ? "resolved" : "mitigated";
-    const timing = normal === null ? `done before the incident was ${end}` : `after which ${normal}`;
+    const timing = recoveryText === null ? `done before the incident was ${end}` : `after which ${recoveryText}`;
     return changeLine(`${label} (guess)`, fix, `${fix.change.title}, ${timing}.`);
   }
   if (incident.drill !== undefined && incident.endedAt !== null)
     return line(label, "No change by the team through the bot: at the end of a drill, the bot undoes its fault.");
-  if (normal !== null) return line(label, `Not known: ${normal}, and no change through the bot came before that.`);
+  if (recoveryText !== null)
+    return line(label, `Not known: ${recoveryText}, and no change through the bot came before that.`);
   const last = relevantChanges(requests, incident).at(-1);
   const verdict =
     incident.state === "open"
@@ -72,4 +74,4 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
 }
 
 /** The words that somebody typed after `incident mitigate` or `incident resolve`. */
-const comment = / (?:marked it as mitigated|resolved it after [^:]+): (.+)/s;
+const commentPattern = / (?:marked it as mitigated|resolved it after [^:]+): (.+)/s;

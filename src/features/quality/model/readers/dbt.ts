@@ -15,9 +15,9 @@ export function readDbt(document: JsonObject): readonly Report[] {
 }
 
 /** Statuses of models, seeds and hooks, and of tests that `dbt compile` only compiled. These checked nothing. */
-const built = ["success", "no-op", "reused"];
+const nonCheckStatuses = ["success", "no-op", "reused"];
 
-const details: ReadonlyMap<string, string> = new Map([
+const detailByStatus: ReadonlyMap<string, string> = new Map([
   ["skipped", "skipped"],
   ["error", "could not run"],
   ["runtime error", "could not run"],
@@ -29,12 +29,12 @@ const details: ReadonlyMap<string, string> = new Map([
 /** The result's `message` is left out, because a database's error quotes rows. */
 function toCheckResult(result: Json): readonly CheckResult[] {
   const status = textAt(result, "status");
-  if (built.includes(status)) return [];
+  if (nonCheckStatuses.includes(status)) return [];
   const name = checkName(textAt(result, "unique_id"));
   if (status === "pass") return [{ name, outcome: "passed", detail: "" }];
   const seconds = at(result, "max_loaded_at_time_ago_in_s");
   const loaded = typeof seconds === "number" ? `loaded ${formatKubectlAge(Math.max(0, seconds) * 1_000)} ago` : "";
-  const detail = loaded || formatRows(at(result, "failures")) || (details.get(status) ?? "unknown status");
+  const detail = loaded || formatRows(at(result, "failures")) || (detailByStatus.get(status) ?? "unknown status");
   return [{ name, outcome: status === "warn" ? "warned" : "failed", detail }];
 }
 

@@ -17,13 +17,13 @@ export interface Documents {
 export async function findDocuments(log: string): Promise<Documents> {
   const text = withoutColours(log);
   const opening = /\{\s*"/g;
-  const pause = timeSlices();
+  const yieldIfDue = timeSlices();
   const whole: JsonObject[] = [];
   const rest: string[] = [];
   let overLimit: string | null = null;
   let from = 0;
   for (let found = opening.exec(text); found !== null; found = opening.exec(text)) {
-    const { end, json } = await scanObject(text, found.index, pause);
+    const { end, json } = await scanObject(text, found.index, yieldIfDue);
     const read = json === null ? null : await readLargeJson(json, jsonLimits.outsideSystem);
     opening.lastIndex = end;
     if (read?.kind === "over-limit") overLimit = read.problem;
@@ -36,24 +36,25 @@ export async function findDocuments(log: string): Promise<Documents> {
 }
 
 /** Python writes these for floats, but they are not valid JSON. */
-const notNumbers = ["NaN", "Infinity", "-Infinity"];
+const nonFiniteTokens = ["NaN", "Infinity", "-Infinity"];
 
 /** Scans to the object's closing bracket, or to the first token that is not JSON. */
 async function scanObject(
   text: string,
   start: number,
-  pause: () => Promise<void>,
+  yieldIfDue: () => Promise<void>,
 ): Promise<{ readonly end: number; readonly json: string | null }> {
-  const word = /[\s,:]+|[{}[\]]|true|false|null|NaN|-?Infinity|-?\d[\d.eE+-]*/y;
+  const tokenPattern = /[\s,:]+|[{}[\]]|true|false|null|NaN|-?Infinity|-?\d[\d.eE+-]*/y;
   let [json, copiedTo, at, depth] = ["", start, start, 0];
   for (let tokens = 0; tokens === 0 || depth > 0; tokens += 1) {
-    if (tokens % 10_000 === 0) await pause();
-    word.lastIndex = at;
-    const token = text[at] === '"' ? scanString(text, at) : word.exec(text)?.[0];
+    if (tokens % 10_000 === 0) await yieldIfDue();
+    tokenPattern.lastIndex = at;
+    const token = text[at] === '"' ? scanString(text, at) : tokenPattern.exec(text)?.[0];
     if (token === undefined) return { end: at, json: null };
     if (token === "{" || token === "[") depth++;
     if (token === "}" || token === "]") depth--;
-    if (notNumbers.includes(token)) [json, copiedTo] = [`${json}${text.slice(copiedTo, at)}null`, at + token.length];
+    if (nonFiniteTokens.includes(token))
+      [json, copiedTo] = [`${json}${text.slice(copiedTo, at)}null`, at + token.length];
     at += token.length;
   }
   return { end: at, json: json + text.slice(copiedTo, at) };

@@ -8,9 +8,11 @@ export function greatExpectations(document: JsonObject): readonly Report[] {
   if (at(document, "statistics", "evaluated_expectations") !== undefined) return [toReport(document)];
   if (at(document, "statistics", "evaluated_validations") === undefined) return [];
   const reports = listAt(document, "validation_results").map(toReport);
-  const isWhole = reports.length === numberAt(document, -1, "statistics", "evaluated_validations");
+  const isComplete = reports.length === numberAt(document, -1, "statistics", "evaluated_validations");
   const checks = reports.flatMap((report) => report.checks);
-  const trouble = isWhole ? findContradiction(document, checks) : "The checkpoint lists only some of its validations.";
+  const trouble = isComplete
+    ? findContradiction(document, checks)
+    : "The checkpoint lists only some of its validations.";
   return [...reports, { format: "great-expectations", checks: [], at: null, trouble }];
 }
 

@@ -12,7 +12,7 @@ import { type CheckResult, type Format, formats } from "./report.ts";
 
 export type Result = Pick<Validation, "tally" | "trouble">;
 
-/** The clocks of nodes differ. */
+/** The tolerance for differences between the clocks of nodes. */
 export const slackMs = 5 * minuteMs;
 const maxFindings = 5;
 const maxNameLength = 100;
@@ -22,7 +22,7 @@ const maxNameLength = 100;
  */
 const resultKeyPattern =
   /"(?:success|expectation_config|evaluated_\w+|validation_results|result_url|metadata|dbt_schema_version|elapsed_time)"\s*:/;
-const notJson = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations|dbt_schema_version)\\"/;
+const quotedResultPattern = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations|dbt_schema_version)\\"/;
 
 export const noResult = (trouble: string): Result => ({ tally: null, trouble });
 
@@ -38,7 +38,9 @@ export async function readLog(log: string, format: Format, startedAt: number): P
   if (resultKeyPattern.test(rest) || read.includes(null))
     return noResult("A result in the log is cut off, or other lines stand inside it.");
   if (!reports.some((report) => report.format === format)) {
-    const hint = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
+    const hint = quotedResultPattern.test(log)
+      ? " One is there as quoted text or a Python value: print it as plain JSON."
+      : "";
     return noResult(`The log has no ${formats[format]}.${hint}`);
   }
   if (reports.some((report) => report.at !== null && report.at < startedAt - slackMs))

@@ -20,8 +20,8 @@ export function groupAlerts(listed: readonly PolledAlert[]): readonly Group[] {
   const alerts = [...new Map(listed.map((polled) => [fingerprintOf(polled), polled])).values()]
     .filter(({ alert }) => !reportsNoTrouble(alert))
     .toSorted((a, b) => a.alert.since - b.alert.since || a.key.localeCompare(b.key));
-  const keyOf = ({ alert }: PolledAlert) => `${alert.namespace ?? ""}/${alert.workload ?? ""} ${alert.name}`;
-  return [...Map.groupBy(alerts, keyOf)].flatMap(([key, all]) => {
+  const groupKey = ({ alert }: PolledAlert) => `${alert.namespace ?? ""}/${alert.workload ?? ""} ${alert.name}`;
+  return [...Map.groupBy(alerts, groupKey)].flatMap(([key, all]) => {
     const active = all.filter(({ state }) => state === "active");
     const [first] = [...active, ...all];
     return first === undefined ? [] : [{ key, first, all, active }];

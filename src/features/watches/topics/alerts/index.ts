@@ -57,7 +57,7 @@ export const alertsTopic: OpenTopic = ({ handling: { deps }, signal, checkAll })
       const answers = await Promise.all(
         servers.map(async (server) => ({
           server,
-          listing: mayAsk(deps, context, server) ? await poller.listing(server.key) : null,
+          listing: mayQueryServer(deps, context, server) ? await poller.listing(server.key) : null,
         })),
       );
       return check(deps, context, answers);
@@ -66,7 +66,7 @@ export const alertsTopic: OpenTopic = ({ handling: { deps }, signal, checkAll })
 };
 
 /** The policy decides this like the verb `alerts`. */
-function mayAsk(deps: Deps, { account }: TopicContext, { system, clusters, name }: SignalServer): boolean {
+function mayQueryServer(deps: Deps, { account }: TopicContext, { system, clusters, name }: SignalServer): boolean {
   const places = (clusters.length === 0 ? [null] : clusters).map(
     (cluster) => ({ kind: "system", system, cluster }) as const,
   );
@@ -80,15 +80,17 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   const open = new Map(context.notices.filter(({ state }) => state === "open").map((notice) => [notice.key, notice]));
   const keys = new Set(groups.map(({ key }) => key));
   // An explained alert keeps firing for a few minutes after its problem is over, and is not posted then either.
-  const explained = new Set(listAt(context.state).filter((key) => keys.has(String(key)) || !isSettled(answers)));
-  const times = [now + askEveryMs];
+  const explained = new Set(
+    listAt(context.state).filter((key) => keys.has(String(key)) || !areAllServersWarm(answers)),
+  );
+  const recheckTimes = [now + askEveryMs];
   const shown: Group[] = [];
   for (const group of groups) {
     if (open.has(group.key)) shown.push(group);
     if (open.has(group.key) || explained.has(group.key) || !(await shouldPost(context, group))) continue;
     const until = heldUntil(deps, context, group);
     if (isClusterStateAlert(group) && isExplainedBy(context.otherNotices, group)) explained.add(group.key);
-    else if (until > now) times.push(until);
+    else if (until > now) recheckTimes.push(until);
     else if (!(await hasJoinedIncident(deps, group))) shown.push(group);
   }
   const plotted = new Set(shown.filter(({ key }) => !open.has(key)).slice(0, maxPlots));
@@ -100,15 +102,15 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   );
   for (const notice of [...open.values()].filter(({ key }) => !keys.has(key))) {
     const { key, since, title, about } = notice;
-    const waits = listingServers(notice, answers).map((answer) => trustedFrom(notice, answer));
-    if (waits.length > 0 && waits.every((at) => at === null))
+    const completeTimes = listingServers(notice, answers).map((answer) => listCompleteAt(notice, answer));
+    if (completeTimes.length > 0 && completeTimes.every((at) => at === null))
       observations.push({ key, state: "over", since, title, about });
-    else times.push(...waits.flatMap((at) => (at === null ? [] : Math.max(at, now) + nextPollMs)));
+    else recheckTimes.push(...completeTimes.flatMap((at) => (at === null ? [] : Math.max(at, now) + nextPollMs)));
   }
-  return { observations, state: explained.size === 0 ? null : [...explained], againAt: Math.min(...times) };
+  return { observations, state: explained.size === 0 ? null : [...explained], againAt: Math.min(...recheckTimes) };
 }
 
-const isSettled = (answers: readonly Answer[]): boolean =>
+const areAllServersWarm = (answers: readonly Answer[]): boolean =>
   answers.every(({ listing }) => listing !== null && listing.askedAt - (listing.startedAt ?? 0) >= warmUpMs);
 
 async function shouldPost(context: TopicContext, group: Group): Promise<boolean> {
@@ -120,7 +122,7 @@ async function hasJoinedIncident({ store }: Deps, { all }: Group): Promise<boole
   return (await store.incidents.alerts(all.map(({ key }) => key))).length > 0;
 }
 
-/** A new alert waits until an incident or another topic has had its chance. */
+/** Returns until when a new alert is held back, so that an incident or another topic can report it first. */
 function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number {
   const { since } = group.first.alert;
   const mayOpenIncident =
@@ -143,7 +145,9 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
   const { name } = cluster.info;
   const { key, first } = group;
   const stored = before?.data as NoticeData | undefined;
-  const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((alert) => group.all.includes(alert)));
+  const listingAnswers = answers.filter(({ listing }) =>
+    listing?.alerts.get(name)?.some((alert) => group.all.includes(alert)),
+  );
   // An alert that was only missing from the list returns with its old start, which is before the reported end.
   const endedAt = notices.find((notice) => notice.key === key)?.endedAt ?? 0;
   const since = before?.since ?? Math.max(endedAt, Math.min(now, first.alert.since));
@@ -151,12 +155,12 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
     summary: stored?.summary ?? first.alert.summary,
     listedBy: {
       ...stored?.listedBy,
-      ...Object.fromEntries(own.map((answer) => [answer.server.key, answer.listing?.startedAt ?? null])),
+      ...Object.fromEntries(listingAnswers.map((answer) => [answer.server.key, answer.listing?.startedAt ?? null])),
     },
   };
   const message = groupMessage(group, {
     cluster: name,
-    instance: own[0]?.server.name ?? "",
+    instance: listingAnswers[0]?.server.name ?? "",
     since,
     summary: data.summary,
     // A plot keeps its file name, so the outbox uploads it only once.
@@ -181,12 +185,12 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
  * servers must.
  */
 function listingServers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
-  const own = answers.filter(({ server }) => Object.hasOwn((data as NoticeData).listedBy, server.key));
-  return own.length > 0 ? own : answers;
+  const listingAnswers = answers.filter(({ server }) => Object.hasOwn((data as NoticeData).listedBy, server.key));
+  return listingAnswers.length > 0 ? listingAnswers : answers;
 }
 
 /** Returns null if the server's list is complete. A restarted Alertmanager has no alerts until Prometheus resends them. */
-function trustedFrom({ data }: Notice, { server, listing }: Answer): number | null {
+function listCompleteAt({ data }: Notice, { server, listing }: Answer): number | null {
   if (listing === null || listing.startedAt === null) return Number.POSITIVE_INFINITY;
   const { startedAt, askedAt } = listing;
   return startedAt === (data as NoticeData).listedBy[server.key] || askedAt - startedAt >= warmUpMs

@@ -25,9 +25,9 @@ export async function buildPlot(deps: Deps, context: TopicContext, group: Group)
     );
     return answer === null ? undefined : findPicture(answer);
   };
-  const whole = await read(query);
+  const fullPicture = await read(query);
   // One rule usually covers all namespaces, and this channel is about some of them.
-  const picture = (whole?.series.length ?? 0) > 1 ? await read(narrowQuery(query, group)) : whole;
+  const picture = (fullPicture?.series.length ?? 0) > 1 ? await read(narrowQuery(query, group)) : fullPicture;
   if (picture === undefined) return [];
   const title = groupTitle(group);
   const series = picture.series.slice(0, maxObjects);

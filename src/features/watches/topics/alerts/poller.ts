@@ -55,7 +55,7 @@ export class AlertPoller {
   /** The last answer of the server with this key. The first call starts polling it. */
   listing(key: string): Promise<Listing | null> {
     const existing = this.#servers.get(key);
-    const polled = existing ?? { listing: this.#ask(key), askedAt: 0, wakeup: new Wakeup() };
+    const polled = existing ?? { listing: this.#fetchListing(key), askedAt: 0, wakeup: new Wakeup() };
     polled.askedAt = this.#deps.clock.now();
     this.#servers.set(key, polled);
     if (existing === undefined) void this.#poll(key, polled);
@@ -88,17 +88,17 @@ export class AlertPoller {
     while (true) {
       await polled.wakeup.wait(clock, pollMs, this.#signal);
       if (this.#signal.aborted || clock.now() - polled.askedAt > 2 * askEveryMs) break;
-      const listing = await this.#ask(key);
-      const summary = listingFingerprint(listing);
+      const listing = await this.#fetchListing(key);
+      const fingerprint = listingFingerprint(listing);
       polled.listing = Promise.resolve(listing);
-      if (summary !== before) this.#onChange();
-      before = summary;
+      if (fingerprint !== before) this.#onChange();
+      before = fingerprint;
     }
     this.#servers.delete(key);
   }
 
   /** Never rejects. */
-  async #ask(key: string): Promise<Listing | null> {
+  async #fetchListing(key: string): Promise<Listing | null> {
     const { clock, log } = this.#deps;
     const askedAt = clock.now();
     try {

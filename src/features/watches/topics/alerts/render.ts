@@ -50,24 +50,24 @@ export function groupMessage(group: Group, details: MessageDetails): Message {
     ...severities.map((severity) => ` · ${severity}`),
     ...links,
   ];
-  const head = isQuiet ? ` is ${first.state === "silenced" ? "silenced" : "inhibited by another alert"}` : "";
+  const statusSuffix = isQuiet ? ` is ${first.state === "silenced" ? "silenced" : "inhibited by another alert"}` : "";
   const parts: readonly Piece[] = [
-    { kind: "text", icon: isQuiet ? "info" : "warn", text: [bold(title), head] },
+    { kind: "text", icon: isQuiet ? "info" : "warn", text: [bold(title), statusSuffix] },
     ...(summary === "" ? [] : [{ kind: "text", text: [summary] } as const]),
     ...[...objectLines(group), facts].map((text): Piece => ({ kind: "small", text })),
     { kind: "buttons", buttons: renderButtons(group, details) },
   ];
-  return message(`${title}${head}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
+  return message(`${title}${statusSuffix}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
 }
 
 function objectLines({ all, active, first }: Group): readonly Text[] {
   const objects = (active.length === 0 ? all : active).flatMap(({ alert: { object } }) =>
     object && object.name !== first.alert.workload ? [formatAlertObject(object)] : [],
   );
-  const quiet = active.length === 0 ? 0 : all.length - active.length;
+  const quietCount = active.length === 0 ? 0 : all.length - active.length;
   return [
     ...(objects.length === 0 ? [] : [[`For ${formatFirst([...new Set(objects)].sort())}.`]]),
-    ...(quiet === 0 ? [] : [[`Silenced or inhibited: ${quiet} more.`]]),
+    ...(quietCount === 0 ? [] : [[`Silenced or inhibited: ${quietCount} more.`]]),
   ];
 }
 
@@ -78,12 +78,12 @@ function renderButtons({ first, all, active }: Group, { cluster, instance }: Mes
     value: escapedText(command),
   });
   const matchers = silenceMatchers(active);
-  const why = diagnoseCommand(
+  const diagnose = diagnoseCommand(
     first.alert,
     all.map(({ alert }) => alert),
   );
   return [
-    { ...button("Why?", why), style: "primary" },
+    { ...button("Why?", diagnose), style: "primary" },
     ...(matchers === ""
       ? []
       : [button("Silence", `silence ${matchers} --for 1h --cluster ${cluster} --instance ${instance}`)]),

@@ -20,10 +20,14 @@ export interface Family {
 
 /** Lists the runs first, because a schedule records the success of a run that is deleted in between. */
 const listInOrder =
-  (runs: string, sources: string, seriesOf: (sources: Listed["items"], runs: Listed["items"]) => readonly Series[]) =>
+  (
+    runs: string,
+    sources: string,
+    buildSeries: (sources: Listed["items"], runs: Listed["items"]) => readonly Series[],
+  ) =>
   async (list: Lister): Promise<readonly Series[]> => {
     const listedRuns = await list(runs);
-    return seriesOf((await list(sources)).items, listedRuns.items);
+    return buildSeries((await list(sources)).items, listedRuns.items);
   };
 
 const backupFamily = (read: (list: Lister) => Promise<FoundBackups>) => async (list: Lister) =>

@@ -16,7 +16,7 @@ import { readFamily } from "./read.ts";
 const maxDiagnoses = 10;
 const veleroEveryMs = 10_000;
 /** How old the answer of a shared read may be. */
-const sharedForMs = 1_000;
+const maxSharedAgeMs = 1_000;
 
 /** One scope to list. A null namespace means all namespaces. */
 interface Place {
@@ -27,7 +27,7 @@ interface Place {
 /** The places that must be read again at some time, by `placeId`. */
 type Timers = Map<string, Place & { readonly at: number }>;
 
-type ObservedIn = Observed & Pick<Place, "namespace">;
+type NamespaceObservations = Observed & Pick<Place, "namespace">;
 
 const placeId = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
 
@@ -42,9 +42,14 @@ export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
       const [first] = context.watches;
       if (first === undefined) return { observations: [] };
       const existing = context.changed === null ? undefined : timers.get(first);
-      const own: Timers = existing ?? new Map();
-      timers.set(first, own);
-      return check(deps, context, existing === undefined ? allPlaces(context) : placesDue(context, own), own);
+      const channelTimers: Timers = existing ?? new Map();
+      timers.set(first, channelTimers);
+      return check(
+        deps,
+        context,
+        existing === undefined ? allPlaces(context) : placesDue(context, channelTimers),
+        channelTimers,
+      );
     },
   };
 };
@@ -75,8 +80,8 @@ async function check(
     const { family } = place;
     timers.delete(placeId(place));
     if (place.namespace !== null && !context.mayRead(family.verb, place.namespace)) continue;
-    const observing = { deps, context, family: family.name, mayDiagnose };
-    for (const { namespace, ...observed } of await observePlace(observing, place)) {
+    const observeContext = { deps, context, family: family.name, mayDiagnose };
+    for (const { namespace, ...observed } of await observePlace(observeContext, place)) {
       observations.push(...observed.observations);
       const id = placeId({ family, namespace });
       const at = Math.min(...observed.againAt, timers.get(id)?.at ?? Number.POSITIVE_INFINITY);
@@ -90,7 +95,7 @@ async function check(
 
 /** A running Backup reports its progress every second, so its changes are batched. */
 function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
-  const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + sharedForMs;
+  const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + maxSharedAgeMs;
   for (const { resource, namespace } of changed ?? []) {
     const id = placeId({ family: velero, namespace });
     if (velero.resources.includes(resource) && at < (timers.get(id)?.at ?? Number.POSITIVE_INFINITY))
@@ -98,7 +103,7 @@ function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
   }
 }
 
-async function observePlace(observeContext: ObserveContext, place: Place): Promise<readonly ObservedIn[]> {
+async function observePlace(observeContext: ObserveContext, place: Place): Promise<readonly NamespaceObservations[]> {
   const { context } = observeContext;
   const { family } = place;
   const { series, isWhole, needsRetry } = await readFamily(context.cluster, family, place.namespace);
@@ -109,7 +114,7 @@ async function observePlace(observeContext: ObserveContext, place: Place): Promi
     const stored = notice.state === "open" && !keys.has(notice.key) ? readJobNoticeData(notice) : null;
     return stored?.family === family.name && isWhole(stored.namespace) && mayRead(stored.namespace);
   });
-  const all: ObservedIn[] = [
+  const all: NamespaceObservations[] = [
     {
       namespace: place.namespace,
       observations: gone.flatMap((notice) => observeGone(notice, context.now)),

@@ -17,14 +17,14 @@ export function jobSeries(crons: readonly Live[], all: readonly Live[]): readonl
     textAt(findOwner(job), "kind") === "CronJob" ? "owned" : "plain",
   );
   const byCron = Map.groupBy(owned, (job) => textAt(findOwner(job), "uid"));
-  const byKey = Map.groupBy(plain, plainKey);
+  const byKey = Map.groupBy(plain, standaloneJobKey);
   // As in `backups`, a Job with the label of a CronJob's system is one of its backups.
   const systems = new Set(crons.map(systemKey));
   return [
     ...crons.map((cron) =>
       cronJobSeries(cron, [...(byCron.get(cron.ref.uid) ?? []), ...(byKey.get(systemKey(cron)) ?? [])]),
     ),
-    ...[...byKey].filter(([key]) => !systems.has(key)).map(([key, runs]) => plainJobSeries(key, runs)),
+    ...[...byKey].filter(([key]) => !systems.has(key)).map(([key, runs]) => standaloneJobSeries(key, runs)),
   ];
 }
 
@@ -37,7 +37,7 @@ const sharedName = (job: Live): string =>
   textAt(job.object, "metadata", "generateName").replace(/-$/, "") ||
   (textAt(findOwner(job), "kind") === "ScaledJob" ? textAt(findOwner(job), "name") : "");
 
-const plainKey = (job: Live): string =>
+const standaloneJobKey = (job: Live): string =>
   systemLabel(job) === "" ? seriesKey(jobs, job.ref.namespace, sharedName(job) || job.ref.name) : systemKey(job);
 
 function cronJobSeries(cron: Live, runs: readonly Live[]): Series {
@@ -75,7 +75,7 @@ function toTimetable(cron: KubeObject): Timetable {
 
 export const editedAt = (object: KubeObject): number => Math.max(createdAt(object), lastWritten(object)) * 1_000;
 
-function plainJobSeries(key: string, runs: readonly Live[]): Series {
+function standaloneJobSeries(key: string, runs: readonly Live[]): Series {
   const source = findNewest(runs);
   const system = systemLabel(source);
   const hasTtl = at(source.object, "spec", "ttlSecondsAfterFinished") !== undefined;

@@ -22,7 +22,7 @@ export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null 
   const { lastStart, editedAt, planned = 0, forbidsOverlap, deadlineMs, graceMs } = timetable;
   const { cron, zone } = withZone(timetable.schedule, timetable.zone);
   const offsets = zone === "" ? possibleOffsets(timetable, cron) : [];
-  const next = (after: number): number | null => {
+  const nextStartAfter = (after: number): number | null => {
     const start = nextStartIn(cron, zone || "UTC", after);
     // The controller's unknown zone may have set its clocks back by an hour.
     const others = offsets.map((offset) => (nextStartIn(cron, "UTC", after + offset) ?? 0) - offset + hourMs);
@@ -30,9 +30,9 @@ export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null 
   };
   // A manual run counts as a start. A start that had to wait for another run was skipped on purpose.
   const from = Math.max(lastStart, editedAt, ...runs.map((run) => (forbidsOverlap && run.endedAt) || run.startedAt));
-  const at = planned > from ? planned : next(from);
+  const at = planned > from ? planned : nextStartAfter(from);
   if (at === null) return null;
-  const following = next(at) ?? at;
+  const following = nextStartAfter(at) ?? at;
   const blockedBy = forbidsOverlap ? (runs.find((run) => !hasEnded(run)) ?? null) : null;
   const waitsUntil =
     blockedBy === null
@@ -44,8 +44,9 @@ export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null 
 
 /** Controllers nearly always run in UTC. If the last start doesn't fit UTC, this returns the offsets that it fits. */
 function possibleOffsets({ lastStart, graceMs }: Timetable, cron: string): readonly number[] {
-  const fits = (offset: number) => (nextStartIn(cron, "UTC", lastStart + offset - graceMs) ?? 0) <= lastStart + offset;
-  return lastStart === 0 || cron.startsWith("@every") || fits(0) ? [] : allOffsets.filter(fits);
+  const matchesLastStart = (offset: number) =>
+    (nextStartIn(cron, "UTC", lastStart + offset - graceMs) ?? 0) <= lastStart + offset;
+  return lastStart === 0 || cron.startsWith("@every") || matchesLastStart(0) ? [] : allOffsets.filter(matchesLastStart);
 }
 
 const longestSuccess = (runs: readonly Run[]): number =>

@@ -58,11 +58,11 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
   const before = existing === undefined ? null : readJobNoticeData(existing);
   const { namespace, kind, name } = read.source.ref;
   const hasResults = read.kind === "validation" && context.mayRead("quality", namespace);
-  const judged = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
-  if (judged === "unread") return { observations: [], againAt: [now + retryMs] };
-  if (judged === "denied" && open !== undefined && before?.needsResult && read.kind === "validation")
+  const seriesWithResults = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
+  if (seriesWithResults === "unread") return { observations: [], againAt: [now + retryMs] };
+  if (seriesWithResults === "denied" && open !== undefined && before?.needsResult && read.kind === "validation")
     return noObservations;
-  const listed = judged === "denied" ? read : judged;
+  const listed = seriesWithResults === "denied" ? read : seriesWithResults;
   const isCounted = (run: string) => before?.streak.countedUntil.endsWith(` ${run}`) === true;
   const series = { ...listed, runs: [...listed.runs, ...(await deletedFailure(cluster, listed, { now, isCounted }))] };
   const about = [{ cluster: cluster.info.name, kind: kind.kind, namespace: namespace ?? "", name }];
@@ -73,7 +73,7 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
     { streak: open === undefined ? null : readJobNoticeData(open).streak, overUntil, stuck },
     now,
   );
-  const againAt = [...(verdict.againAt === null ? [] : [verdict.againAt]), ...waitsUntil(series, now)];
+  const againAt = [...(verdict.againAt === null ? [] : [verdict.againAt]), ...waitingRunCheckTimes(series, now)];
   const { streak } = verdict;
   if (streak === null) return { observations: open === undefined ? [] : [endedObservation(open, open.title)], againAt };
   const isSame = open !== undefined && before?.streak.last.order === streak.last.order;
@@ -81,7 +81,7 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
     isSame && before.streak.last.kind === streak.last.kind
       ? before.cause
       : await explainStreak(observeContext, series, streak);
-  const needsResult = judged !== "denied" && streak.failed > 0;
+  const needsResult = seriesWithResults !== "denied" && streak.failed > 0;
   const data: JobNoticeData = {
     family,
     namespace: namespace ?? "",
@@ -98,13 +98,13 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
 
 /** More failures of one kind are counted in the message, so they have no count here. */
 function streakImpact({ last }: Streak, cause: Cause | null): Impact {
-  // The trouble of a series, such as a storage that is down, also explains the runs that fail next.
+  // A problem of the whole series, such as storage that is down, also explains the runs that fail next.
   if (last.kind === "trouble") return { causes: [[]] };
   if (last.kind !== "failed") return { causes: [["not started"]], lastAt: last.at };
   return { causes: [["failed", ...(cause === null ? [] : [normalizeErrorText(cause.says)])]], lastAt: last.at };
 }
 
-const waitsUntil = ({ runs }: Series, now: number): readonly number[] =>
+const waitingRunCheckTimes = ({ runs }: Series, now: number): readonly number[] =>
   runs
     .filter(({ outcome }) => outcome === "waiting")
     .map(({ startedAt }) => (startedAt + startsWithinMs > now ? startedAt : now) + startsWithinMs);
@@ -121,7 +121,7 @@ async function explainStreak({ deps, context, mayDiagnose }: ObserveContext, ser
 
 async function isWatched({ watches, covers }: TopicContext, { source }: Series): Promise<boolean> {
   const { kind, namespace, name } = source.ref;
-  const backsUp = watches.some(
+  const backsUpWatchedNamespace = watches.some(
     ({ scope }) =>
       kind.group === "velero.io" &&
       scope.namespace !== null &&
@@ -129,7 +129,10 @@ async function isWatched({ watches, covers }: TopicContext, { source }: Series):
       scope.selector === undefined &&
       includesNamespace(source, scope.namespace),
   );
-  return backsUp || covers({ kind: kind.kind, namespace: namespace ?? "", name, labels: labelsOf(source.object) });
+  return (
+    backsUpWatchedNamespace ||
+    covers({ kind: kind.kind, namespace: namespace ?? "", name, labels: labelsOf(source.object) })
+  );
 }
 
 const endedObservation = ({ key, since, about }: Notice, title: string): Observation => ({
@@ -141,14 +144,14 @@ const endedObservation = ({ key, since, about }: Notice, title: string): Observa
 });
 
 /** A later run of the same name may still come within this time. */
-const waitsForRunMs = 7 * dayMs;
+const nextRunWaitMs = 7 * dayMs;
 
 /** Observes an open notice whose series no longer exists. */
 export function observeGone(open: Notice, now: number): readonly Observation[] {
   const { expires, streak } = readJobNoticeData(open);
   const deleted = `${open.title}, and was deleted`;
   if (!expires) return [{ ...endedObservation(open, deleted), message: notice("warn", [`${deleted}.`]) }];
-  if (now - streak.last.at < waitsForRunMs) return [];
+  if (now - streak.last.at < nextRunWaitMs) return [];
   return [
     { ...endedObservation(open, open.title), message: notice("warn", [`${open.title}. No later run was seen.`]) },
   ];

@@ -16,14 +16,14 @@ export interface SeriesListing {
 const veleroNamespace = "velero";
 
 export async function readFamily(cluster: Cluster, family: Family, namespace: string | null): Promise<SeriesListing> {
-  const found = await readIn(cluster, family, namespace);
+  const found = await readInScope(cluster, family, namespace);
   // An account's role for Velero is usually bound in that namespace alone.
   const isUnread =
     family === velero && namespace === null && found.series.length === 0 && !found.isWhole(veleroNamespace);
-  return isUnread && !found.needsRetry ? readIn(cluster, family, veleroNamespace) : found;
+  return isUnread && !found.needsRetry ? readInScope(cluster, family, veleroNamespace) : found;
 }
 
-async function readIn(cluster: Cluster, family: Family, scope: string | null): Promise<SeriesListing> {
+async function readInScope(cluster: Cluster, family: Family, scope: string | null): Promise<SeriesListing> {
   let needsRetry = false;
   const list: Cluster["list"] = async (query) => {
     // Every channel reads the same objects of Velero, at the same moment.

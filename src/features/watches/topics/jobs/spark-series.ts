@@ -9,10 +9,10 @@ import { appError, appState, formatExit, parseExit, scheduleName } from "../../.
 import { editedAt } from "./job-series.ts";
 import { type Run, type Series, seriesKey } from "./series.ts";
 
-export function sparkSeries(planned: readonly Live[], apps: readonly Live[]): readonly Series[] {
+export function sparkSeries(sparkSchedules: readonly Live[], apps: readonly Live[]): readonly Series[] {
   const runs = Map.groupBy(apps, ({ ref, object }) => `${ref.namespace}/${scheduleName(object)}`);
   return [
-    ...planned.map((schedule) =>
+    ...sparkSchedules.map((schedule) =>
       scheduleSeries(schedule, runs.get(`${schedule.ref.namespace}/${schedule.ref.name}`) ?? []),
     ),
     ...apps.filter(({ object }) => scheduleName(object) === "").map(applicationSeries),
@@ -40,7 +40,7 @@ function applicationSeries(app: Live): Series {
 
 function scheduleSeries(schedule: Live, runs: readonly Live[]): Series {
   const { ref, object } = schedule;
-  const isOff = isSuspended(object);
+  const isPaused = isSuspended(object);
   const isRefused = textAt(object, "status", "scheduleState") === "FailedValidation";
   const timetable = {
     schedule: textAt(object, "spec", "schedule"),
@@ -57,9 +57,9 @@ function scheduleSeries(schedule: Live, runs: readonly Live[]): Series {
     key: seriesKey(schedules, ref.namespace, ref.name),
     noun: "Spark schedule",
     runs: runs.map(toRun),
-    timetables: isOff || isRefused ? [] : [timetable],
-    trouble: isRefused && !isOff ? "The Spark Operator refuses the schedule, and starts no runs." : null,
-    isUnscheduled: isOff,
+    timetables: isPaused || isRefused ? [] : [timetable],
+    trouble: isRefused && !isPaused ? "The Spark Operator refuses the schedule, and starts no runs." : null,
+    isUnscheduled: isPaused,
   };
 }
 

@@ -47,35 +47,38 @@ export interface KnownHistory {
 }
 
 export function judge(series: Series, { streak: previous, overUntil, stuck }: KnownHistory, now: number): Verdict {
-  const success = newest([lastSuccessOrder(series), overUntil]);
-  const kept = previous !== null && previous.last.order > success ? previous : null;
-  const countedUntil = kept?.countedUntil ?? "";
-  const isReportable = ({ endedAt }: Run) => !series.isUnscheduled || kept !== null || now - (endedAt ?? now) < dayMs;
-  const failed = series.runs.filter((run) => run.outcome === "failed" && runOrder(run) > success && isReportable(run));
-  const dues = series.timetables.flatMap((timetable) => nextDue(timetable, series.runs) ?? []);
+  const successOrder = newest([lastSuccessOrder(series), overUntil]);
+  const ongoingStreak = previous !== null && previous.last.order > successOrder ? previous : null;
+  const countedUntil = ongoingStreak?.countedUntil ?? "";
+  const isReportable = ({ endedAt }: Run) =>
+    !series.isUnscheduled || ongoingStreak !== null || now - (endedAt ?? now) < dayMs;
+  const failed = series.runs.filter(
+    (run) => run.outcome === "failed" && runOrder(run) > successOrder && isReportable(run),
+  );
+  const dueStarts = series.timetables.flatMap((timetable) => nextDue(timetable, series.runs) ?? []);
   const failures: readonly Failure[] = [
-    ...(kept === null ? [] : [kept.last]),
-    ...dues.flatMap(({ at, lateAt, blockedBy }): Failure | [] => {
+    ...(ongoingStreak === null ? [] : [ongoingStreak.last]),
+    ...dueStarts.flatMap(({ at, lateAt, blockedBy }): Failure | [] => {
       if (lateAt > now) return [];
       if (blockedBy === null) return { kind: "missed", order: orderKey(at), at, run: "", says: "" };
       return { ...runFailure(blockedBy, "blocked"), at };
     }),
     ...stuck.map((run) => runFailure(run, "waiting")),
     ...failed.map((run) => runFailure(run, "failed")),
-  ].filter(({ order }) => order > success);
-  const lateAts = dues.map(({ lateAt }) => lateAt).filter((lateAt) => lateAt > now);
+  ].filter(({ order }) => order > successOrder);
+  const lateAts = dueStarts.map(({ lateAt }) => lateAt).filter((lateAt) => lateAt > now);
   const againAt = lateAts.length === 0 ? null : Math.min(...lateAts);
-  const top = newest(failures.map(({ order }) => order));
-  const last = failures.findLast(({ order }) => order === top) ?? seriesFailure(series, previous, now);
+  const newestOrder = newest(failures.map(({ order }) => order));
+  const last = failures.findLast(({ order }) => order === newestOrder) ?? seriesFailure(series, previous, now);
   if (last === null) return { streak: null, againAt };
-  const fresh = failed.map(runOrder).filter((order) => order > countedUntil);
+  const uncounted = failed.map(runOrder).filter((order) => order > countedUntil);
   return {
     againAt,
     streak: {
       since: previous?.since ?? Math.min(last.at, ...failures.map(({ at }) => at)),
       last,
-      failed: (kept?.failed ?? 0) + fresh.length,
-      countedUntil: newest([countedUntil, ...fresh]),
+      failed: (ongoingStreak?.failed ?? 0) + uncounted.length,
+      countedUntil: newest([countedUntil, ...uncounted]),
     },
   };
 }

@@ -13,8 +13,9 @@ const shownByRelease = /^spec\.template\.(?:spec\.\w+\[[^\]]+\]\.image|metadata\
 /** A release shows images and restarts, and no other field. Labels and annotations often follow a version. */
 function isOnlyRelease({ watches }: ChangeCheck, change: Write): boolean {
   const { kind, what, by, write } = change;
-  const both = watches.filter(({ topics }) => bothTopics.every((topic) => topics.includes(topic)));
-  const isWatched = change.at >= watchedSince(both, change, mapAt(write.outline, "metadata", "labels"));
+  const watchesWithBothTopics = watches.filter(({ topics }) => bothTopics.every((topic) => topics.includes(topic)));
+  const isWatched =
+    change.at >= watchedSince(watchesWithBothTopics, change, mapAt(write.outline, "metadata", "labels"));
   if (!isWatched || by === null || !releasedKinds.includes(kind)) return false;
   const specFields = write.fields.filter((field) => !field.startsWith("metadata."));
   const isShown = specFields.length > 0 && specFields.every((field) => shownByRelease.test(field));

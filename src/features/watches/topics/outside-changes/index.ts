@@ -13,7 +13,7 @@ import { addWrite, buildAuditEvent, isCounted, type Tally, tallyMessage, tallyTi
 /** A change this soon after the object's previous change increases the count in the existing message. */
 const repeatWithinMs = hourMs;
 /** From this count on, the message is edited once a minute. */
-const busyTimes = 20;
+const busyCount = 20;
 
 export const openOutsideChanges: OpenTopic = ({ handling: { deps } }) => {
   /** The writes that turned out to be the bot's or an owner's. */
@@ -48,13 +48,13 @@ async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>)
   const observations = new Map<string, Observation>();
   let againAt = Number.POSITIVE_INFINITY;
   for (const [name, writes] of Map.groupBy(watched.toReversed(), formatName)) {
-    let shown = latest.get(name) ?? null;
-    const before = totals.get(name) ?? shown;
+    let shownTally = latest.get(name) ?? null;
+    const before = totals.get(name) ?? shownTally;
     let total = before;
     for (const change of writes.filter((write) => before === null || !isCounted(before, write))) {
       const object = await locate(changeCheck, change);
       if (object === null || !mayUse(changeCheck, "changes", object)) break;
-      const isBusy = before !== null && before.times >= busyTimes;
+      const isBusy = before !== null && before.times >= busyCount;
       const dueAt = Math.max(change.by === null ? change.at + settleMs : 0, isBusy ? before.lastAt + minuteMs : 0);
       if (dueAt > changeCheck.now) {
         againAt = Math.min(againAt, dueAt);
@@ -68,13 +68,15 @@ async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>)
       const isRelease = await isPostedAsRelease(changeCheck, change);
       total = nextTally(total, change, fields);
       const namespaceObservation = isRelease ? null : await namespaces.add(change);
-      const isAlone = !isRelease && namespaceObservation === null;
-      if (!isAlone || totals.has(name)) totals.set(name, total);
-      if (isAlone) shown = nextTally(shown, change, fields);
+      const getsOwnMessage = !isRelease && namespaceObservation === null;
+      if (!getsOwnMessage || totals.has(name)) totals.set(name, total);
+      if (getsOwnMessage) shownTally = nextTally(shownTally, change, fields);
       if (namespaceObservation !== null) observations.set(namespaceObservation.key, namespaceObservation);
       const audit = { key: `outside ${cluster} ${name} ${total.auditKey}`, event: buildAuditEvent(total, cluster) };
       const observation =
-        !isAlone || shown === null ? auditOnlyObservation(audit.key, total) : toObservation(shown, cluster);
+        !getsOwnMessage || shownTally === null
+          ? auditOnlyObservation(audit.key, total)
+          : toObservation(shownTally, cluster);
       observations.set(observation.key, { ...observation, audit });
     }
   }

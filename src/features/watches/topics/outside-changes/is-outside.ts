@@ -32,7 +32,7 @@ export type Write = RecentChange & { readonly write: WriteDetails };
  */
 export const settleMs = 3_000;
 /** If an owner was active this close to such a write, the write is attributed to the owner. */
-const nearMs = 30_000;
+const ownerActivityMs = 30_000;
 
 /** `all` holds the other writes in the namespace. */
 export async function isOutside(
@@ -48,7 +48,7 @@ export async function isOutside(
   if (!isByHand && isDependent && (by !== null || !isScaledToZero(change))) return false;
   if (!isByHand && isScaling(change) && (await isByAutoscaler(changeCheck, change, object))) return false;
   if (by !== null && by !== applyManager) return true;
-  if ((await findRequests(changeCheck, object, change.at)).some((request) => hasMade(request, change, object)))
+  if ((await findRequests(changeCheck, object, change.at)).some((request) => requestMadeWrite(request, change, object)))
     return false;
   if (by !== null || isScaledToZero(change)) return true;
   return !(await isByOwner(changeCheck, change, object, all));
@@ -58,7 +58,7 @@ const isScaling = ({ to, write }: Write): boolean => to !== undefined && write.f
 const isScaledToZero = (change: Write): boolean => isScaling(change) && change.to === "0";
 
 /** The bot's `apply` has kubectl's manager name, so only the stored request tells the two apart. */
-function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write, object: Locator): boolean {
+function requestMadeWrite({ plan, execution }: Request, { what, by, kind, write }: Write, object: Locator): boolean {
   if (releaseIn(plan.changes) !== undefined) return by === null;
   const calls = objectChanges(plan.changes).filter((change) => exactName(change.object) === exactName(object));
   if (what === "deleted") return calls.some(({ call }) => call.method === "DELETE");
@@ -67,12 +67,12 @@ function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write,
   if (steps.some((step) => step.resourceVersion === version || step.state === "intended" || step.state === "unknown"))
     return true;
   // An apply takes up to three writes, and metadata alone can't distinguish those from other changes.
-  const isVague = write.isFound || kind === "ConfigMap" || kind === "Secret";
-  return isVague && calls.some(({ call }) => call.query.fieldManager === applyManager);
+  const isIndistinct = write.isFound || kind === "ConfigMap" || kind === "Secret";
+  return isIndistinct && calls.some(({ call }) => call.query.fieldManager === applyManager);
 }
 
 /** The watch may receive a write this much later. */
-const lateMs = 5_000;
+const maxWatchDelayMs = 5_000;
 
 /** An autoscaler reports its own scaling at once, so well within `settleMs`. */
 async function isByAutoscaler(
@@ -81,7 +81,7 @@ async function isByAutoscaler(
   { kind, namespace, name }: Locator,
 ): Promise<boolean> {
   const { by, from, to } = change;
-  const time = { notBefore: change.at - lateMs, notAfter: change.at };
+  const time = { notBefore: change.at - maxWatchDelayMs, notAfter: change.at };
   const scaling = { kind: kind.kind, name, from: Number(from), to: Number(to), by, ...time };
   return (await readScaler(cluster, namespace, scaling)) === "autoscaler";
 }
@@ -97,15 +97,16 @@ async function isByOwner(
   if (annotations.some((key) => key.endsWith("/hook"))) return true;
   const [claim] = ownerClaims(outline, object);
   if (claim !== undefined) {
-    const named = await findApp(changeCheck, claim, object);
+    const appRef = await findApp(changeCheck, claim, object);
     // If this cluster doesn't have the app's kind, the app is in another cluster.
-    const app = (await locate(changeCheck, named)) === null ? "hidden" : await readAs(changeCheck, "apps", named);
+    const app = (await locate(changeCheck, appRef)) === null ? "hidden" : await readAs(changeCheck, "apps", appRef);
     if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
-    if (app === "hidden") return isAmongOthers(changeCheck, change, object, all);
+    if (app === "hidden") return isPartOfOwnerBatch(changeCheck, change, object, all);
     const sync = parseAppSync(app.object);
     // A self-heal that follows the change did not make it.
-    const isOwn = sync !== null && sync.startedAt <= change.at && (sync.isNews || app.object.kind !== "Application");
-    if (isOwn && (sync.state === "running" || change.at - sync.startedAt < nearMs)) return true;
+    const maySyncHaveMadeIt =
+      sync !== null && sync.startedAt <= change.at && (sync.isNews || app.object.kind !== "Application");
+    if (maySyncHaveMadeIt && (sync.state === "running" || change.at - sync.startedAt < ownerActivityMs)) return true;
     return change.what === "deleted" && app.object.kind !== "HelmRelease" && !listsObject(app.object, object);
   }
   const release = claimedHelmRelease(outline);
@@ -115,14 +116,14 @@ async function isByOwner(
     return object.kind.group === "" && managers.length > 0 && managers.every(isControllerManager);
   }
   const history = await helmHistory(changeCheck, release);
-  if (history === null) return isAmongOthers(changeCheck, change, object, all);
+  if (history === null) return isPartOfOwnerBatch(changeCheck, change, object, all);
   const [head] = history.heads;
   if (head === undefined || head.status === "uninstalled" || isPending(head.status)) return true;
   return head.createdAt <= change.at && change.at - head.createdAt < 2 * minuteMs && isHelmManager(head.manager);
 }
 
 /** A fallback for when the owner's record can't be read: a sync, an upgrade or an uninstall seldom touches only one object. */
-async function isAmongOthers(
+async function isPartOfOwnerBatch(
   changeCheck: ChangeCheck,
   change: Write,
   object: Locator,
@@ -130,15 +131,15 @@ async function isAmongOthers(
 ): Promise<boolean> {
   // The owner's write of the same object is a self-heal.
   const isNearby = (other: RecentChange): boolean =>
-    Math.abs(other.at - change.at) < nearMs &&
+    Math.abs(other.at - change.at) < ownerActivityMs &&
     other.namespace === change.namespace &&
     formatName(other) !== formatName(change);
-  const ownerOf = ({ write: { outline } }: Write): string =>
+  const ownerName = ({ write: { outline } }: Write): string =>
     claimedHelmRelease(outline)?.name ??
     (textAt(outline, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0] ||
       (ownerClaims(outline, object)[0]?.name ?? ""));
-  if (all.some((other) => other.by === null && isNearby(other) && ownerOf(other) === ownerOf(change))) return true;
-  const recent = await changeCheck.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
+  if (all.some((other) => other.by === null && isNearby(other) && ownerName(other) === ownerName(change))) return true;
+  const recent = await changeCheck.cluster.changes({ since: change.at - ownerActivityMs, namespace: change.namespace });
   const managers = listAt(change.write.outline, "metadata", "managedFields").map((entry) => textAt(entry, "manager"));
   const isOwner = (by: string): boolean =>
     managers.includes(by) && (isHelmManager(by) || appKindOfManager(by) !== null);

@@ -22,15 +22,15 @@ export type NamespaceTally = {
 };
 
 /** Within this time, a pipeline fills a new namespace and Kubernetes empties a deleted one. */
-const togetherMs = 5 * minuteMs;
+const namespaceBatchMs = 5 * minuteMs;
 const maxKept = 50;
-const maxNamed = 6;
+const maxListed = 6;
 
 export class NamespaceChanges {
   readonly #check: ChangeCheck;
   /** The latest tally of each namespace. */
   readonly #tallies: Map<string, NamespaceTally>;
-  readonly #read = new Map<string, KubeObject | "gone" | "unknown">();
+  readonly #namespaces = new Map<string, KubeObject | "gone" | "unknown">();
 
   constructor(changeCheck: ChangeCheck, stored: readonly NamespaceTally[]) {
     this.#check = changeCheck;
@@ -47,7 +47,7 @@ export class NamespaceChanges {
       this.#tallies.get(`${event} ${name}`),
     );
     const before =
-      last !== undefined && at - last.lastAt < togetherMs && last.lastAt > (opposite?.lastAt ?? 0) ? last : null;
+      last !== undefined && at - last.lastAt < namespaceBatchMs && last.lastAt > (opposite?.lastAt ?? 0) ? last : null;
     const tally: NamespaceTally = {
       kind: "Namespace",
       name,
@@ -62,13 +62,13 @@ export class NamespaceChanges {
   }
 
   async #isWithNamespace({ what, namespace: name, at }: Write): Promise<boolean> {
-    const namespace = this.#read.get(name) ?? (await readNamespace(this.#check, name));
-    this.#read.set(name, namespace);
+    const namespace = this.#namespaces.get(name) ?? (await readNamespace(this.#check, name));
+    this.#namespaces.set(name, namespace);
     if (namespace === "unknown") return false;
     if (namespace === "gone") return what === "deleted";
     const createdMs = 1_000 * createdAt(namespace);
     if (what === "created")
-      return at - createdMs < togetherMs && this.#check.watches.some(({ since }) => since < createdMs + 1_000);
+      return at - createdMs < namespaceBatchMs && this.#check.watches.some(({ since }) => since < createdMs + 1_000);
     const deleted = Date.parse(textAt(namespace, "metadata", "deletionTimestamp"));
     // A namespace that is newer than the deletion was created again.
     return deleted <= at + clockSkewMs || createdMs > at - 1_000;
@@ -83,9 +83,14 @@ const clockSkewMs = 5_000;
  */
 async function readNamespace({ deps, cluster }: ChangeCheck, name: string): Promise<KubeObject | "gone" | "unknown"> {
   const place = await locate({ cluster }, { kind: "Namespace", namespace: "", name });
-  const own = deps.clusters.get(cluster.info.name);
-  if (place === null || own === null) return "unknown";
-  const found = await own.list({ kind: place.kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 1 });
+  const botCluster = deps.clusters.get(cluster.info.name);
+  if (place === null || botCluster === null) return "unknown";
+  const found = await botCluster.list({
+    kind: place.kind,
+    namespace: null,
+    fieldSelector: `metadata.name=${name}`,
+    limit: 1,
+  });
   if (isRefusal(found) && found.code === "cluster-unreachable") throw new Error(found.message);
   return isRefusal(found) ? "unknown" : (found.items[0] ?? "gone");
 }
@@ -93,8 +98,8 @@ async function readNamespace({ deps, cluster }: ChangeCheck, name: string): Prom
 function toObservation(tally: NamespaceTally, cluster: string): Observation {
   const { name, what, firstAt, objects, count } = tally;
   const text = `Namespace ${name} was ${what}`;
-  const named = objects.slice(0, maxNamed).map((object) => `${object.kind} ${object.name}`);
-  const more = count > named.length ? ` and ${count - named.length} more` : "";
+  const listed = objects.slice(0, maxListed).map((object) => `${object.kind} ${object.name}`);
+  const more = count > listed.length ? ` and ${count - listed.length} more` : "";
   const title = `Outside change: namespace ${name} was ${what} on ${cluster}, with ${counted(count, "watched object")}`;
   return {
     key: `Namespace /${name} ${what} ${firstAt}`,
@@ -108,7 +113,7 @@ function toObservation(tally: NamespaceTally, cluster: string): Observation {
       {
         kind: "text",
         text: [
-          `${what === "created" ? "Created in it outside the bot" : "Deleted with it"}: ${named.join(", ")}${more}.`,
+          `${what === "created" ? "Created in it outside the bot" : "Deleted with it"}: ${listed.join(", ")}${more}.`,
         ],
       },
       { kind: "small", text: [`On ${cluster} · `, time(firstAt)] },

@@ -75,22 +75,24 @@ export function tallyTitle({ kind, namespace, name, what, managers }: Tally, clu
 
 export function tallyMessage(tally: Tally, cluster: string): Message {
   const { kind, namespace, name, what, times, firstAt, lastAt, managers } = tally;
-  const named = managers.filter((manager) => manager !== "");
-  const by: Text = named.flatMap((manager, index) => [index === 0 ? " · by " : ", ", code(manager)]);
+  const managerNames = managers.filter((manager) => manager !== "");
+  const managerText: Text = managerNames.flatMap((manager, index) => [index === 0 ? " · by " : ", ", code(manager)]);
   const when: Text =
     times === 1 ? [time(lastAt)] : [`${times} times since `, time(firstAt), ", last at ", time(lastAt)];
-  const unnamed = managers.includes("") ? [` · Kubernetes names nobody for ${unnamedWrite(tally)}.`] : [];
+  const unnamedNote = managers.includes("")
+    ? [` · Kubernetes names nobody for ${describeUnattributedWrite(tally)}.`]
+    : [];
   const isWorkload = kind !== "ConfigMap" && kind !== "Secret" && what !== "deleted";
   const target = `${cluster}:${namespace}${isWorkload ? `/${kind.toLowerCase()}/${name}` : ""}`;
   return message(tallyTitle(tally, cluster), [
     { kind: "text", icon: "warn", text: [bold(`${kind} ${name} was ${what} outside the bot`)] },
     ...fieldLines(tally),
-    { kind: "small", text: [`In ${namespace} on ${cluster}`, ...by, " · ", ...when, ...unnamed] },
+    { kind: "small", text: [`In ${namespace} on ${cluster}`, ...managerText, " · ", ...when, ...unnamedNote] },
     { kind: "buttons", buttons: [{ action: "run-command", label: "Show changes", value: `changes ${target}` }] },
   ]);
 }
 
-function unnamedWrite({ what, replicas }: Tally): string {
+function describeUnattributedWrite({ what, replicas }: Tally): string {
   if (what === "deleted") return "a deletion";
   if (replicas === null) return "the removal of a field";
   return String(replicas.to) === "0" ? "a scaling to 0" : "a scaling of replicas that no manager owns";

@@ -25,14 +25,14 @@ export function mergeCauses(watched: ReadonlyMap<string, WatchedWorkload>): read
   for (const { target, diagnosed } of watched.values()) if (diagnosed !== null) diagnoses.set(target, diagnosed);
   const found = [...diagnoses].flatMap(([target, { at, problems }]) =>
     (problems ?? []).flatMap((problem) => {
-      const own = problem.workloads.map(workloadKey).filter((key) => watched.has(key));
-      const failing = own.filter((key) => (watched.get(key)?.trouble?.failingSince ?? null) !== null);
+      const watchedKeys = problem.workloads.map(workloadKey).filter((key) => watched.has(key));
+      const failing = watchedKeys.filter((key) => (watched.get(key)?.trouble?.failingSince ?? null) !== null);
       const isConfirmed = failing.some((key) => {
         const { changedAt, since } = watched.get(key)?.trouble ?? { changedAt: null, since: at };
         const hasLasted = problem.waitMs === 0 || at - (problem.since ?? since) >= problem.waitMs;
         return at >= (changedAt ?? at) && hasLasted;
       });
-      return own.length === 0 ? [] : [{ problem, failing, isConfirmed, target }];
+      return watchedKeys.length === 0 ? [] : [{ problem, failing, isConfirmed, target }];
     }),
   );
   return [...Map.groupBy(found, ({ problem }) => problem.root)].flatMap(([root, all]): readonly Cause[] => {
@@ -41,18 +41,19 @@ export function mergeCauses(watched: ReadonlyMap<string, WatchedWorkload>): read
       ({ problem: a }, { problem: b }) => a.waitMs - b.waitMs || (b.release?.at ?? 0) - (a.release?.at ?? 0),
     );
     if (first === undefined) return [];
-    const moments = all.flatMap(({ problem }) => problem.since ?? []);
+    const startTimes = all.flatMap(({ problem }) => problem.since ?? []);
     const failing = [...new Set(all.flatMap((entry) => entry.failing))];
     const { release } = first.problem;
-    const isOwn = release !== undefined && (release.workload === root || release.workload === failing.join());
+    const isReleaseToBlame =
+      release !== undefined && (release.workload === root || release.workload === failing.join());
     return [
       {
         root,
         problems: [first.problem, ...others.map(({ problem }) => problem)],
         failing,
-        release: isOwn ? release : null,
+        release: isReleaseToBlame ? release : null,
         isConfirmed: all.some(({ isConfirmed }) => isConfirmed),
-        since: moments.length === 0 ? null : Math.min(...moments),
+        since: startTimes.length === 0 ? null : Math.min(...startTimes),
         target: first.target,
       },
     ];

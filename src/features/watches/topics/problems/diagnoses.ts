@@ -78,6 +78,6 @@ export function diagnosisNeeds(
   let laterMs = rediagnoseAfterMs.find((ms) => changedAt + ms > lastAt) ?? Math.max(...rediagnoseAfterMs);
   while (changedAt + laterMs <= lastAt) laterMs *= 2;
   // A crashing container may have been running during the last diagnosis.
-  const missed = isExplained ? [] : [failingSince, ...(hasError ? [changedAt + 10_000] : [])];
-  return [changedAt, ...missed, changedAt + laterMs].map((at) => ({ at, isUrgent: hasError }));
+  const retryTimes = isExplained ? [] : [failingSince, ...(hasError ? [changedAt + 10_000] : [])];
+  return [changedAt, ...retryTimes, changedAt + laterMs].map((at) => ({ at, isUrgent: hasError }));
 }

@@ -25,18 +25,21 @@ export function findEnding(
   const remaining = workloads
     .filter((key) => key === root || explained?.has(key) !== true)
     .map((key) => watched.get(key));
-  const moments = remaining.flatMap((workload) => workload?.wellSince ?? []);
-  if (moments.length < remaining.length) return null;
+  const healthySinceTimes = remaining.flatMap((workload) => workload?.wellSince ?? []);
+  if (healthySinceTimes.length < remaining.length) return null;
   const isDiagnosed = (workload: WatchedWorkload | undefined, afterMs: number): boolean =>
     workload?.diagnosed?.problems != null && workload.diagnosed.at >= (workload.wellSince ?? now) + afterMs;
   const isConfirmed = remaining.every((workload) => isDiagnosed(workload, settledMs)) && explained !== null;
-  // The pods of a release that is gone can't fail again, whatever a diagnosis still says of them.
+  // The pods of a release that was replaced can't fail again, even if a diagnosis still names them.
   const isFixed =
     remaining.length > 0 && remaining.every((workload) => workload?.isFixed === true && isDiagnosed(workload, 0));
-  // A workload that is replaced is gone for a moment.
+  // A workload that is being replaced is gone for a moment, so a switched-off workload also has to stay so for a while.
   const isOff = remaining.length > 0 && remaining.every((workload) => workload !== undefined && workload.off !== null);
-  const endedAt = remaining.length < workloads.length ? now : Math.max(...moments);
-  return { endedAt, overAt: isConfirmed || isFixed ? now : Math.max(...moments) + (isOff ? settledMs : surelyOverMs) };
+  const endedAt = remaining.length < workloads.length ? now : Math.max(...healthySinceTimes);
+  return {
+    endedAt,
+    overAt: isConfirmed || isFixed ? now : Math.max(...healthySinceTimes) + (isOff ? settledMs : surelyOverMs),
+  };
 }
 
 export function endedObservation(
