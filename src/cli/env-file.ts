@@ -47,13 +47,13 @@ export function checkEnvValue(value: string): string | null {
 
 /** Sets variables in the file's text, and keeps its other lines. */
 export function withVariables(text: string, variables: ReadonlyMap<string, string>): string {
-  const nameIn = (line: string): string => /^\s*(\w+)=/.exec(line)?.[1] ?? "";
+  const variableName = (line: string): string => /^\s*(\w+)=/.exec(line)?.[1] ?? "";
   const lines = text.split(/\r\n?|\n/).filter((line, index, all) => line !== "" || index < all.length - 1);
   const changed = lines.map((line) => {
-    const value = variables.get(nameIn(line));
-    return value === undefined ? line : `${nameIn(line)}=${value}`;
+    const value = variables.get(variableName(line));
+    return value === undefined ? line : `${variableName(line)}=${value}`;
   });
-  const present = new Set(lines.map(nameIn));
+  const present = new Set(lines.map(variableName));
   const added = [...variables].filter(([name]) => !present.has(name)).map(([name, value]) => `${name}=${value}`);
   return `${[...changed, ...added].join("\n")}\n`;
 }

@@ -4,14 +4,14 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /** The delay lets commands that waited for start-up run first. */
-const afterMs = 1_000;
+const delayMs = 1_000;
 
 export function settleSoon(): void {
   setTimeout(() => {
     // Otherwise Node would write the cache only at a clean exit, and hold it in memory until then.
     flushCompileCache();
     shrinkHeap();
-  }, afterMs).unref();
+  }, delayMs).unref();
 }
 
 /** Loading grows the young generation to 30 MB. One pause of some 50 ms frees it. */

@@ -8,22 +8,20 @@ const oldSpace = "--max-old-space-size";
 const semiSpace = "--max-semi-space-size";
 
 /** From 2 GiB on, V8 lets a heap grow to four times its live size before it collects; below, to twice at most. */
-const withoutLimitMb = 1_536;
+const defaultHeapMb = 1_536;
 
 /** The memory for Node itself, the young generation and the threads. */
-const besideHeapMb = 128;
+const nonHeapMb = 128;
 
-/** Returns the flags that `given` does not set. `limitBytes` is null outside a container with a limit. */
-export function heapFlags(limitBytes: number | null, given: string): readonly string[] {
+/** Returns the heap flags that are not set yet. `limitBytes` is null outside a container with a limit. */
+export function heapFlags(limitBytes: number | null, existingFlags: string): readonly string[] {
   const limitMb = limitBytes === null ? null : limitBytes / mebibyte;
   const oldMb =
-    limitMb === null
-      ? withoutLimitMb
-      : Math.floor(Math.max(limitMb / 2, Math.min(limitMb * 0.75, limitMb - besideHeapMb)));
+    limitMb === null ? defaultHeapMb : Math.floor(Math.max(limitMb / 2, Math.min(limitMb * 0.75, limitMb - nonHeapMb)));
   // A larger young generation is collected less often, and takes up to three times this size.
   const semiMb = limitMb === null || limitMb >= 1_024 ? 32 : 16;
   const isUnset = (flag: string) =>
-    ![flag, "--max-heap-size"].some((name) => given.replaceAll("_", "-").includes(name));
+    ![flag, "--max-heap-size"].some((name) => existingFlags.replaceAll("_", "-").includes(name));
   return [
     ...(isUnset(oldSpace) ? [`${oldSpace}=${oldMb}`] : []),
     ...(isUnset(semiSpace) ? [`${semiSpace}=${semiMb}`] : []),
@@ -34,8 +32,8 @@ export function heapFlags(limitBytes: number | null, given: string): readonly st
 export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
   // Without a limit, this is 0 or a number larger than the machine's memory.
   const limit = process.constrainedMemory();
-  const given = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");
-  return heapFlags(limit > 0 && limit < totalmem() ? limit : null, given);
+  const existingFlags = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");
+  return heapFlags(limit > 0 && limit < totalmem() ? limit : null, existingFlags);
 }
 
 /**

@@ -83,9 +83,9 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     const workspace = await openWorkspace(questions, draft, env, hasAgentView);
     const shell = shellWithoutSecrets(draft, env);
     const run = { questions, draft, workspace, kubeconfig, shell, env, allowLockout, build };
-    const afterWriting = await (draft.config.isNew ? setUp(run) : add(run));
+    const afterWriting = await (draft.config.isNew ? setUp(run) : addToInstallation(run));
     questions.refuseUnusedFlags();
-    const config = load(draft);
+    const config = loadDraftConfig(draft);
     if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
     const changed = await writeFiles(questions, outputFiles(draft, config), overwrite === true);
     // A release's version is not stored in any file, so its Helm command is always needed.
@@ -183,7 +183,7 @@ async function setUp(run: InitRun): Promise<() => Promise<void>> {
   return () => prepareChannels(questions, workspace, channels, [...new Set([...engineers.ids, ...approvers.ids])]);
 }
 
-async function add(run: InitRun): Promise<undefined> {
+async function addToInstallation(run: InitRun): Promise<undefined> {
   const { questions, draft, workspace, env, build } = run;
   const choice = await questions.select(
     { flag: "add", message: `${draft.config.file} exists. What do you want to add?` },
@@ -205,7 +205,7 @@ async function add(run: InitRun): Promise<undefined> {
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
 }
 
-function load({ config: { text, file } }: Draft): Config {
+function loadDraftConfig({ config: { text, file } }: Draft): Config {
   const config = loadConfig(text, file, { ...loadContext, check: checkPolicy, runbookFiles: runbookFilesBeside(file) });
   if (!isConfigErrors(config)) return config;
   throw new UsageError(

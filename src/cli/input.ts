@@ -5,8 +5,8 @@ import { type Refusal, refuse } from "../core/refusal.ts";
 import { decodeText } from "../core/text/decode-text.ts";
 
 export async function readInput(file: string): Promise<string | Refusal> {
-  const isStandard = file === "-";
-  const text = decodeText(isStandard ? await buffer(process.stdin) : await readFile(file));
+  const isStdin = file === "-";
+  const text = decodeText(isStdin ? await buffer(process.stdin) : await readFile(file));
   if (typeof text === "string") return text;
-  return refuse("unreadable-file", `${isStandard ? "The standard input" : file} ${text.message}.`, text.hint);
+  return refuse("unreadable-file", `${isStdin ? "The standard input" : file} ${text.message}.`, text.hint);
 }

@@ -5,12 +5,12 @@ export interface Lines {
   write(line: string): void;
   /** How many lines could not be written since the process began. */
   lost(): number;
-  /** Resolves with true if every line was written or lost within `withinMs`. */
-  flush(withinMs: number): Promise<boolean>;
+  /** Resolves with true if every line was written or lost before the timeout. */
+  flush(timeoutMs: number): Promise<boolean>;
 }
 
 /** Writes a chunk, and reports any error and how many bytes were written. */
-export type WriteChunk = (piece: Buffer, done: (error: Error | null, onWritten: number) => void) => void;
+export type WriteChunk = (piece: Buffer, done: (error: Error | null, bytesWritten: number) => void) => void;
 
 export interface LinesOptions {
   readonly put: WriteChunk;
@@ -23,25 +23,25 @@ export interface LinesOptions {
 /** This holds roughly ten thousand lines. */
 const defaultMaxWaitingBytes = 4 * 1024 * 1024;
 /** The capacity of a Linux pipe. */
-const pieceBytes = 64 * 1024;
+const chunkBytes = 64 * 1024;
 const newline = "\n".charCodeAt(0);
 
 export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaitingBytes }: LinesOptions): Lines {
   const waiting: Buffer[] = [];
-  const flushing = new Set<() => void>();
+  const flushListeners = new Set<() => void>();
   let waitingBytes = 0;
   let isWriting = false;
-  let isTorn = false;
+  let isMidLine = false;
   let lost = 0;
   let unreported = 0;
 
-  const lose = (lines: number): void => {
+  const countLost = (lines: number): void => {
     lost += lines;
     unreported += lines;
   };
   const onWritten = (lines: Buffer, error: Error | null, bytes: number): void => {
-    if (bytes > 0) isTorn = lines[bytes - 1] !== newline;
-    if (error !== null) lose(countLines(lines.subarray(bytes)));
+    if (bytes > 0) isMidLine = lines[bytes - 1] !== newline;
+    if (error !== null) countLost(countLines(lines.subarray(bytes)));
     if (error !== null || unreported === 0) return;
     const count = unreported;
     unreported = 0;
@@ -51,40 +51,40 @@ export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaiti
     if (isWriting) return;
     const lines = Buffer.concat(takeChunk(waiting));
     if (lines.length === 0) {
-      for (const notify of flushing) notify();
+      for (const notify of flushListeners) notify();
       return;
     }
     waitingBytes -= lines.length;
     isWriting = true;
     // A line that a full disk cut off must not merge with the next line.
-    const before = isTorn ? 1 : 0;
-    put(isTorn ? Buffer.concat([Buffer.of(newline), lines]) : lines, (error, bytes) => {
+    const prefixBytes = isMidLine ? 1 : 0;
+    put(isMidLine ? Buffer.concat([Buffer.of(newline), lines]) : lines, (error, bytes) => {
       isWriting = false;
-      if (bytes > 0) isTorn = false;
-      onWritten(lines, error, Math.max(0, bytes - before));
+      if (bytes > 0) isMidLine = false;
+      onWritten(lines, error, Math.max(0, bytes - prefixBytes));
       writeNext();
     });
   };
   return {
     write(line) {
       const bytes = Buffer.from(line);
-      if (waitingBytes + bytes.length > maxWaitingBytes) return lose(1);
+      if (waitingBytes + bytes.length > maxWaitingBytes) return countLost(1);
       waiting.push(bytes);
       waitingBytes += bytes.length;
       writeNext();
     },
     lost: () => lost,
-    flush: (withinMs) =>
+    flush: (timeoutMs) =>
       new Promise((resolve) => {
         if (!isWriting) return resolve(true);
-        const end = (isAll: boolean) => (): void => {
+        const end = (isFlushed: boolean) => (): void => {
           clearTimeout(timer);
-          flushing.delete(onFlushed);
-          resolve(isAll);
+          flushListeners.delete(onFlushed);
+          resolve(isFlushed);
         };
         const onFlushed = end(true);
-        const timer = setTimeout(end(false), withinMs);
-        flushing.add(onFlushed);
+        const timer = setTimeout(end(false), timeoutMs);
+        flushListeners.add(onFlushed);
       }),
   };
 }
@@ -94,7 +94,7 @@ function takeChunk(waiting: Buffer[]): readonly Buffer[] {
   let bytes = 0;
   const overflowIndex = waiting.findIndex((line) => {
     bytes += line.length;
-    return bytes > pieceBytes;
+    return bytes > chunkBytes;
   });
   return waiting.splice(0, overflowIndex === -1 ? waiting.length : Math.max(1, overflowIndex));
 }

@@ -4,7 +4,7 @@ import type { Log, LogFields } from "../core/ports/log.ts";
 /** Runs the work after `ms`, unless the process has ended by then. */
 export type Later = (ms: number, work: () => void) => void;
 
-const everyMs = 60_000;
+const summaryIntervalMs = 60_000;
 /** The most distinct faults that are tracked at once. Further ones are always written. */
 const maxTrackedFaults = 1_000;
 
@@ -13,16 +13,16 @@ interface Repeats {
   again: () => void;
 }
 
-export function withoutRepeats(log: Log, later: Later): Log {
+export function withoutRepeats(log: Log, schedule: Later): Log {
   const tracked = new Map<string, Repeats>();
-  const watch = (key: string): void =>
-    later(everyMs, () => {
+  const scheduleSummary = (key: string): void =>
+    schedule(summaryIntervalMs, () => {
       const repeats = tracked.get(key);
       tracked.delete(key);
       if (repeats === undefined || repeats.times === 0) return;
       repeats.again();
       tracked.set(key, { times: 0, again: repeats.again });
-      watch(key);
+      scheduleSummary(key);
     });
   const write = (fault: Fault): void => {
     const { key, level, message, fields } = fault;
@@ -35,7 +35,7 @@ export function withoutRepeats(log: Log, later: Later): Log {
     log[level](message, fields);
     if (key === null || tracked.size >= maxTrackedFaults) return;
     tracked.set(key, { times: 0, again: () => undefined });
-    watch(key);
+    scheduleSummary(key);
   };
   return {
     ...log,

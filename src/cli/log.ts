@@ -9,7 +9,7 @@ import { standardError } from "./standard-error.ts";
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"];
 
 /** Each line goes to `write`, by default the standard error output. Throws if there is no such level. */
-export function openLog(level: string, write: (line: string) => void = toStandardError): Log {
+export function openLog(level: string, write: (line: string) => void = writeToStderr): Log {
   // An empty variable counts as not set.
   const levelName = level.trim().toLowerCase() || "info";
   if (!levels.includes(levelName))
@@ -20,11 +20,11 @@ export function openLog(level: string, write: (line: string) => void = toStandar
 /** All loggers of the process share this buffer for the standard error output. */
 let stderrLines: Lines | null = null;
 
-function toStandardError(line: string): void {
+function writeToStderr(line: string): void {
   stderrLines ??= boundedLines({
     put: standardError(),
     recovered: (lines) =>
-      pinoLog("warn", toStandardError).warn("log lines were lost: standard error was blocked", {
+      pinoLog("warn", writeToStderr).warn("log lines were lost: standard error was blocked", {
         lines,
       }),
   });
@@ -49,7 +49,7 @@ function safeFields(fields: LogFields): object {
 
 function safeValue(value: unknown): unknown {
   if (value instanceof Error) return errorFields(value);
-  return typeof value === "string" ? clean(value) : value;
+  return typeof value === "string" ? sanitize(value) : value;
 }
 
 /** Keeps the name, message and stack, and drops whatever else an SDK attached (response bodies, headers, tokens). */
@@ -59,12 +59,12 @@ function errorFields(error: Error): object {
       ? {}
       : { cause: safeValue(error.cause instanceof Error ? error.cause : String(error.cause)) };
   // The stack of a system error does not explain its cause.
-  const stack = "errno" in error ? {} : { stack: clean(error.stack ?? "") };
-  return { name: error.name, message: clean(error.message), ...stack, ...cause };
+  const stack = "errno" in error ? {} : { stack: sanitize(error.stack ?? "") };
+  return { name: error.name, message: sanitize(error.message), ...stack, ...cause };
 }
 
 const maxTextLength = 4_000;
 
-function clean(text: string): string {
+function sanitize(text: string): string {
   return redact(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}… (${text.length} characters)` : text);
 }

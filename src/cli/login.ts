@@ -38,10 +38,10 @@ export const login: CliRun = withPlainErrors(async (argv, env) => {
     throw new ActionableError(
       `The identity provider ${settings.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
     );
-  const offline = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
-  const scope = [...loginArgs.scopes.map((name) => settings.scopes[name]), ...offline].join(" ");
+  const offlineScopes = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
+  const scope = [...loginArgs.scopes.map((name) => settings.scopes[name]), ...offlineScopes].join(" ");
   // OpenID Connect Core 1.0, section 11, requires this prompt for a refresh token. At Entra ID it would need an admin.
-  const parameters = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
+  const parameters = { scope, ...(offlineScopes.length > 0 && !isPrefixed && { prompt: "consent" }) };
   const tokens = loginArgs.isDevice
     ? await signInByDevice(client, scope)
     : await signInByBrowser(client, parameters, settings.port);
@@ -99,16 +99,16 @@ async function signInByDevice(client: NativeClient, scope: string): Promise<Toke
 
 /** Some providers grant every scope that the person ever consented to, which would let a read-only agent propose. */
 export function grantedScopes(
-  { scopes: given }: Pick<Tokens, "scopes">,
+  { scopes: tokenScopes }: Pick<Tokens, "scopes">,
   settings: Pick<SignInSettings, "scopes" | "scopePrefix">,
   requested: readonly AgentScope[],
 ): readonly AgentScope[] {
-  if (given === null) return requested;
-  const names = (scope: AgentScope) => [
+  if (tokenScopes === null) return requested;
+  const scopeSpellings = (scope: AgentScope) => [
     settings.scopes[scope],
     settings.scopes[scope].slice(settings.scopePrefix.length),
   ];
-  const granted = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
+  const granted = agentScopes.filter((scope) => scopeSpellings(scope).some((name) => tokenScopes.includes(name)));
   if (granted.length === 0)
     throw new ActionableError(
       `The provider did not grant the scope ${settings.scopes.read}. Ask its admin to allow it for you.`,

@@ -36,10 +36,10 @@ async function signOut(folder: string, origin: string): Promise<string> {
   try {
     const login = await readLogin(folder, origin);
     if (login === null) return `You are not signed in at ${origin}.`;
-    const deleted = `You are signed out of ${origin}.`;
+    const signedOutMessage = `You are signed out of ${origin}.`;
     return (await revokeTokens(login))
-      ? deleted
-      : `${deleted} The provider offers no way to revoke tokens. ${providerHint}`;
+      ? signedOutMessage
+      : `${signedOutMessage} The provider offers no way to revoke tokens. ${providerHint}`;
   } catch (error) {
     if (!(error instanceof ProviderFailure || error instanceof ActionableError)) throw error;
     const why = error instanceof ActionableError ? "Their file could not be read." : error.message;

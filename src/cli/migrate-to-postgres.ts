@@ -33,11 +33,11 @@ export const migrateToPostgres: CliRun = async (argv, env) => {
   const { refusal } = await inspectDatabase(database);
   if (refusal !== null) throw new Error(refusal);
   mustHaveKeys({ directory: config.dataDirectory, isShared: false }, ["requests.key"]);
-  const before = await checkMigration(config, storedLines(config.dataDirectory));
-  if (!before.ok)
-    return refuseMigration(`The audit log of ${config.dataDirectory} can't be migrated: ${before.message}`);
-  process.stdout.write(`Audit log: ${before.message}\n`);
-  return values["dry-run"] === true ? printDryRun(config, database) : moveAll(config, database);
+  const verdict = await checkMigration(config, storedLines(config.dataDirectory));
+  if (!verdict.ok)
+    return refuseMigration(`The audit log of ${config.dataDirectory} can't be migrated: ${verdict.message}`);
+  process.stdout.write(`Audit log: ${verdict.message}\n`);
+  return values["dry-run"] === true ? printDryRun(config, database) : moveStore(config, database);
 };
 
 /** Throws if there is no store to migrate, or if a process has it open. */
@@ -74,7 +74,7 @@ function printDryRun({ dataDirectory }: Config, { settings }: NamedDatabase): nu
 }
 
 /** Locks the directory as a bot would, so that no bot can start on it meanwhile. */
-async function moveAll(config: Config, database: NamedDatabase): Promise<number> {
+async function moveStore(config: Config, database: NamedDatabase): Promise<number> {
   const directory = config.dataDirectory;
   const lockedStore = await openStore({
     directory,
@@ -102,16 +102,16 @@ async function moveAll(config: Config, database: NamedDatabase): Promise<number>
   if (moved.kind === "refused") return refuseMigration(moved.why);
   // This comes last, because only this mark says that the copy is complete. It stops a bot from starting a second
   // history here.
-  const aside = markMoved(directory, database.settings.address.where) ?? "";
-  process.stdout.write(doneText(moved, join(directory, aside), database));
+  const oldFile = markMoved(directory, database.settings.address.where) ?? "";
+  process.stdout.write(doneText(moved, join(directory, oldFile), database));
   return 0;
 }
 
-function doneText(moved: Moved, aside: string, { settings, name }: NamedDatabase): string {
+function doneText(moved: Moved, oldFile: string, { settings, name }: NamedDatabase): string {
   const { where } = settings.address;
   const location = moved.kind === "was-moved" ? `The data was in ${where} already` : `The data is in ${where}`;
   return `${location}: every row was compared, and the audit log was verified there.
-The old file is kept as ${aside}. Start the bot with ${name} from now on. Every replica needs the same ${join(dirname(aside), "keys")}.
+The old file is kept as ${oldFile}. Start the bot with ${name} from now on. Every replica needs the same ${join(dirname(oldFile), "keys")}.
 `;
 }
 

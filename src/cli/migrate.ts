@@ -30,11 +30,11 @@ export const migrate: CliRun = async (argv, env) => {
     );
     return 0;
   }
-  const done = await migrateDatabase(database, systemClock.now());
+  const applied = await migrateDatabase(database, systemClock.now());
   process.stdout.write(
-    done.length === 0
+    applied.length === 0
       ? `${where} is up to date: there was nothing to migrate.\n`
-      : `${done.map((name) => `applied ${name}`).join("\n")}\n${where} is up to date.\n`,
+      : `${applied.map((name) => `applied ${name}`).join("\n")}\n${where} is up to date.\n`,
   );
   return 0;
 };

@@ -19,7 +19,7 @@ export function isTooOld(version: string): boolean {
 
 /** Runs the same command line with the packaged Node, and returns its exit status. */
 export async function runByPackagedNode(argv: readonly string[]): Promise<number> {
-  const node = packagedNode();
+  const node = findPackagedNode();
   if (node === null) return printNodeError("npm did not install it");
   const child = spawn(node, [...process.execArgv, ...argv], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
@@ -61,7 +61,7 @@ function waitForExit(child: ChildProcess, node: string): Promise<number> {
   });
 }
 
-function packagedNode(): string | null {
+function findPackagedNode(): string | null {
   const { resolve } = createRequire(import.meta.url);
   for (const file of packagedNodes) {
     try {

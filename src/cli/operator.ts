@@ -14,18 +14,18 @@ import { openLog } from "./log.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 
 export const operator: CliRun = async ([subcommand = "", operatorName, ...others], env) => {
-  const all = [...adapters, sampleAdapter(systemClock.now)];
-  const names = `NAME is one of ${all.map(({ name }) => name).join(", ")}.`;
+  const allAdapters = [...adapters, sampleAdapter(systemClock.now)];
+  const namesHint = `NAME is one of ${allAdapters.map(({ name }) => name).join(", ")}.`;
   if (!["manifest", "run"].includes(subcommand) || operatorName === undefined || others.length > 0)
-    throw new UsageError(`Type countersign operator manifest NAME, or countersign operator run NAME. ${names}`);
-  const adapter = all.find(({ name }) => name === operatorName);
-  if (adapter === undefined) throw new UsageError(`There is no operator “${operatorName}”. ${names}`);
+    throw new UsageError(`Type countersign operator manifest NAME, or countersign operator run NAME. ${namesHint}`);
+  const adapter = allAdapters.find(({ name }) => name === operatorName);
+  if (adapter === undefined) throw new UsageError(`There is no operator “${operatorName}”. ${namesHint}`);
   if (subcommand === "run") return run(adapter, env);
   const variables = Object.entries(adapter.variables).map(([name, description]) => `#   ${name}: ${description}\n`);
-  const reads =
+  const variablesComment =
     variables.length === 0 ? "" : `# countersign operator run ${operatorName} reads:\n${variables.join("")}`;
   process.stdout.write(
-    reads + stringify(manifestOf({ name: operatorName, description: adapter.title, operators: [adapter] })),
+    variablesComment + stringify(manifestOf({ name: operatorName, description: adapter.title, operators: [adapter] })),
   );
   return 0;
 };

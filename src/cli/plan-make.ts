@@ -65,8 +65,8 @@ export async function makePlan(config: Config, input: PlanInput): Promise<MadePl
       const ports = { clock: systemClock, clusters, manifests, systems, pastChanges: noPastChanges };
       const result = await planAndDecide(config, ports, { parsed, person });
       if (isRefusal(result)) return result;
-      const isOwnDigest = !hasTagKey && result.plan.changes.some((change) => changeView(change).holdsSecrets);
-      return { ...result, caveats: listCaveats(config, input, isOwnDigest) };
+      const hasUnstableDigest = !hasTagKey && result.plan.changes.some((change) => changeView(change).holdsSecrets);
+      return { ...result, caveats: listCaveats(config, input, hasUnstableDigest) };
     });
   } finally {
     await manifests.close();
@@ -110,19 +110,19 @@ const cliPorts: ReadonlySet<string> = new Set(["clock", "clusters", "manifests",
 /** A Helm upgrade needs no outside system except chart repositories, and only reads them. */
 const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";
 
-const isPlannedHere = (action: AnyAction): boolean =>
+const canPlanInCli = (action: AnyAction): boolean =>
   action.kind === "change" && (isHelmUpgrade(action) || action.needs.every((name) => cliPorts.has(name)));
 
 function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   const { action, typed } = parsed;
-  if (!isPlannedHere(action))
+  if (!canPlanInCli(action))
     return refuse(
       "wrong-kind",
       action.kind === "change"
         ? `${action.name} needs the running bot, so it can't be planned here.`
         : `${action.name} only reads, so it has no plan.`,
       `Plans are made of ${[...verbs.values()]
-        .filter(isPlannedHere)
+        .filter(canPlanInCli)
         .map(({ name }) => name)
         .join(", ")}.`,
     );
@@ -167,18 +167,24 @@ function buildRequester(config: Config, { userId, groups, agent }: PlanInput): P
   };
 }
 
-function listCaveats(config: Config, { userId, groups }: PlanInput, isOwnDigest: boolean): readonly string[] {
-  const inSlack = config.policy.groups.filter((group) => group.slackUserGroup !== null).map((group) => group.name);
-  const inIdp = config.policy.groups.filter(({ idpGroups }) => (idpGroups ?? []).length > 0).map(({ name }) => name);
+function listCaveats(config: Config, { userId, groups }: PlanInput, hasUnstableDigest: boolean): readonly string[] {
+  const slackBackedGroups = config.policy.groups
+    .filter((group) => group.slackUserGroup !== null)
+    .map((group) => group.name);
+  const idpBackedGroups = config.policy.groups
+    .filter(({ idpGroups }) => (idpGroups ?? []).length > 0)
+    .map(({ name }) => name);
   const caveats: string[] = [];
   if (userId === null && groups === null)
     caveats.push("Decided for somebody in no group. To set who asks: --as USER_ID or --groups NAME,NAME");
-  else if (groups === null && inSlack.length > 0)
-    caveats.push(`Members of Slack user groups (${inSlack.join(", ")}) are unknown here: use --groups NAME,NAME`);
-  if (groups === null && userId !== null && inIdp.length > 0)
+  else if (groups === null && slackBackedGroups.length > 0)
     caveats.push(
-      `Members of the identity provider's groups (${inIdp.join(", ")}) are unknown here: use --groups NAME,NAME`,
+      `Members of Slack user groups (${slackBackedGroups.join(", ")}) are unknown here: use --groups NAME,NAME`,
     );
-  if (isOwnDigest) caveats.push("The plan contains Secret values, so its digest differs on each run.");
+  if (groups === null && userId !== null && idpBackedGroups.length > 0)
+    caveats.push(
+      `Members of the identity provider's groups (${idpBackedGroups.join(", ")}) are unknown here: use --groups NAME,NAME`,
+    );
+  if (hasUnstableDigest) caveats.push("The plan contains Secret values, so its digest differs on each run.");
   return caveats;
 }

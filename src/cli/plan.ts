@@ -21,8 +21,8 @@ export const plan: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
   const configOption = takeOption(json.rest, "--config");
   const file = takeOption(configOption.rest, "-f", "--file");
-  const as = takeOption(file.rest, "--as");
-  const groups = takeOption(as.rest, "--groups");
+  const asOption = takeOption(file.rest, "--as");
+  const groups = takeOption(asOption.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
   const parsed = parse(agent.rest.map(quoted).join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
@@ -33,19 +33,19 @@ export const plan: CliRun = async (argv, env) => {
     parsed,
     manifest,
     env,
-    userId: as.value ?? null,
+    userId: asOption.value ?? null,
     ...(agent.value === undefined ? {} : { agent: agent.value }),
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,
   });
   if (isRefusal(result)) return printRefusal(result, json.on, 1);
   process.stdout.write(
-    json.on ? `${JSON.stringify(redactJson(asPlanJson(result)), null, 2)}\n` : redact(planLines(result)),
+    json.on ? `${JSON.stringify(redactJson(asPlanJson(result)), null, 2)}\n` : redact(formatPlan(result)),
   );
   return result.decision.kind === "deny" ? 1 : 0;
 };
 
 /** Formats a plan as terminal text. */
-function planLines({ plan, decision, caveats }: MadePlan): string {
+function formatPlan({ plan, decision, caveats }: MadePlan): string {
   const lines = [
     visible(plan.title),
     "",

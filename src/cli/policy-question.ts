@@ -16,10 +16,11 @@ import type { GivenContext, ReadCommand } from "./policy-tests/given.ts";
 export function questionFor(config: Config, given: SimulatedRequest): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
-  const { who, agent, beneficiary: described, incident, ...rest } = given;
+  const { who, agent, beneficiary: givenBeneficiary, incident, ...rest } = given;
   const namedPerson = findNamedPerson(given);
   // A beneficiary without a user id is somebody other than the requester.
-  const beneficiary = described === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...described };
+  const beneficiary =
+    givenBeneficiary === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...givenBeneficiary };
   const question = simulateQuestion(
     { verbs: ruledVerbs, access: config.access, environmentOf },
     {

@@ -22,10 +22,10 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const file = configFile(positionals[0] ?? values.config, env);
   const config = withPins(readConfig(file), env);
-  const since = systemClock.now() - sinceMs(values.since ?? "30d");
+  const since = systemClock.now() - parseSinceMs(values.since ?? "30d");
   const replayer = new PolicyReplayer(config.policy);
   let pruned = 0;
-  for await (const line of await linesFrom(values.log, config, env)) {
+  for await (const line of await openAuditLines(values.log, config, env)) {
     const record = prunedSeq(line) === null ? (JSON.parse(line) as AuditRecord) : null;
     if (record === null) pruned += 1;
     // Pruned entries before a record that is too old are too old as well.
@@ -36,13 +36,13 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   return 0;
 }
 
-function sinceMs(text: string): number {
-  const read = readDuration(text);
-  if (isRefusal(read)) throw new UsageError(`--since: ${read.message} ${read.hint}`);
-  return read;
+function parseSinceMs(text: string): number {
+  const duration = readDuration(text);
+  if (isRefusal(duration)) throw new UsageError(`--since: ${duration.message} ${duration.hint}`);
+  return duration;
 }
 
-async function linesFrom(
+async function openAuditLines(
   log: string | undefined,
   config: Config,
   env: NodeJS.ProcessEnv,

@@ -21,7 +21,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
   if (positionals.length === 0)
     throw new UsageError("policy test needs a file of cases: countersign policy test CASES.yaml");
   let failed = 0;
-  let all = 0;
+  let total = 0;
   for (const file of positionals) {
     const cases = readCases(file, (policyFile) => loadConfigFile(file, policyFile, { given: values.config, env }));
     if ("kind" in cases) {
@@ -29,19 +29,19 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
       return 1;
     }
     for (const warning of cases.warnings) process.stderr.write(`warning: ${warning}\n`);
-    const results = cases.cases.map((each) => ({ each, result: runAgainst(cases.config, each) }));
-    all += results.length;
-    for (const { each, result } of results.filter((outcome) => outcome.result.differs.length > 0)) {
+    const results = cases.cases.map((testCase) => ({ testCase, result: runPolicyCase(cases.config, testCase) }));
+    total += results.length;
+    for (const { testCase, result } of results.filter((outcome) => outcome.result.differs.length > 0)) {
       failed += 1;
-      process.stdout.write(failureText(file, each, result));
+      process.stdout.write(failureText(file, testCase, result));
     }
   }
-  const summary = failed === 0 ? `All ${all} cases are as expected.` : `${failed} of ${all} cases differ.`;
+  const summary = failed === 0 ? `All ${total} cases are as expected.` : `${failed} of ${total} cases differ.`;
   process.stdout.write(`${summary}\n`);
   return failed === 0 ? 0 : 1;
 }
 
-function runAgainst(config: Config, { given, expect }: PolicyCase): CaseResult {
+function runPolicyCase(config: Config, { given, expect }: PolicyCase): CaseResult {
   return runCase(config.policy, questionFor(config, given), expect);
 }
 
@@ -49,10 +49,10 @@ interface Cases extends ReadCases {
   readonly config: Config;
 }
 
-function readCases(file: string, configFor: (policyFile: string | null) => Config): Cases | ConfigErrors {
+function readCases(file: string, loadConfigFor: (policyFile: string | null) => Config): Cases | ConfigErrors {
   const loaded = loadCases(readLimited(file), file);
   if ("kind" in loaded) return loaded;
-  const config = configFor(loaded.policy);
+  const config = loadConfigFor(loaded.policy);
   const cases = loaded.casesUnder(casesContext(config));
   return "kind" in cases ? cases : { config, ...cases };
 }

@@ -59,8 +59,8 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
   const config = readConfig(configFile(values.config, env));
   const question = questionFor(config, caseFromFlags(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
-  const opens = opensAt(config.policy, question);
-  const lines = [...explain(decision), ...(opens === null ? [] : [formatOpensAt(opens, question.now)])];
+  const opensAtTime = opensAt(config.policy, question);
+  const lines = [...explain(decision), ...(opensAtTime === null ? [] : [formatOpensAt(opensAtTime, question.now)])];
   process.stdout.write(`${lines.map(visible).join("\n")}\n`);
   return decision.kind === "deny" ? 1 : 0;
 }
@@ -70,20 +70,20 @@ type Flags = ReturnType<typeof parseOptions<{ options: typeof options; allowPosi
 /** Parses and checks the flags like a test case. */
 function caseFromFlags(config: Config, text: string, flags: Flags): SimulatedRequest {
   const context = casesContext(config);
-  const read = readGiven(rawGiven(text, flags, context.verbs), [], context);
-  const [problem] = [...read.problems, ...context.check(read.given).map((found) => withSuggestion(found))];
+  const parsed = readGiven(givenFromFlags(text, flags, context.verbs), [], context);
+  const [problem] = [...parsed.problems, ...context.check(parsed.given).map((found) => withSuggestion(found))];
   if (problem !== undefined) throw toUsageError(problem);
-  for (const { message } of read.warnings) process.stderr.write(`warning: ${message}\n`);
-  return { ...read.given, now: parseTime(flags.at) };
+  for (const { message } of parsed.warnings) process.stderr.write(`warning: ${message}\n`);
+  return { ...parsed.given, now: parseTime(flags.at) };
 }
 
-function rawGiven(text: string, flags: Flags, verbs: readonly string[]): Written {
+function givenFromFlags(text: string, flags: Flags, verbs: readonly string[]): Written {
   const isVerb = verbs.some((verb) => verb === text || verb.replaceAll(" ", "-") === text);
   if (!isVerb && !text.includes(" "))
     throw new UsageError(
       `Unknown verb “${text}”; ${suggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
     );
-  const more = { ...parseLabels(flags.label), ...parseReplicas(flags.replicas) };
+  const placeDetails = { ...parseLabels(flags.label), ...parseReplicas(flags.replicas) };
   return {
     ...(isVerb ? { verb: text } : { command: text }),
     who: parsePerson(flags, ""),
@@ -95,7 +95,7 @@ function rawGiven(text: string, flags: Flags, verbs: readonly string[]): Written
     ...parseHealth(flags),
     ...(flags.waiting === undefined ? {} : { waiting: flags.waiting }),
     args: parsePairs("--arg", flags.arg),
-    ...(flags.on === undefined ? {} : { places: flags.on.map((on) => ({ on, ...more })) }),
+    ...(flags.on === undefined ? {} : { places: flags.on.map((on) => ({ on, ...placeDetails })) }),
     risks: (flags.risk ?? []) as readonly RiskKind[],
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
   };

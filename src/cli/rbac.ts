@@ -92,39 +92,39 @@ export const rbac: CliRun = async (argv, env) => {
     namespace: botNamespaceName(config.installation),
     name: "countersign",
   };
-  const merged = { bot, ...saved, ...givenOptions(values), isOfInit: setup !== null };
+  const merged = { bot, ...saved, ...optionsFromFlags(values), isOfInit: setup !== null };
   // Mistakes in the flags are reported without waiting for the cluster.
   for (const kind of merged.kinds ?? []) parseKind(kind);
   checkGroupsListed(cluster, merged.groups);
-  const all = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
-  if (config.installation === undefined && !isDeepStrictEqual(all.bot, saved.bot ?? bot))
+  const rbacOptions = { ...merged, constrained: merged.constrained ?? (await isConstrained(config, cluster)) };
+  if (config.installation === undefined && !isDeepStrictEqual(rbacOptions.bot, saved.bot ?? bot))
     process.stderr.write(
       "If the cluster has another bot, this would take its rights away. Set “installation” first: docs/operate/several-bots.md\n",
     );
-  const manifest = rbacManifest(config, cluster, all);
+  const manifest = rbacManifest(config, cluster, rbacOptions);
   if (values.write === true) {
-    await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(all, setup) }], true);
-    const command = installCommand(file, cluster, { ...all, installation: config.installation, setup });
+    await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(rbacOptions, setup) }], true);
+    const command = installCommand(file, cluster, { ...rbacOptions, installation: config.installation, setup });
     process.stdout.write(`Wrote ${file}. Read the summary at its top, and install it:\n  ${command}\n`);
     return 0;
   }
   process.stdout.write(manifest);
-  if (isForChart(cluster, all))
+  if (isForChart(cluster, rbacOptions))
     process.stderr.write(
       "This is for the Helm chart: see its first lines. If you apply RBAC with kubectl, add --kubectl.\n",
     );
   return 0;
 };
 
-function givenOptions(values: Values): Partial<RbacOptions> {
-  const list = (text: string | undefined) => (text === undefined ? undefined : parseList(text));
-  const all = {
+function optionsFromFlags(values: Values): Partial<RbacOptions> {
+  const parseOptionalList = (text: string | undefined) => (text === undefined ? undefined : parseList(text));
+  const rbacOptions = {
     bot: botAccount(values),
     constrained: values.constrained ?? (values["no-constrained"] === true ? false : undefined),
-    namespaces: list(values.namespaces),
-    kinds: list(values.kinds),
-    groups: list(values.groups),
-    users: list(values.users),
+    namespaces: parseOptionalList(values.namespaces),
+    kinds: parseOptionalList(values.kinds),
+    groups: parseOptionalList(values.groups),
+    users: parseOptionalList(values.users),
     clusterScoped: values["cluster-scoped"],
     standing: values.standing,
     watchSecrets: values["watch-secrets"],
@@ -132,7 +132,7 @@ function givenOptions(values: Values): Partial<RbacOptions> {
     allVerbs: values["all-verbs"],
     kubectl: values.kubectl,
   };
-  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+  return Object.fromEntries(Object.entries(rbacOptions).filter(([, value]) => value !== undefined));
 }
 
 function warnOfUnusedFlags({ name, impersonation }: ClusterConfig, values: Values): void {
@@ -146,10 +146,11 @@ function warnOfUnusedFlags({ name, impersonation }: ClusterConfig, values: Value
 function parseValues(argv: readonly string[]) {
   const enforces = argv.some((word) => /^--enforce(=|$)/.test(word));
   const { values, positionals } = parseOptions({ args: [...argv], options, strict: true, allowPositionals: enforces });
-  const stray = Object.keys(values).find(
+  const misplacedFlag = Object.keys(values).find(
     (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
   );
-  if (stray !== undefined) throw new UsageError(`--${stray} ${enforces ? "does not go with" : "needs"} --enforce.`);
+  if (misplacedFlag !== undefined)
+    throw new UsageError(`--${misplacedFlag} ${enforces ? "does not go with" : "needs"} --enforce.`);
   const conflicting = Object.keys(values).find((key) => !["config", "cluster", "kubectl", "reaper"].includes(key));
   if (values.reaper !== undefined && conflicting !== undefined)
     throw new UsageError(`--${conflicting} does not go with --reaper.`);

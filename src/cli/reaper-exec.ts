@@ -24,9 +24,9 @@ export function parseExec(flags: ExecFlags): ExecConfig | null {
   if (command === undefined || !isAbsolute(command))
     throw new UsageError("--exec-command needs the absolute path of the kubeconfig's exec plugin.");
   const passEnv = variables.filter((variable) => !variable.includes("="));
-  const own = passEnv.find(isOwnVariable);
-  if (own !== undefined)
-    throw new UsageError(`--exec-env ${own} is one of the bot's own variables, which no plugin gets.`);
+  const botVariable = passEnv.find(isOwnVariable);
+  if (botVariable !== undefined)
+    throw new UsageError(`--exec-env ${botVariable} is one of the bot's own variables, which no plugin gets.`);
   const pairs = variables.filter((variable) => variable.includes("=")).map((variable) => variable.split(/=(.*)/s, 2));
   return { command, args, env: Object.fromEntries(pairs), passEnv };
 }

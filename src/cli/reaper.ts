@@ -109,8 +109,8 @@ function parseInstallation(text: Installation): Installation {
 
 function parseResources(text: string): readonly GrantResource[] {
   const words = text.split(",");
-  const known = grantResources.filter((resource) => words.includes(resource));
-  if (known.length === new Set(words).size) return known;
+  const resources = grantResources.filter((resource) => words.includes(resource));
+  if (resources.length === new Set(words).size) return resources;
   throw new UsageError(`--resources “${text}” must list one or more of ${grantResources.join(",")}.`);
 }
 
@@ -122,9 +122,9 @@ function parseNamespace(text: string): string {
 }
 
 function parseDurationFlag(flag: string, text: string): number {
-  const read = readDuration(text);
-  if (isRefusal(read)) throw new UsageError(`${flag}: ${read.message} ${read.hint}`);
-  return read;
+  const duration = readDuration(text);
+  if (isRefusal(duration)) throw new UsageError(`${flag}: ${duration.message} ${duration.hint}`);
+  return duration;
 }
 
 function parsePort(text: string): number {

@@ -93,14 +93,14 @@ async function restoreFrom(installation: Installation, input: Rereadable): Promi
   const { dataDirectory, audit } = installation.config;
   const comparison = await checkAndCompare(await readBackup(input.bytes()), audit.checkpoints);
   await requireOwnBackup(installation, comparison.checked);
-  const keys = keyProblemsText(join(dataDirectory, "keys"), keyProblems(dataDirectory, comparison.checked));
+  const keyWarnings = keyProblemsText(join(dataDirectory, "keys"), keyProblems(dataDirectory, comparison.checked));
   const mark = { id: randomBytes(6).toString("hex"), at: systemClock.now() };
   const replacement = replacementFrom(await readBackup(input.bytes()), mark);
-  const aside = await (installation.database === null
+  const replacedStore = await (installation.database === null
     ? replaceStore(dataDirectory, replacement)
     : replaceStoreOn(installation.database, replacement));
   process.stdout.write(`Restored the store in ${describeStore(installation)}\n${contentsText(comparison.checked)}`);
-  if (aside !== null) process.stdout.write(`The replaced store is kept as ${aside}\n`);
+  if (replacedStore !== null) process.stdout.write(`The replaced store is kept as ${replacedStore}\n`);
   try {
     process.stdout.write(await restoreCheckpoints(audit.checkpoints, comparison, input));
   } catch (error) {
@@ -108,8 +108,8 @@ async function restoreFrom(installation: Installation, input: Rereadable): Promi
     process.stderr.write(problem(message, "Fix that, then restore again."));
     return 1;
   }
-  const next = `The bot refuses all changes until you accept this. See what is lost: ${acceptCommand("")}`;
-  process.stdout.write(`${keys}${next}\n`);
+  const nextStep = `The bot refuses all changes until you accept this. See what is lost: ${acceptCommand("")}`;
+  process.stdout.write(`${keyWarnings}${nextStep}\n`);
   return 0;
 }
 

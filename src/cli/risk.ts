@@ -35,7 +35,7 @@ export const risk: CliRun = async (argv) => {
   const facts = riskFactsOf(documents.map(asCreation)).map(withoutCluster);
   if (values.json === true)
     process.stdout.write(`${JSON.stringify({ objects: documents.length, risks: facts }, null, 2)}\n`);
-  else process.stdout.write(factLines(facts, documents.length));
+  else process.stdout.write(formatFacts(facts, documents.length));
   return facts.some((fact) => fact.level === "high") ? 1 : 0;
 };
 
@@ -46,7 +46,7 @@ function reportRefusal(refusal: Refusal, isJson: boolean): number {
   return 1;
 }
 
-function factLines(facts: readonly RiskFact[], objects: number): string {
+function formatFacts(facts: readonly RiskFact[], objects: number): string {
   if (facts.length === 0) return `No risk facts in ${counted(objects, "object")}.\n`;
   return facts.map((fact) => `${fact.level.padEnd(6)} ${fact.kind.padEnd(22)} ${visible(fact.says)}\n`).join("");
 }
@@ -55,8 +55,8 @@ const noCluster = asClusterName("none");
 
 /** Removes the placeholder cluster from the object names in a fact. */
 function withoutCluster({ kind, level, says, object }: RiskFact): RiskFact {
-  const cut = (text: string): string => text.replaceAll(`${noCluster}:`, "");
-  return { kind, level, says: cut(says), object: cut(object) };
+  const stripCluster = (text: string): string => text.replaceAll(`${noCluster}:`, "");
+  return { kind, level, says: stripCluster(says), object: stripCluster(object) };
 }
 
 /** Treats the manifest as created unchanged. A real cluster's defaults and admission may add to it. */

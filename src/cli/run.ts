@@ -34,11 +34,11 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     setOwnPod(findOwnPod(env, process.argv[1]));
     if (command.readsEnvFile === true) {
       const { configFile } = await import("./settings.ts");
-      readSecrets(command, envFileBeside(configFile(configFlagIn(rest), env)), env);
+      readSecrets(command, envFileBeside(configFile(findConfigFlag(rest), env)), env);
     }
     return await (await command.load())(rest, env);
   } catch (error) {
-    return exitStatusAfter(command, error);
+    return reportError(command, error);
   } finally {
     if (!(await flushLog(flushTimeoutMs))) killIfWriteHangs();
   }
@@ -57,7 +57,7 @@ function readSecrets({ name }: CliCommand, file: string, env: NodeJS.ProcessEnv)
 }
 
 /** This parses loosely. The command itself parses its arguments strictly. */
-function configFlagIn(args: readonly string[]): string | undefined {
+function findConfigFlag(args: readonly string[]): string | undefined {
   const { config } = parseArgs({ args: [...args], options: { config: { type: "string" } }, strict: false }).values;
   return typeof config === "string" ? config : undefined;
 }
@@ -65,7 +65,7 @@ function configFlagIn(args: readonly string[]): string | undefined {
 /** An unread log or a hanging disk must not delay the exit. */
 const flushTimeoutMs = 1_000;
 
-function exitStatusAfter(command: CliCommand, error: unknown): number {
+function reportError(command: CliCommand, error: unknown): number {
   const isUsage = isUsageError(error);
   const hint = isUsage ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
   printError(command, errorMessage(error), hint);

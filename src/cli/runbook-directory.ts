@@ -14,7 +14,7 @@ export function runbookFilesBeside(configFile: string): RunbookFiles {
   return (path) => {
     const directory = isAbsolute(path) ? path : join(dirname(configFile), path);
     try {
-      return filesIn(directory);
+      return readRunbookFiles(directory);
     } catch (error) {
       return `Can't read the runbooks in ${directory}: ${errorMessage(error)}.`;
     }
@@ -22,7 +22,7 @@ export function runbookFilesBeside(configFile: string): RunbookFiles {
 }
 
 /** git-sync and the kubelet (`..data`) publish a version by switching a link. Resolving it once gives files of one version. */
-function filesIn(directory: string): readonly RunbookFile[] {
+function readRunbookFiles(directory: string): readonly RunbookFile[] {
   const mounted = join(directory, "..data");
   const version = realpathSync(existsSync(mounted) ? mounted : directory);
   const names = readdirSync(version).filter((name) => /^[^.].*\.ya?ml$/i.test(name));

@@ -11,8 +11,8 @@ import type { Config, PolicyCheck } from "../core/config/config.ts";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 
-export function configFile(given: string | undefined, env: NodeJS.ProcessEnv): string {
-  return given ?? env.COUNTERSIGN_CONFIG ?? "countersign.yaml";
+export function configFile(configFlag: string | undefined, env: NodeJS.ProcessEnv): string {
+  return configFlag ?? env.COUNTERSIGN_CONFIG ?? "countersign.yaml";
 }
 
 const maxConfigBytes = 4 * mebibyte;
@@ -31,8 +31,9 @@ let cached: CachedConfig | null = null;
 /** Anybody's `policy` command rereads the files, so the result is cached until a byte changes. */
 export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
   const bytes = readLimited(file, maxConfigBytes);
-  const filesIn = runbookFilesBeside(file);
-  const isSame = ([directory, files]: readonly [string, unknown]) => isDeepStrictEqual(filesIn(directory), files);
+  const readRunbookFiles = runbookFilesBeside(file);
+  const isSame = ([directory, files]: readonly [string, unknown]) =>
+    isDeepStrictEqual(readRunbookFiles(directory), files);
   if (
     cached?.file === file &&
     cached.check === check &&
@@ -42,7 +43,7 @@ export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): 
     return cached.config;
   const runbooks = new Map<string, ReturnType<RunbookFiles>>();
   const runbookFiles: RunbookFiles = (directory) => {
-    const files = filesIn(directory);
+    const files = readRunbookFiles(directory);
     runbooks.set(directory, files);
     return files;
   };

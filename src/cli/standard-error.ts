@@ -21,11 +21,11 @@ function isPipe(): boolean {
 }
 
 /** A nearly full disk accepts part of a write, and reports the error only for the rest. */
-function writeAll(input: { readonly piece: Buffer; readonly done: Parameters<WriteChunk>[1] }, from: number): void {
+function writeAll(input: { readonly piece: Buffer; readonly done: Parameters<WriteChunk>[1] }, offset: number): void {
   const { piece, done } = input;
-  write(2, piece, from, (error, bytes) => {
-    if (error !== null) done(error, from);
-    else if (from + bytes === piece.length) done(null, piece.length);
-    else writeAll(input, from + bytes);
+  write(2, piece, offset, (error, bytes) => {
+    if (error !== null) done(error, offset);
+    else if (offset + bytes === piece.length) done(null, piece.length);
+    else writeAll(input, offset + bytes);
   });
 }

@@ -29,8 +29,8 @@ export const start: CliRun = async (argv, processEnv) => {
   const fileConfig = readConfig(file);
   const config = withPins(fileConfig, env);
   const reread = () => {
-    const read = readConfigFile(file);
-    return isConfigErrors(read) ? read : withPins(read, env);
+    const reloaded = readConfigFile(file);
+    return isConfigErrors(reloaded) ? reloaded : withPins(reloaded, env);
   };
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
@@ -45,16 +45,16 @@ export const start: CliRun = async (argv, processEnv) => {
   if (bot === "SIGINT" || bot === "SIGTERM") return 0;
   settleSoon();
   process.on("SIGHUP", () => reload(bot, log));
-  const why = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
-  if (why === "fault") {
+  const stopCause = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
+  if (stopCause === "fault") {
     await Promise.race([stopAfterFault(bot, log), systemClock.wait(stopTimeoutMs)]);
     return faultExitCode;
   }
-  if (typeof why !== "string") log.error("slack closed the connection for good", why);
+  if (typeof stopCause !== "string") log.error("slack closed the connection for good", stopCause);
   // SIGTERM may come from a supervisor that is rolling replicas. A person at a terminal wants the bot to stop.
-  const ended = why === "SIGTERM" ? bot.leave() : bot.stop();
+  const ended = stopCause === "SIGTERM" ? bot.leave() : bot.stop();
   await Promise.race([ended, fault.then(() => systemClock.wait(stopTimeoutMs))]);
-  return typeof why === "string" ? 0 : slackExitCode;
+  return typeof stopCause === "string" ? 0 : slackExitCode;
 };
 
 /** A changed policy in the file is only reported: it takes effect once it is approved. */

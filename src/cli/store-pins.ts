@@ -19,15 +19,15 @@ const variableName = (flag: Flag): string => `COUNTERSIGN_${flag.toUpperCase().r
 
 /** A flag wins over its variable. */
 export function withPinFlags(env: NodeJS.ProcessEnv, flags: Partial<Record<Flag, string>>): NodeJS.ProcessEnv {
-  const given = (Object.keys(pinOptions) as Flag[]).filter((flag) => flags[flag] !== undefined);
-  const empty = given.find((flag) => flags[flag] === "");
+  const givenFlags = (Object.keys(pinOptions) as Flag[]).filter((flag) => flags[flag] !== undefined);
+  const empty = givenFlags.find((flag) => flags[flag] === "");
   if (empty !== undefined) throw new UsageError(`--${empty} needs a value.`);
-  return given.length === 0
+  return givenFlags.length === 0
     ? env
-    : { ...env, ...Object.fromEntries(given.map((flag) => [variableName(flag), flags[flag]])) };
+    : { ...env, ...Object.fromEntries(givenFlags.map((flag) => [variableName(flag), flags[flag]])) };
 }
 
-const pinIn = (env: NodeJS.ProcessEnv, flag: Flag): string | null => env[variableName(flag)] || null;
+const pinnedValue = (env: NodeJS.ProcessEnv, flag: Flag): string | null => env[variableName(flag)] || null;
 
 /** The keys that the file still chooses, each with the variable that would pin it. */
 export function unpinnedKeys(env: NodeJS.ProcessEnv): readonly { readonly key: string; readonly variable: string }[] {
@@ -37,19 +37,19 @@ export function unpinnedKeys(env: NodeJS.ProcessEnv): readonly { readonly key: s
     ["audit.checkpoints", "checkpoints"],
   ] as const;
   return keys
-    .filter(([, flag]) => pinIn(env, flag) === null)
+    .filter(([, flag]) => pinnedValue(env, flag) === null)
     .map(([key, flag]) => ({ key, variable: variableName(flag) }));
 }
 
-/** Changes `file` too, because the accepted settings are loaded within it. */
+/** Applies the pins to the configuration, and to its raw `file` too, because accepted settings are loaded on top of that. */
 export function withPins(config: Config, env: NodeJS.ProcessEnv): Config {
   if (unpinnedKeys(env).length === unpinnedKeys({}).length) return config;
-  const dataDirectory = pinIn(env, "data-directory") ?? config.dataDirectory;
-  const audit = { checkpoints: pinIn(env, "checkpoints") ?? config.audit.checkpoints };
-  const urlEnv = pinIn(env, "database-url-env");
+  const dataDirectory = pinnedValue(env, "data-directory") ?? config.dataDirectory;
+  const audit = { checkpoints: pinnedValue(env, "checkpoints") ?? config.audit.checkpoints };
+  const urlEnv = pinnedValue(env, "database-url-env");
   const pinned = { ...config, dataDirectory, audit, file: { ...config.file, dataDirectory, audit } };
   if (urlEnv === null) return pinned;
-  const caFile = pinIn(env, "database-ca-file");
+  const caFile = pinnedValue(env, "database-ca-file");
   const { caFile: _, ...written } = mapAt(config.file, "database");
   const section: JsonObject = { ...written, urlEnv, ...(caFile !== null && { caFile }) };
   const database = { ...config.database, urlEnv, caFile };

@@ -33,20 +33,22 @@ function missingRuleFindings(
   { name, title, verbs, effects, traces }: ListedSystem,
   rules: readonly Rule[],
 ): readonly Finding[] {
-  const permitting = rules.filter(({ effect }) => effect.kind !== "deny");
+  const permittingRules = rules.filter(({ effect }) => effect.kind !== "deny");
   const isUsable = verbs.length > 0 || traces !== undefined;
   if (
     !isUsable ||
-    permitting.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesSystemVerbs(name, match.verbs))
+    permittingRules.some(
+      ({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesSystemVerbs(name, match.verbs),
+    )
   )
     return [];
-  const when = (actions: "read" | "change"): string => {
-    const similarRule = permitting.find(({ match }) => match.verbKinds.includes(actions));
+  const formatWhen = (actions: "read" | "change"): string => {
+    const similarRule = permittingRules.find(({ match }) => match.verbKinds.includes(actions));
     return `when: { ${formatAllowingConditions(name)}, actions: ${actions}${formatGroups("groups", similarRule?.match.groups)} }`;
   };
-  const readRule = `- { name: ${name}, ${when("read")}, allow: true }`;
-  const approvals = `approvals: { count: 1${formatGroups("from", approversIn(permitting))} }`;
-  const changeRule = `- { name: ${name}-changes, ${when("change")}, ${approvals} }`;
+  const readRule = `- { name: ${name}, ${formatWhen("read")}, allow: true }`;
+  const approvals = `approvals: { count: 1${formatGroups("from", findApproverGroups(permittingRules))} }`;
+  const changeRule = `- { name: ${name}-changes, ${formatWhen("change")}, ${approvals} }`;
   const consequence = traces === undefined ? "nobody can use it" : "people see its traces only with -n NAMESPACE";
   const isRead = traces !== undefined || verbs.some(({ kind }) => kind !== "change");
   return [
@@ -60,7 +62,7 @@ function missingRuleFindings(
 }
 
 /** Returns the groups of the first rule that needs approvals from named groups. */
-function approversIn(rules: readonly Rule[]): readonly string[] | undefined {
+function findApproverGroups(rules: readonly Rule[]): readonly string[] | undefined {
   return rules
     .flatMap(({ effect }) => (effect.kind === "approvals" ? [effect.requirement.need] : []))
     .flatMap((need) => (need.kind === "votes" && need.groups.length > 0 ? [need.groups] : []))[0];
@@ -110,8 +112,9 @@ async function checkOnCallMapping({ called, shifts }: OpenedInstance): Promise<F
   const now = systemClock.now();
   const found = (await shifts?.between(now, now + 1)) ?? [];
   if (isRefusal(found)) return fail(called, found.message, found.hint);
-  const misread = shifts?.warnings?.() ?? [];
-  if (misread.length > 0) return warn(called, misread.join(" "), "Export it with an IANA zone, such as Europe/Berlin.");
+  const shiftWarnings = shifts?.warnings?.() ?? [];
+  if (shiftWarnings.length > 0)
+    return warn(called, shiftWarnings.join(" "), "Export it with an IANA zone, such as Europe/Berlin.");
   const unmapped = found.filter(({ userId }) => userId === null).map(({ label }) => `“${label}”`);
   if (unmapped.length === 0) return null;
   const names = [...new Set(unmapped)].join(", ");

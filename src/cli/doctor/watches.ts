@@ -15,7 +15,7 @@ import { withClusters } from "../clusters.ts";
 import { applyRbac, createReviews, expandRules, formatAccess, formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
 
-/** An account that is bound only in namespaces beyond this limit gets a warning. */
+/** At most this many namespaces are tried. An account that may read only in later ones gets a warning. */
 const maxNamespacesTried = 100;
 
 function watchAccounts({ accounts, watches }: Config): readonly AccountConfig[] {
@@ -72,13 +72,13 @@ async function checkAccount(
     return !isRefusal(answer) && answer.allowed;
   };
   if (await mayList(null)) return ok(topic, `The account ${account.name} may read in all namespaces.`);
-  const all = await cluster.namespaces();
+  const namespaces = await cluster.namespaces();
   const readable: string[] = [];
-  for (const namespace of isRefusal(all) ? [] : all.slice(0, maxNamespacesTried))
+  for (const namespace of isRefusal(namespaces) ? [] : namespaces.slice(0, maxNamespacesTried))
     if (await mayList(namespace)) readable.push(namespace);
   if (readable.length > 0) return ok(topic, `The account ${account.name} may read in ${formatShortList(readable)}.`);
-  const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
-  const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bind;
+  const bindHint = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
+  const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bindHint;
   return warn(topic, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
 }
 
@@ -89,8 +89,8 @@ async function checkNamespaces(clusters: Clusters, { watches }: Config): Promise
   const listed = await Promise.all(
     clusters.all().map(async ({ name }) => ({ name, found: (await clusters.get(name)?.namespaces()) ?? [] })),
   );
-  return watched.flatMap(({ channel, namespace, clusters: only }) => {
-    const candidates = listed.filter(({ name }) => only?.includes(name) ?? true);
+  return watched.flatMap(({ channel, namespace, clusters: clusterNames }) => {
+    const candidates = listed.filter(({ name }) => clusterNames?.includes(name) ?? true);
     if (namespace === undefined || candidates.some(({ found }) => isRefusal(found) || found.includes(namespace)))
       return [];
     const message = `There is no namespace ${namespace} in ${formatShortList(candidates.map(({ name }) => name))}.`;

@@ -10,7 +10,7 @@ import { type Check, fail, ok } from "./finding.ts";
 const topic = "alert webhook";
 
 /** Returns "" if the configuration has only one cluster. */
-function formatUnlabelled(config: Config): string {
+function formatUnlabelledAlertNote(config: Config): string {
   const clusterNames = config.clusters.map(({ name }) => name);
   if (clusterNames.length < 2) return "";
   const servers = configuredServers(alertmanager, config).flatMap(({ clusterScope }) => clusterScope ?? []);
@@ -22,7 +22,9 @@ function formatUnlabelled(config: Config): string {
 
 export const checkWebhook: Check = async ({ config, secrets }) => {
   try {
-    return webhookToken(config, secrets) === null ? [] : [ok(topic, `Its token is set.${formatUnlabelled(config)}`)];
+    return webhookToken(config, secrets) === null
+      ? []
+      : [ok(topic, `Its token is set.${formatUnlabelledAlertNote(config)}`)];
   } catch (error) {
     return [
       fail(

@@ -63,20 +63,20 @@ export const checkUploads: Check = async ({ slack }) => {
   const topic = "file uploads";
   const trial = await tryUpload(slack.open.uncached);
   if (trial.kind === "works") return [ok(topic, "A test file was uploaded, shared with nobody, and deleted.")];
-  const why = failureText(trial.failure);
+  const failure = failureText(trial.failure);
   if (trial.kind === "left")
     return [
       warn(
         topic,
-        `Uploads work, but the test file ${trial.file} was not deleted (${why}).`,
+        `Uploads work, but the test file ${trial.file} was not deleted (${failure}).`,
         "It is shared with nobody. A Slack admin can delete it.",
       ),
     ];
-  const restriction = Object.hasOwn(uploadRestrictions, why) ? uploadRestrictions[why] : undefined;
+  const restriction = Object.hasOwn(uploadRestrictions, failure) ? uploadRestrictions[failure] : undefined;
   return [
     warn(
       topic,
-      `${restriction ?? "The upload of a test file failed"} (${why}). Diffs and logs come as messages or in the approval form instead.`,
+      `${restriction ?? "The upload of a test file failed"} (${failure}). Diffs and logs come as messages or in the approval form instead.`,
       restriction === undefined
         ? "Check that this machine can reach files.slack.com, and that the token has the scope files:write."
         : "A Slack admin can change that in the workspace's settings.",

@@ -64,16 +64,16 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
     );
 }
 
-/** By default, the token goes where the first such step put it. */
+/** Returns the manual step that gives Alertmanager the token. By default it is local if a token file already exists. */
 export function alertTokenStep(draft: Draft, isLocal = existsSync(beside(draft, tokenFileName))): string {
-  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(draft.config.file))}`;
+  const readCommand = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(draft.config.file))}`;
   return isLocal
-    ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${read} >${shellWord(resolve(beside(draft, tokenFileName)))})`
-    : `Give Alertmanager the token, in its namespace:\n  ${read} | ${createSecret(draft)}`;
+    ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${readCommand} >${shellWord(resolve(beside(draft, tokenFileName)))})`
+    : `Give Alertmanager the token, in its namespace:\n  ${readCommand} | ${createSecretCommand(draft)}`;
 }
 
-/** Creates the Secret in the cluster and namespace of the first Alertmanager, if the configuration names them. */
-function createSecret(draft: Draft): string {
+/** Returns the command that creates the Secret, in the first Alertmanager's cluster and namespace if these are configured. */
+function createSecretCommand(draft: Draft): string {
   const { json } = draft.config;
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
   const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";

@@ -59,5 +59,5 @@ export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: s
 }
 
 /** Works whether or not the Secret exists. A client-side apply would copy the secrets into an annotation. */
-export const applySecret = (kubectl: string, name: string, from: string): string =>
-  `${kubectl} create secret generic ${name} ${from} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`;
+export const applySecret = (kubectl: string, name: string, sourceFlag: string): string =>
+  `${kubectl} create secret generic ${name} ${sourceFlag} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`;

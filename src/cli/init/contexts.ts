@@ -32,8 +32,8 @@ export function shortName(context: string): string {
 }
 
 /** Returns null if KUBECONFIG lists several files, because the context's user or cluster may then be in another file. */
-export function onlyKubeconfigFile({ file }: KubeContext, given: string | null): string | null {
-  return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
+export function onlyKubeconfigFile({ file }: KubeContext, kubeconfigFlag: string | null): string | null {
+  return kubeconfigFlag === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
 
 export function toVisit({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {

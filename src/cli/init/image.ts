@@ -28,8 +28,8 @@ export function readBuild(): Build {
 export async function chooseImage(questions: Questions, draft: Draft, build: Build): Promise<void> {
   const { config, values } = draft;
   if (values === null) return;
-  const image = (key: string): string => textAt(values.json, "image", key);
-  if (questions.has("image") || (build.release === null && (config.isNew || image("repository") === ""))) {
+  const imageValue = (key: string): string => textAt(values.json, "image", key);
+  if (questions.has("image") || (build.release === null && (config.isNew || imageValue("repository") === ""))) {
     const repository = await questions.text({
       flag: "image",
       message: "To which repository will you push its image? Such as registry.example.com/countersign",
@@ -38,12 +38,16 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
           ? null
           : "Write the repository without a tag and without https://.",
     });
-    draft.buildsImage = config.isNew || repository !== image("repository");
+    draft.buildsImage = config.isNew || repository !== imageValue("repository");
     values.set(["image", "repository"], repository);
   }
-  const builtFrom = /^(\d+\.\d+\.\d+)(?:-[\w.-]+)?-[0-9a-f]{12}/.exec(image("tag"))?.[1];
-  if (image("repository") === "" || image("digest") !== "" || (image("tag") !== "" && builtFrom === undefined)) {
-    const pinned = image("digest") || image("tag");
+  const imageVersion = /^(\d+\.\d+\.\d+)(?:-[\w.-]+)?-[0-9a-f]{12}/.exec(imageValue("tag"))?.[1];
+  if (
+    imageValue("repository") === "" ||
+    imageValue("digest") !== "" ||
+    (imageValue("tag") !== "" && imageVersion === undefined)
+  ) {
+    const pinned = imageValue("digest") || imageValue("tag");
     if (pinned !== "")
       questions.warn(
         `${values.file} pins the image to ${pinned}. The chart needs an image of version ${build.version}.`,
@@ -51,18 +55,18 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
     draft.buildsImage = false;
     return;
   }
-  if (builtFrom !== undefined && builtFrom.localeCompare(build.version, "en", { numeric: true }) > 0)
+  if (imageVersion !== undefined && imageVersion.localeCompare(build.version, "en", { numeric: true }) > 0)
     throw new UsageError(
-      `${values.file} has an image of version ${builtFrom}, and this program is ${build.version}. Run the init of that version.`,
+      `${values.file} has an image of version ${imageVersion}, and this program is ${build.version}. Run the init of that version.`,
     );
-  if (image("tag") === build.imageTag) return;
+  if (imageValue("tag") === build.imageTag) return;
   values.set(["image", "tag"], build.imageTag);
   draft.buildsImage = true;
 }
 
 /** Returns the chart as an argument for Helm. */
 export function chartReference({ release, version }: Build): string {
-  return release === null ? pathTo("deploy/helm/countersign") : `${shellWord(release.chart)} --version ${version}`;
+  return release === null ? shellPath("deploy/helm/countersign") : `${shellWord(release.chart)} --version ${version}`;
 }
 
 /** The platforms for which a release has an image. */
@@ -82,29 +86,31 @@ function imagePlatforms(draft: Draft): readonly string[] {
 
 export function imageSteps(draft: Draft, { commit, imageTag, release }: Build): readonly string[] {
   const [repository, nodePlatforms] = [textAt(draft.values?.json, "image", "repository"), imagePlatforms(draft)];
-  const lacking = nodePlatforms.filter((platform) => !usualPlatforms.includes(platform));
-  if (release !== null && repository === "" && lacking.length > 0)
+  const missingPlatforms = nodePlatforms.filter((platform) => !usualPlatforms.includes(platform));
+  if (release !== null && repository === "" && missingPlatforms.length > 0)
     return [
-      `The release has no image for the nodes with ${lacking.join(", ")}. Keep the bot off them with nodeSelector in ${draft.values?.file}, or build an image: init --image REPOSITORY.`,
+      `The release has no image for the nodes with ${missingPlatforms.join(", ")}. Keep the bot off them with nodeSelector in ${draft.values?.file}, or build an image: init --image REPOSITORY.`,
     ];
   if (!draft.buildsImage) return [];
   const platforms = nodePlatforms.length === 0 ? usualPlatforms : nodePlatforms;
   const isCheckout = existsSync(packageFile("src"));
-  const root = isCheckout ? pathTo("") : "CHECKOUT";
+  const root = isCheckout ? shellPath("") : "CHECKOUT";
   const image = `${repository}:${imageTag}`;
   const flags = `--platform ${platforms.join(",")} -f ${root}/deploy/Dockerfile${commit === null ? "" : ` --build-arg COMMIT=${commit}`} -t ${image}`;
-  const from = isCheckout ? "" : `, from a checkout of ${commit === null ? "Countersign" : `the commit ${commit}`}`;
-  const [why, command] =
+  const checkoutNote = isCheckout
+    ? ""
+    : `, from a checkout of ${commit === null ? "Countersign" : `the commit ${commit}`}`;
+  const [platformNote, command] =
     platforms.length === 1
       ? ["", `docker build ${flags} ${root} && docker push ${image}`]
       : [
           `. ${nodePlatforms.length === 0 ? "No node was seen" : "The nodes differ"}, so it has several platforms; Docker needs the containerd image store for that`,
           `docker buildx build ${flags} --push ${root}`,
         ];
-  return [`Build and push the image${from}${why}:\n  ${command}`];
+  return [`Build and push the image${checkoutNote}${platformNote}:\n  ${command}`];
 }
 
-function pathTo(name: string): string {
+function shellPath(name: string): string {
   const path = relative("", packageFile(name));
   return shellWord(path.startsWith("..") ? packageFile(name).replace(/\/$/, "") : `./${path}`.replace(/\/$/, ""));
 }

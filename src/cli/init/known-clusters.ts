@@ -37,18 +37,18 @@ export async function findAdmin(
  * first one's approvals.
  */
 export function checkIsNew({ questions, draft }: Run, context: KubeContext, fingerprint: Fingerprint): string | null {
-  const answers = [...draft.knownClusters].map(([name, known]) => ({
+  const comparisons = [...draft.knownClusters].map(([name, known]) => ({
     name,
     isSame: known.fingerprint && isSameCluster(known.fingerprint, fingerprint),
     hasRoute:
       known.route === null ? clusterSetup(draft, name)?.server === context.server : known.route === context.route,
   }));
-  const same = answers.find(({ isSame }) => isSame === true);
+  const same = comparisons.find(({ isSame }) => isSame === true);
   if (same !== undefined) return `it leads to the cluster ${same.name}, which is configured already`;
-  const unsure = answers.filter(({ isSame }) => isSame === null);
-  const alike = unsure.find(({ hasRoute }) => hasRoute);
-  if (alike !== undefined)
-    return `it has the address of the cluster ${alike.name}, which is configured already. If it is another cluster, let the users of both get the namespace kube-system, whose uid tells them apart`;
+  const unsure = comparisons.filter(({ isSame }) => isSame === null);
+  const sameAddress = unsure.find(({ hasRoute }) => hasRoute);
+  if (sameAddress !== undefined)
+    return `it has the address of the cluster ${sameAddress.name}, which is configured already. If it is another cluster, let the users of both get the namespace kube-system, whose uid tells them apart`;
   if (unsure.length > 0)
     questions.warn(
       `init can't tell whether this is another cluster than ${unsure.map(({ name }) => name).join(" and ")}. Once the RBAC is applied, doctor can.`,
@@ -62,11 +62,11 @@ export async function recallCluster(run: Run, cluster: Json): Promise<void> {
   const name = textAt(cluster, "name");
   const setup = clusterSetup(draft, name);
   const known = await identifyCluster(run, cluster, setup);
-  const other = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
-  draft.knownClusters.set(name, other ? { ...known, admin: null } : known);
-  if (other)
+  const otherBot = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
+  draft.knownClusters.set(name, otherBot ? { ...known, admin: null } : known);
+  if (otherBot)
     questions.warn(
-      `In ${name}, the bot's roles are bound to ${other}, who would lose them. So commands for it have ${adminPlaceholder} in place of a context.`,
+      `In ${name}, the bot's roles are bound to ${otherBot}, who would lose them. So commands for it have ${adminPlaceholder} in place of a context.`,
     );
   else if (setup !== null && known.admin === null) warnOfPlaceholder(run, name);
 }
@@ -88,27 +88,27 @@ async function identifyCluster(run: Run, cluster: Json, setup: ClusterSetup | nu
       ? name === setup?.context && server === setup.server
       : name === botContext?.name && file === botContext.file,
   );
-  const ask = async () =>
+  const surveyContext = async () =>
     picked
       ? surveyAsKubectl(run, picked)
       : botContext?.signIn.kind === "static"
         ? surveyWithoutPlugin(botContext, botContext.file)
         : null;
   const liveFingerprint =
-    saved !== null && usesAdminContext ? null : ((await ask().catch(() => null))?.fingerprint ?? null);
+    saved !== null && usesAdminContext ? null : ((await surveyContext().catch(() => null))?.fingerprint ?? null);
   const expected = saved ?? liveFingerprint;
   const found = setup && expected && (await findAdmin(run, expected, { server: setup.server, name: setup.context }));
   const fileFingerprint = found?.survey.fingerprint ?? expected;
   // The RBAC file is named after the cluster, and the configuration may have given that name to another cluster since.
-  const isOther =
+  const isOtherCluster =
     fileFingerprint !== null && liveFingerprint !== null && isSameCluster(fileFingerprint, liveFingerprint) === false;
-  if (isOther)
+  if (isOtherCluster)
     run.questions.warn(
       `${clusterRbacFile(run.draft, textAt(cluster, "name"))} was written for another cluster than the one that has this name now. If you renamed clusters, rename their files too, and run init again.`,
     );
-  const admin = isOther ? null : found;
+  const admin = isOtherCluster ? null : found;
   return {
-    fingerprint: isOther ? liveFingerprint : fileFingerprint,
+    fingerprint: isOtherCluster ? liveFingerprint : fileFingerprint,
     route: (botContext ?? picked)?.route ?? null,
     admin,
     contexts: [botContext?.name, admin?.context].flatMap((name) => name ?? []),

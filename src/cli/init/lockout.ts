@@ -12,7 +12,7 @@ export async function askApprovers(
   workspace: Workspace,
   { count, allowLockout }: { readonly count: number; readonly allowLockout: boolean },
 ): Promise<PickedPeople> {
-  const tooFew = `Pick at least ${count + 1} approvers: nobody approves their own request.`;
+  const tooFewMessage = `Pick at least ${count + 1} approvers: nobody approves their own request.`;
   for (;;) {
     const picked = await askPeople(questions, workspace, {
       flag: "approvers",
@@ -25,8 +25,8 @@ export async function askApprovers(
         );
       return picked;
     }
-    if (!questions.isInteractive) throw new UsageError(tooFew);
-    questions.warn(tooFew);
+    if (!questions.isInteractive) throw new UsageError(tooFewMessage);
+    questions.warn(tooFewMessage);
   }
 }
 
@@ -36,10 +36,10 @@ export async function confirmApprovable(
   { userGroups }: Workspace,
   isAllowed: boolean,
 ): Promise<void> {
-  const inSlack = (name: string | null): readonly string[] =>
+  const slackGroupMembers = (name: string | null): readonly string[] =>
     userGroups.find(({ id, handle }) => name === id || name?.replace(/^@/, "") === handle)?.members ?? [];
   const members = new Map(
-    config.policy.groups.map((group) => [group.name, [...group.members, ...inSlack(group.slackUserGroup)]]),
+    config.policy.groups.map((group) => [group.name, [...group.members, ...slackGroupMembers(group.slackUserGroup)]]),
   );
   const problem = checkPolicyCanChange(config, members, systemClock.now());
   if (problem === null) return;

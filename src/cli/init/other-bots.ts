@@ -35,7 +35,7 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
 }
 
 /** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
-export async function avoidOtherBots(run: Run, added: string): Promise<void> {
+export async function avoidOtherBots(run: Run, addedCluster: string): Promise<void> {
   const { questions, draft } = run;
   for (let conflict = checkNamesFree(draft); conflict !== null; conflict = checkNamesFree(draft)) {
     if (!draft.config.isNew)
@@ -46,10 +46,10 @@ export async function avoidOtherBots(run: Run, added: string): Promise<void> {
       throw new UsageError(`${conflict} For a further bot, add --installation with a new name.`);
     await askInstallation(run, `${conflict}\n`);
   }
-  const survey = draft.knownClusters.get(added)?.admin?.survey;
-  if (survey !== undefined && bindingIn(draft, survey) !== undefined)
+  const survey = draft.knownClusters.get(addedCluster)?.admin?.survey;
+  if (survey !== undefined && findBotBinding(draft, survey) !== undefined)
     questions.warn(
-      `In ${added}, this account has a bot's roles already, and the new RBAC replaces them. If another bot uses them, give this one an account of its own, and --installation NAME.`,
+      `In ${addedCluster}, this account has a bot's roles already, and the new RBAC replaces them. If another bot uses them, give this one an account of its own, and --installation NAME.`,
     );
 }
 
@@ -65,11 +65,11 @@ function checkNamesFree(draft: Draft): string | null {
 
 /** The user name of whoever else is bound to the role that this bot would get, or null. */
 export function otherBotIn(draft: Draft, survey: Survey, bot: BotAccount): string | null {
-  const users = listAt(bindingIn(draft, survey), "subjects").map(subjectUserName);
+  const users = listAt(findBotBinding(draft, survey), "subjects").map(subjectUserName);
   return users.find((user) => user !== subjectUserName({ ...bot })) ?? null;
 }
 
-function bindingIn(draft: Draft, { clusterRoleBindings }: Survey): Json | undefined {
+function findBotBinding(draft: Draft, { clusterRoleBindings }: Survey): Json | undefined {
   return clusterRoleBindings?.find(
     (binding) => textAt(binding, "metadata", "name") === botObjectName(installationOf(draft)),
   );

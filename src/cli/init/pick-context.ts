@@ -61,9 +61,9 @@ async function tryContext(run: Run, context: KubeContext, isForBot: boolean): Pr
   if (duplicate !== null) throw new Error(duplicate);
   if (isForBot && survey.isAdmin && run.draft.values !== null)
     throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
-  const forBot =
+  const botPlugin =
     isForBot && plugin !== null ? { ...plugin, variables: await neededVariables(run, context, survey) } : null;
-  return { context, survey, isForBot, plugin: forBot, admin };
+  return { context, survey, isForBot, plugin: botPlugin, admin };
 }
 
 /** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
@@ -71,9 +71,9 @@ async function signIn(run: Run, context: KubeContext, isForBot: boolean) {
   const { signIn: method } = context;
   if (method.kind === "unsupported") throw new Error(method.why);
   const plugin = method.kind === "static" ? null : method.kind === "cloud" ? method.plugin : method;
-  const builtIn = async () => ({ survey: await surveyWithoutPlugin(context, run.kubeconfig), plugin: null });
-  const asKubectl = async () => ({ survey: await surveyAsKubectl(run, context), plugin });
-  if (method.kind !== "cloud") return asKubectl();
-  if (method.plugin.command === null) return builtIn();
-  return isForBot ? builtIn().catch(asKubectl) : asKubectl();
+  const signInBuiltIn = async () => ({ survey: await surveyWithoutPlugin(context, run.kubeconfig), plugin: null });
+  const signInAsKubectl = async () => ({ survey: await surveyAsKubectl(run, context), plugin });
+  if (method.kind !== "cloud") return signInAsKubectl();
+  if (method.plugin.command === null) return signInBuiltIn();
+  return isForBot ? signInBuiltIn().catch(signInAsKubectl) : signInAsKubectl();
 }

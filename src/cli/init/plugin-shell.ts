@@ -14,20 +14,20 @@ export interface Shell {
 }
 
 export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): Shell {
-  const inFile = readEnvFile(envFileBeside(config.file));
-  const forPlugins = variablesIn(config.json, (key) => key === "passEnv");
-  const secretsInFile = [...inFile].flatMap(([name, value]) =>
+  const fileVariables = readEnvFile(envFileBeside(config.file));
+  const pluginVariables = collectVariableNames(config.json, (key) => key === "passEnv");
+  const secretsInFile = [...fileVariables].flatMap(([name, value]) =>
     isSecretName(name) || !(isHarmlessName(name) || isHarmless(value)) ? name : [],
   );
-  const own = ownVariables(null, (name) => env[name]);
+  const botVariables = ownVariables(null, (name) => env[name]);
   const names = new Set([
     ...rotatedVariables,
-    ...own.flatMap(({ variable, isFor }) => (isFor === "cluster" ? [] : (variable ?? []))),
+    ...botVariables.flatMap(({ variable, isFor }) => (isFor === "cluster" ? [] : (variable ?? []))),
     // `urlFrom` and `tokenFrom` are older names.
-    ...variablesIn(config.json, (key) => key !== "passEnv" && /Env$|^(url|token|redisUrl)From$/.test(key)),
-    ...secretsInFile.filter((name) => inFile.get(name) === env[name] && !forPlugins.includes(name)),
+    ...collectVariableNames(config.json, (key) => key !== "passEnv" && /Env$|^(url|token|redisUrl)From$/.test(key)),
+    ...secretsInFile.filter((name) => fileVariables.get(name) === env[name] && !pluginVariables.includes(name)),
   ]);
-  const values = [...names].flatMap((name) => [env[name]?.trim() ?? "", inFile.get(name) ?? ""]);
+  const values = [...names].flatMap((name) => [env[name]?.trim() ?? "", fileVariables.get(name) ?? ""]);
   const isHidden = (name: string, value: string): boolean =>
     isOwnVariable(name) ||
     names.has(name) ||
@@ -46,10 +46,14 @@ const slackToken = /\b(xox[a-z]|xapp)-\w/;
 const minSecretLength = 12;
 
 /** Collects the strings under the keys that name variables. */
-function variablesIn(json: Json, namesVariables: (key: string) => boolean, isBelow = false): readonly string[] {
-  if (typeof json === "string") return isBelow ? [json] : [];
+function collectVariableNames(
+  json: Json,
+  isVariableKey: (key: string) => boolean,
+  isUnderVariableKey = false,
+): readonly string[] {
+  if (typeof json === "string") return isUnderVariableKey ? [json] : [];
   if (!isJsonObject(json) && !Array.isArray(json)) return [];
   return Object.entries(json).flatMap(([key, value]) =>
-    variablesIn(value, namesVariables, isBelow || namesVariables(key)),
+    collectVariableNames(value, isVariableKey, isUnderVariableKey || isVariableKey(key)),
   );
 }

@@ -113,8 +113,8 @@ function copyContext(draft: Draft, { context, name, kubeconfig }: AddedCluster):
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
-  const inPod = listAt(draft.config.json, "clusters").filter((entry) => at(entry, "kubeconfig") === pathInPod);
-  const lost = inPod.find((entry) => copy.find(["contexts"], textAt(entry, "context")) === null);
+  const podClusters = listAt(draft.config.json, "clusters").filter((entry) => at(entry, "kubeconfig") === pathInPod);
+  const lost = podClusters.find((entry) => copy.find(["contexts"], textAt(entry, "context")) === null);
   if (lost !== undefined)
     throw new UsageError(
       `${file} lacks the cluster ${textAt(lost, "name")}, so the bot would lose it. Restore the file from the Secret ${podKubeconfigSecret}.`,
@@ -133,9 +133,9 @@ function userForPod(user: JsonObject, { signIn }: KubeContext): JsonObject {
   if (signIn.kind === "exec") return { ...user, exec: { ...exec, command: signIn.command } };
   const adminFlags =
     /^(--profile|--client-secret|--client-id|--login|-l|--federated-token-file|--role-arn|--role|-r)(=|$)/;
-  const given = listAt(exec, "args").map((arg) => textAt(arg));
-  const args = given.filter(
-    (arg, index) => !adminFlags.test(arg) && adminFlags.exec(given[index - 1] ?? "")?.[2] !== "",
+  const originalArgs = listAt(exec, "args").map((arg) => textAt(arg));
+  const args = originalArgs.filter(
+    (arg, index) => !adminFlags.test(arg) && adminFlags.exec(originalArgs[index - 1] ?? "")?.[2] !== "",
   );
   const login = signIn.kind === "cloud" && signIn.cloud === "aks" ? ["--login", "workloadidentity"] : [];
   const env = listAt(exec, "env").filter((entry) => /^AWS_(DEFAULT_)?REGION$/.test(textAt(entry, "name")));

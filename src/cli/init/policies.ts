@@ -5,8 +5,8 @@ import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
 import { addWatchedSystems, addWatches } from "./watches.ts";
 
-const rules = ["policy", "rules"];
-const everybody = ["engineers", "approvers"];
+const rulesPath = ["policy", "rules"];
+const allGroups = ["engineers", "approvers"];
 const basicVerbs = ["restart", "rollback", "scale", "set image", "pause", "resume", "run"];
 const helmReads = ["helm list", "helm status", "helm history"];
 
@@ -25,21 +25,25 @@ export async function askPolicy(questions: Questions): Promise<Approvals> {
 export function addBaseRules(draft: Draft, approvals: Approvals): void {
   const { config, cases } = draft;
   const from = "approvers";
-  config.add(rules, { name: "reads", when: { actions: ["read", "own"], groups: everybody }, allow: true });
-  config.add(rules, {
+  config.add(rulesPath, { name: "reads", when: { actions: ["read", "own"], groups: allGroups }, allow: true });
+  config.add(rulesPath, {
     name: "policy-changes",
-    when: { verbs: "policy apply", groups: everybody },
+    when: { verbs: "policy apply", groups: allGroups },
     approvals: { count: approvals ?? 1, from },
   });
   if (approvals !== null) {
-    config.add(rules, { name: "halt-and-freeze", when: { verbs: ["halt", "freeze"], groups: everybody }, allow: true });
-    config.add(rules, {
+    config.add(rulesPath, {
+      name: "halt-and-freeze",
+      when: { verbs: ["halt", "freeze"], groups: allGroups },
+      allow: true,
+    });
+    config.add(rulesPath, {
       name: "unhalt-and-unfreeze",
-      when: { verbs: ["unhalt", "unfreeze"], groups: everybody },
+      when: { verbs: ["unhalt", "unfreeze"], groups: allGroups },
       approvals: { count: 1, from },
     });
   }
-  addWatches(draft, everybody);
+  addWatches(draft, allGroups);
   cases.add(["cases"], {
     name: "nobody changes the policy alone",
     given: { who: { groups: "approvers" }, verb: "policy apply" },
@@ -49,13 +53,13 @@ export function addBaseRules(draft: Draft, approvals: Approvals): void {
 
 /** The starting policy of an existing configuration; undefined if its rules differ from those that `init` wrote. */
 export function startingPolicy({ config }: Draft): Approvals | undefined {
-  const found = config.find(rules, "policy-changes");
-  if (found === null || everybody.some((group) => config.find(["groups"], group) === null)) return undefined;
-  if (config.find(rules, "halt-and-freeze") === null) return null;
+  const found = config.find(rulesPath, "policy-changes");
+  if (found === null || allGroups.some((group) => config.find(["groups"], group) === null)) return undefined;
+  if (config.find(rulesPath, "halt-and-freeze") === null) return null;
   // A rule that was renamed or removed must not come back.
-  const isLost = (cluster: Json): boolean => config.find(rules, textAt(cluster, "environment")) === null;
-  if (listAt(config.json, "clusters").some(isLost)) return undefined;
-  const count = numberAt(config.json, 0, ...(config.find(rules, "production") ?? found), "approvals", "count");
+  const lacksRule = (cluster: Json): boolean => config.find(rulesPath, textAt(cluster, "environment")) === null;
+  if (listAt(config.json, "clusters").some(lacksRule)) return undefined;
+  const count = numberAt(config.json, 0, ...(config.find(rulesPath, "production") ?? found), "approvals", "count");
   return count === 1 || count === 2 ? count : undefined;
 }
 
@@ -69,28 +73,31 @@ interface NewCluster {
 export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Approvals): void {
   const { config } = draft;
   const { name, environment, tools } = cluster;
-  const has = (toolName: Tool["name"]): boolean => tools.some((tool) => tool.name === toolName);
+  const hasTool = (toolName: Tool["name"]): boolean => tools.some((tool) => tool.name === toolName);
   const effect =
     environment === "staging" ? { allow: true } : { approvals: { count: approvals ?? 1, from: "approvers" } };
-  const [everywhere, here] = [
-    { environments: environment, groups: everybody },
-    { clusters: name, groups: everybody },
+  const [environmentScope, clusterScope] = [
+    { environments: environment, groups: allGroups },
+    { clusters: name, groups: allGroups },
   ];
   // Rules name their verbs, and a tool's rules name its cluster: the bot's rights in each cluster follow from that.
   const verbs = [...new Set(tools.flatMap((tool) => tool.verbs))];
   if (approvals !== null) {
-    config.addNamed(rules, { name: environment, when: { ...everywhere, verbs: basicVerbs }, ...effect });
-    if (verbs.length > 0) config.addNamed(rules, { name: `${name}-tools`, when: { ...here, verbs }, ...effect });
+    config.addNamed(rulesPath, { name: environment, when: { ...environmentScope, verbs: basicVerbs }, ...effect });
+    if (verbs.length > 0)
+      config.addNamed(rulesPath, { name: `${name}-tools`, when: { ...clusterScope, verbs }, ...effect });
     if (verbs.includes("apply")) {
       const when = { clusters: name, verbs: "apply", if: 'typed == "apply"' };
-      const why = "apply is allowed only as a part of sync and suspend";
-      config.addNamed(rules, { name: `${name}-manifests`, when, deny: "Manifests come from Git." }, why);
+      const comment = "apply is allowed only as a part of sync and suspend";
+      config.addNamed(rulesPath, { name: `${name}-manifests`, when, deny: "Manifests come from Git." }, comment);
     }
-    const silences = { system: "alertmanager", actions: "change", ...everywhere };
-    if (has("alertmanager")) config.addNamed(rules, { name: `${environment}-silences`, when: silences, ...effect });
+    const silences = { system: "alertmanager", actions: "change", ...environmentScope };
+    if (hasTool("alertmanager"))
+      config.addNamed(rulesPath, { name: `${environment}-silences`, when: silences, ...effect });
   }
-  if (has("helm")) config.addNamed(rules, { name: `${name}-helm`, when: { ...here, verbs: helmReads }, allow: true });
-  const coveredSystems = listAt(config.json, ...rules).flatMap((rule) =>
+  if (hasTool("helm"))
+    config.addNamed(rulesPath, { name: `${name}-helm`, when: { ...clusterScope, verbs: helmReads }, allow: true });
+  const coveredSystems = listAt(config.json, ...rulesPath).flatMap((rule) =>
     at(rule, "when", "actions") === "read" && at(rule, "when", "subjects") === undefined
       ? (at(rule, "when", "system") ?? [])
       : [],
@@ -99,9 +106,9 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
     .filter((tool) => tool.urls !== undefined && !coveredSystems.includes(tool.name))
     .map((tool) => tool.name);
   if (system.length > 0)
-    config.addNamed(rules, {
+    config.addNamed(rulesPath, {
       name: `${name}-systems`,
-      when: { system, actions: "read", groups: everybody },
+      when: { system, actions: "read", groups: allGroups },
       allow: true,
     });
   addWatchedSystems(draft, name);
@@ -111,9 +118,9 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
 
 /** Requires approvers to sign in. Otherwise, whoever can edit the Slack user group could still approve. */
 export function requireSignedInApprovers({ config }: Draft): void {
-  for (const [index, rule] of listAt(config.json, ...rules).entries())
+  for (const [index, rule] of listAt(config.json, ...rulesPath).entries())
     if (at(rule, "approvals", "from") === "approvers" && at(rule, "approvals", "assurance") === undefined)
-      config.set([...rules, index, "approvals", "assurance"], "linked");
+      config.set([...rulesPath, index, "approvals", "assurance"], "linked");
 }
 
 function addCases({ cases }: Draft, { name, environment }: NewCluster, approvals: Approvals): void {

@@ -55,11 +55,11 @@ export class Questions {
   }
 
   async text({ flag, message, initial, check }: TextQuestion): Promise<string> {
-    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message)));
-    if (given !== null) {
-      const problem = check(given);
-      if (problem !== null) throw new UsageError(`--${flag} “${visible(given)}”: ${problem}`);
-      return given;
+    const answerText = this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message)));
+    if (answerText !== null) {
+      const problem = check(answerText);
+      if (problem !== null) throw new UsageError(`--${flag} “${visible(answerText)}”: ${problem}`);
+      return answerText;
     }
     const orInitial = (value = ""): string => value.trim() || (initial ?? "");
     const validate = (value?: string): string | undefined => check(orInitial(value)) ?? undefined;
@@ -75,8 +75,9 @@ export class Questions {
     choices: readonly Choice<T>[],
     initial?: T | undefined,
   ): Promise<T> {
-    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message, choices)));
-    if (given !== null) return parseChoice(flag, given, choices);
+    const answerText =
+      this.take(flag) ?? (this.isInteractive ? null : (initial ?? throwMissing(flag, message, choices)));
+    if (answerText !== null) return parseChoice(flag, answerText, choices);
     const prompt = { message, options: toOptions(choices), ...(initial !== undefined && { initialValue: initial }) };
     const answer = await (choices.length > maxPlainChoices
       ? prompts.autocomplete({
@@ -94,9 +95,11 @@ export class Questions {
     choices: readonly Choice<T>[],
     initial: readonly T[],
   ): Promise<readonly T[]> {
-    const given = this.take(flag);
-    if (given !== null)
-      return given === "none" ? [] : given.split(",").map((value) => parseChoice(flag, value.trim(), choices));
+    const answerText = this.take(flag);
+    if (answerText !== null)
+      return answerText === "none"
+        ? []
+        : answerText.split(",").map((value) => parseChoice(flag, value.trim(), choices));
     if (!this.isInteractive) return initial;
     const prompt = { message, options: toOptions(choices), initialValues: [...initial], required: false };
     return throwIfCancelled(await prompts.multiselect<string>(prompt)).map((value) =>
@@ -152,10 +155,10 @@ function throwIfCancelled<T>(answer: T): Exclude<T, symbol> {
   return answer as Exclude<T, symbol>;
 }
 
-function parseChoice<T extends string>(flag: string, given: string, choices: readonly Choice<T>[]): T {
-  const found = choices.find(({ value }) => value === given);
+function parseChoice<T extends string>(flag: string, answerText: string, choices: readonly Choice<T>[]): T {
+  const found = choices.find(({ value }) => value === answerText);
   if (found !== undefined) return found.value;
-  throw new UsageError(`--${flag} can't be “${visible(given)}”. ${formatChoices(choices)}`);
+  throw new UsageError(`--${flag} can't be “${visible(answerText)}”. ${formatChoices(choices)}`);
 }
 
 function throwMissing(flag: string, message: string, choices?: readonly Choice[]): never {

@@ -11,7 +11,7 @@ import type { OutputFile } from "./files.ts";
 export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
   const alertsUser = alertsUserName(config.installation);
   const hasAlerts = config.accounts.some(({ user }) => user === alertsUser);
-  const view = hasAlerts ? ` Also bind the ClusterRole view to the user ${alertsUser} there.` : "";
+  const viewRoleHint = hasAlerts ? ` Also bind the ClusterRole view to the user ${alertsUser} there.` : "";
   return config.clusters.flatMap((cluster) => {
     const { name } = cluster;
     const [file, setup] = [clusterRbacFile(draft, name), clusterSetup(draft, name)];
@@ -21,7 +21,7 @@ export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
       return [{ file, text: rbacManifest(config, cluster, options) + formatSavedRbac(options, setup) }];
     }
     draft.manualSteps.push(
-      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${view}\n  countersign rbac --cluster ${name} --write`,
+      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${viewRoleHint}\n  countersign rbac --cluster ${name} --write`,
     );
     return [];
   });

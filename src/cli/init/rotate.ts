@@ -14,20 +14,20 @@ const slackTokens = ["SLACK_BOT_TOKEN", "SLACK_APP_TOKEN"] as const;
 
 /** `env` has the file's values wherever the shell set none. */
 export async function takeRotatedSecrets({ questions, draft }: Run, env: NodeJS.ProcessEnv): Promise<void> {
-  const inFile = readEnvFile(envFileBeside(draft.config.file));
-  const differs = (name: string): boolean => (env[name]?.trim() ?? "") !== (inFile.get(name) ?? "");
-  if (draft.isRotation && ![...inFile.keys()].some(differs))
+  const fileVariables = readEnvFile(envFileBeside(draft.config.file));
+  const differs = (name: string): boolean => (env[name]?.trim() ?? "") !== (fileVariables.get(name) ?? "");
+  if (draft.isRotation && ![...fileVariables.keys()].some(differs))
     for (const name of slackTokens)
       if (await questions.confirm(`Replace ${name}?`, false))
         env[name] = await askToken(questions, name, { ...env, [name]: "" });
-  const names = new Set([...inFile.keys(), ...(draft.isRotation ? slackTokens : [])]);
+  const names = new Set([...fileVariables.keys(), ...(draft.isRotation ? slackTokens : [])]);
   for (const name of [...names].filter(differs)) {
     // A developer's shell may well have a DATABASE_URL that is not the bot's.
     if (!rotatedVariables.includes(name)) {
       questions.warn(`${name} of your environment differs from that in ${envFileName}, which stays as it is.`);
       continue;
     }
-    if (name === "SLACK_BOT_TOKEN" && !draft.isRotation) await refuseOtherApp(inFile.get(name) ?? "", env);
+    if (name === "SLACK_BOT_TOKEN" && !draft.isRotation) await refuseOtherApp(fileVariables.get(name) ?? "", env);
     const value = name === "SLACK_APP_TOKEN" ? await askToken(questions, name, env) : (env[name]?.trim() ?? "");
     const problem = checkEnvValue(value) ?? checkOwnSecret(draft, name);
     if (problem !== null) throw new UsageError(`${name} ${problem}.`);
@@ -39,13 +39,13 @@ export async function takeRotatedSecrets({ questions, draft }: Run, env: NodeJS.
 }
 
 /** A person who runs two bots may still have the other bot's tokens in the shell. */
-async function refuseOtherApp(before: string, env: NodeJS.ProcessEnv): Promise<void> {
-  const [old, fresh] = await Promise.all(
-    [before, env.SLACK_BOT_TOKEN ?? ""].map((token) =>
+async function refuseOtherApp(oldToken: string, env: NodeJS.ProcessEnv): Promise<void> {
+  const [oldAuth, newAuth] = await Promise.all(
+    [oldToken, env.SLACK_BOT_TOKEN ?? ""].map((token) =>
       probeSlack("auth.test", { token, apiUrl: nonEmpty(env.SLACK_API_URL), clock: systemClock }),
     ),
   );
-  if (old?.ok === true && fresh?.ok === true && at(old.body, "user_id") !== at(fresh.body, "user_id"))
+  if (oldAuth?.ok === true && newAuth?.ok === true && at(oldAuth.body, "user_id") !== at(newAuth.body, "user_id"))
     throw new UsageError(
       `SLACK_BOT_TOKEN of your environment belongs to another Slack app than that in ${envFileName}. Unset it. To change the app, run init --add tokens.`,
     );

@@ -14,26 +14,26 @@ import type { Questions } from "./questions.ts";
 export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<void> {
   const { config, values } = draft;
   if (at(config.json, "identity") !== undefined) throw new UsageError(`${config.file} has sign-in already.`);
-  const text = (flag: string, message: string, check = checkLine) => questions.text({ flag, message, check });
-  const secret = async (variable: string, message: string): Promise<void> => {
+  const askText = (flag: string, message: string, check = checkLine) => questions.text({ flag, message, check });
+  const askSecret = async (variable: string, message: string): Promise<void> => {
     const value = nonEmpty(env[variable]) ?? (await questions.secret(variable, message));
     const problem = checkEnvValue(value);
     if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
     addSecret(draft, variable, value);
   };
-  const url = await text("url", "Under which address do browsers reach the bot?", checkHttpsUrl);
+  const url = await askText("url", "Under which address do browsers reach the bot?", checkHttpsUrl);
   const baseUrl = url.replace(/\/+$/, "");
   questions.say(
     `At your identity provider, register a confidential client whose ID token has the claims email and groups. Its redirect URI is\n${baseUrl}/login/provider/callback`,
   );
-  const issuer = await text("issuer", "The provider's issuer URL", checkHttpsUrl);
-  const clientId = await text("client-id", "The client's id");
-  await secret("OIDC_CLIENT_SECRET", "The client's secret");
+  const issuer = await askText("issuer", "The provider's issuer URL", checkHttpsUrl);
+  const clientId = await askText("client-id", "The client's id");
+  await askSecret("OIDC_CLIENT_SECRET", "The client's secret");
   questions.say(
     `In the Slack app, under OAuth & Permissions, add the user token scopes openid and profile, and the redirect URL\n${baseUrl}/login/slack/callback`,
   );
-  const slackClientId = await text("slack-client-id", "The Slack app's Client ID (Basic Information)");
-  await secret("SLACK_CLIENT_SECRET", "The Slack app's Client Secret (Basic Information)");
+  const slackClientId = await askText("slack-client-id", "The Slack app's Client ID (Basic Information)");
+  await askSecret("SLACK_CLIENT_SECRET", "The Slack app's Client Secret (Basic Information)");
   const provider = { title: new URL(issuer).hostname, issuer, clientId, groupsClaim: "groups", claims: ["email"] };
   config.set(["identity"], { baseUrl, provider, slack: { clientId: slackClientId } });
   config.unfold(["identity"]);
@@ -58,10 +58,10 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   if (values === null) draft.manualSteps.push(`Let a proxy with TLS pass ${baseUrl}/login on to the bot's port 8080.`);
   else addIngress(draft, new URL(baseUrl).hostname);
   const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
-  const bind = (cluster: Json): string =>
+  const bindCommand = (cluster: Json): string =>
     `\n  ${commandFor("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${botObjectName(installationOf(draft))}-people --clusterrole view${groups}`;
   draft.manualSteps.push(
-    `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bind).join("")}`,
+    `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bindCommand).join("")}`,
   );
   draft.addsSignIn = true;
 }

@@ -18,7 +18,7 @@ export interface InitResult {
 }
 
 /** After a first run, every file must be applied, even one that existed before. */
-const isDue = ({ draft, changed }: InitResult, file: string): boolean =>
+const needsApplying = ({ draft, changed }: InitResult, file: string): boolean =>
   draft.config.isNew ? existsSync(file) : changed.includes(file);
 
 function changesOnlySecrets({ draft, changed, build }: InitResult): boolean {
@@ -34,19 +34,19 @@ export function rbacSteps(result: InitResult): readonly string[] {
   const { draft, config } = result;
   const commands = config.clusters.flatMap(({ name }) => {
     const file = clusterRbacFile(draft, name);
-    if (!isDue(result, file)) return [];
+    if (!needsApplying(result, file)) return [];
     if (name !== homeCluster(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
     return draft.addsSignIn ? [helmCommand(result, true)] : [];
   });
   const message = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
   if (commands.length === 0) return [];
-  return [step(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
+  return [formatStep(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
 }
 
 export function startSteps(result: InitResult, env: NodeJS.ProcessEnv): readonly string[] {
   const { config, values } = result.draft;
   if (values !== null) return chartSteps(result);
-  return [step(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
+  return [formatStep(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
 }
 
 export function firstCommand(result: InitResult): string {
@@ -70,33 +70,35 @@ function helmCommand({ draft, build }: InitResult, hasRbac: boolean): string {
 function chartSteps(result: InitResult): readonly string[] {
   const { draft, build, changed } = result;
   const kubectl = `${commandFor("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
-  const secret = (name: string, fileName: string, from: string): readonly string[] => {
+  const secretCommands = (name: string, fileName: string, sourceFlag: string): readonly string[] => {
     const file = beside(draft, fileName);
-    const isReplaced = draft.isRotation ? existsSync(file) : isDue(result, file);
-    return isReplaced ? [applySecret(kubectl, name, `${from}=${shellWord(file)}`)] : [];
+    const isReplaced = draft.isRotation ? existsSync(file) : needsApplying(result, file);
+    return isReplaced ? [applySecret(kubectl, name, `${sourceFlag}=${shellWord(file)}`)] : [];
   };
   const secrets = [
-    ...secret(secretName, envFileName, "--from-env-file"),
-    ...secret(podKubeconfigSecret, podKubeconfigName, "--from-file"),
+    ...secretCommands(secretName, envFileName, "--from-env-file"),
+    ...secretCommands(podKubeconfigSecret, podKubeconfigName, "--from-file"),
   ];
   // A pod reads its variables once. Helm replaces it for a new configuration, but not for a new Secret.
   const isRestarted = secrets.length > 0 && !changed.includes(draft.config.file);
   const restart = isRestarted ? [`${kubectl} rollout restart deployment/countersign`] : [];
-  if (changesOnlySecrets(result)) return [step("Replace the Secret, and restart the bot:", [...secrets, ...restart])];
+  if (changesOnlySecrets(result))
+    return [formatStep("Replace the Secret, and restart the bot:", [...secrets, ...restart])];
   const helm = helmCommand(result, !draft.addsSignIn);
-  const before = [...storageSteps(draft), ...imageSteps(draft, build)];
+  const preparationSteps = [...storageSteps(draft), ...imageSteps(draft, build)];
   const isReleased = build.release !== null && textAt(draft.values?.json, "image", "repository") === "";
   const image = isReleased ? `, with the image ${build.release?.image}` : "";
-  if (!draft.config.isNew) return [...before, step(`Update the bot${image}:`, [...secrets, helm, ...restart])];
+  if (!draft.config.isNew)
+    return [...preparationSteps, formatStep(`Update the bot${image}:`, [...secrets, helm, ...restart])];
   const message = `Read the summary at the top of ${clusterRbacFile(draft, homeCluster(draft))}, and install the bot${image}:`;
-  return [...before, step(message, [helm, ...secrets])];
+  return [...preparationSteps, formatStep(message, [helm, ...secrets])];
 }
 
-const step = (message: string, commands: readonly string[]): string => [message, ...commands].join("\n  ");
+const formatStep = (message: string, commands: readonly string[]): string => [message, ...commands].join("\n  ");
 
 /** Formats a command the way the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
 export function ownCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {
-  const byNpm = env.npm_command === "exec" ? "npx --no-install countersign" : "countersign";
-  const program = env.npm_lifecycle_event === "countersign" ? "npm run -s countersign --" : byNpm;
+  const npmProgram = env.npm_command === "exec" ? "npx --no-install countersign" : "countersign";
+  const program = env.npm_lifecycle_event === "countersign" ? "npm run -s countersign --" : npmProgram;
   return `${program} ${command}${configFile === "countersign.yaml" ? "" : ` --config ${shellWord(configFile)}`}`;
 }

@@ -40,11 +40,11 @@ export async function askStorageClass({ questions, draft }: Run, { storageClasse
 export function storageSteps(draft: Draft): readonly string[] {
   const [classes, volumes] = [homeSurvey(draft)?.storageClasses ?? null, volumesWithoutClass(draft)];
   if (!draft.config.isNew || classes === null || classes.some(isDefault) || volumes.length === 0) return [];
-  const set = (key: string): string =>
+  const formatKeys = (key: string): string =>
     `${volumes.map((volume) => `${volume}.${key}`).join(" and ")} in ${draft.values?.file}`;
   const fix =
     classes.length === 0
-      ? `Install a CSI driver with a default class. Or make the claims yourself, and set ${set("existingClaim")}.`
-      : `Set ${set("storageClass")} to one of: ${classes.map(className).join(", ")}.`;
+      ? `Install a CSI driver with a default class. Or make the claims yourself, and set ${formatKeys("existingClaim")}.`
+      : `Set ${formatKeys("storageClass")} to one of: ${classes.map(className).join(", ")}.`;
   return [`The cluster has no default StorageClass, so the pod would stay Pending. ${fix}`];
 }

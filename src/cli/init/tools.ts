@@ -23,7 +23,7 @@ const outsideSystems = [
   { name: "loki", title: "Loki", hint: "search in logs; only reads", ports: [8080, 3100] },
 ] as const;
 
-const inCluster: readonly (Tool & { readonly isIn: (survey: Survey) => boolean })[] = [
+const clusterTools: readonly (Tool & { readonly isIn: (survey: Survey) => boolean })[] = [
   {
     name: "argo-cd",
     title: "Argo CD",
@@ -64,7 +64,7 @@ export function detectTools(survey: Survey): readonly (Tool & { readonly isFound
     const urls = toolUrls(system.name, ports, survey.services ?? []);
     return { ...system, verbs: [], urls, isFound: urls.length > 0 };
   });
-  return [...systems, ...inCluster.map(({ isIn, ...tool }) => ({ ...tool, isFound: isIn(survey) }))];
+  return [...systems, ...clusterTools.map(({ isIn, ...tool }) => ({ ...tool, isFound: isIn(survey) }))];
 }
 
 /** Components that share Loki's name and port, but can't answer a query. */
@@ -73,9 +73,9 @@ const backEnds = /^(write|backend|ingester|distributor|compactor|ruler|index-gat
 /** A Service's own name and labels also fit exporters and operators. The pods that it selects tell what it is. */
 function toolUrls(name: string, ports: readonly number[], services: readonly Json[]): readonly string[] {
   const found = services.flatMap((service) => {
-    const selects = (label: string): string => textAt(service, "spec", "selector", label);
-    if ((selects("app.kubernetes.io/name") || selects("app")) !== name) return [];
-    const component = selects("app.kubernetes.io/component") || selects("component");
+    const selectorValue = (label: string): string => textAt(service, "spec", "selector", label);
+    if ((selectorValue("app.kubernetes.io/name") || selectorValue("app")) !== name) return [];
+    const component = selectorValue("app.kubernetes.io/component") || selectorValue("component");
     if (backEnds.test(component)) return [];
     const port = webPort(listAt(service, "spec", "ports"), ports, component === "gateway");
     if (port === null) return [];

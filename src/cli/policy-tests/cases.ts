@@ -40,38 +40,38 @@ export function loadCases(text: string | Uint8Array, fileName: string): CasesFil
   const document = parseConfigText(text);
   if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);
   const slips = findSlips(document.source, casesSchema);
-  const errors = (all: readonly Problem[]) => errorsAt(document.lineOf, fileName, withCauses(all, slips));
+  const toConfigErrors = (all: readonly Problem[]) => errorsAt(document.lineOf, fileName, withCauses(all, slips));
   const shapeErrors = shapeProblems(compileSchema(casesSchema), document.value);
-  if (shapeErrors.length > 0) return errors(shapeErrors);
+  if (shapeErrors.length > 0) return toConfigErrors(shapeErrors);
   const valueProblems = findProblems(cases, document.value);
   const file = readSetting(cases, document.value);
   return {
     policy: file.policy ?? null,
     casesUnder(context) {
-      const read = file.cases.map((each, index) => readCase(each, ["cases", index], context));
-      const problems = [...valueProblems, ...read.flatMap((entry) => entry.problems)];
-      if (problems.length > 0) return errors(problems);
-      const warnings = errors([...slips, ...read.flatMap((entry) => entry.warnings)]).errors.map(errorText);
-      return { cases: read.map((entry) => entry.made), warnings };
+      const parsed = file.cases.map((testCase, index) => readCase(testCase, ["cases", index], context));
+      const problems = [...valueProblems, ...parsed.flatMap((entry) => entry.problems)];
+      if (problems.length > 0) return toConfigErrors(problems);
+      const warnings = toConfigErrors([...slips, ...parsed.flatMap((entry) => entry.warnings)]).errors.map(errorText);
+      return { cases: parsed.map((entry) => entry.made), warnings };
     },
   };
 }
 
-interface ReadCase {
+interface ParsedCase {
   /** The parts that could be read. */
   readonly made: PolicyCase;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ReadCase {
-  const read = readGiven(given, [...path, "given"], context);
-  const unknownNames = context.check(read.given).map((problem) => withSuggestion(problem, [...path, "given"]));
-  const expected = prefixProblemPaths([...path, "expect"], expectProblems(expect, context));
+function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ParsedCase {
+  const parsed = readGiven(given, [...path, "given"], context);
+  const unknownNames = context.check(parsed.given).map((problem) => withSuggestion(problem, [...path, "given"]));
+  const expectationProblems = prefixProblemPaths([...path, "expect"], expectProblems(expect, context));
   return {
-    made: { name, given: read.given, expect: toExpectation(expect) },
-    problems: [...read.problems, ...unknownNames, ...expected],
-    warnings: read.warnings,
+    made: { name, given: parsed.given, expect: toExpectation(expect) },
+    problems: [...parsed.problems, ...unknownNames, ...expectationProblems],
+    warnings: parsed.warnings,
   };
 }
 

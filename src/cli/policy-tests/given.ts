@@ -38,9 +38,11 @@ export interface ReadGiven {
 }
 
 export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
-  const read = readGivenCommand(given, path, context);
-  const parsedCommand = "message" in read ? emptyCommand : read;
-  const people = (["who", "beneficiary"] as const).flatMap((role) => personProblems(given[role], [...path, role]));
+  const parsed = readGivenCommand(given, path, context);
+  const parsedCommand = "message" in parsed ? emptyCommand : parsed;
+  const peopleProblems = (["who", "beneficiary"] as const).flatMap((role) =>
+    personProblems(given[role], [...path, role]),
+  );
   const { places, warnings } = readPlaces(given, parsedCommand, { path, context });
   const { beneficiary, waiting } = given;
   const incident = readIncident(given, { path: [...path, "incident"], context });
@@ -66,8 +68,8 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...(waiting === undefined ? {} : { waiting }),
     },
     problems: [
-      ...("message" in read ? [read] : []),
-      ...people,
+      ...("message" in parsed ? [parsed] : []),
+      ...peopleProblems,
       ...(given.channel === undefined
         ? []
         : unlessKnown(
@@ -94,10 +96,10 @@ function readGivenCommand(given: Given, path: Path, { verbs, readCommand }: Give
   });
   if (problem !== undefined) return { ...problem, path };
   if (command !== undefined) {
-    const read = readCommand(command);
-    return "message" in read
-      ? { path: [...path, "command"], message: read.message, actual: command }
-      : { ...read, args: { ...read.args, ...args } };
+    const parsed = readCommand(command);
+    return "message" in parsed
+      ? { path: [...path, "command"], message: parsed.message, actual: command }
+      : { ...parsed, args: { ...parsed.args, ...args } };
   }
   // The verb may be spelled as can-i takes it: set-image.
   const found = verbs.find((name) => name === verb || name.replaceAll(" ", "-") === verb);
@@ -110,13 +112,13 @@ interface ReadContext {
   readonly context: GivenContext;
 }
 
-interface ReadPlaces {
+interface ParsedPlaces {
   readonly places: readonly (Place | Problem)[];
   readonly warnings: readonly Problem[];
 }
 
 /** The listed places, or else those that the command names. */
-function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadContext): ReadPlaces {
+function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadContext): ParsedPlaces {
   if (given.places !== undefined) {
     const places = given.places.flatMap((place, index) =>
       parsePlaces(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
@@ -125,22 +127,23 @@ function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadC
   }
   const { args, flags } = command;
   const channel = { ...noScope, ...context.channels.find((entry) => entry.channel === given.channel) };
-  const named = context.targetsOf(command.verb).filter(({ name }) => args[name] !== undefined);
+  const namedTargets = context.targetsOf(command.verb).filter(({ name }) => args[name] !== undefined);
   const hasDefault = context.clusters.some(({ isDefault }) => isDefault === true);
   const hasScope =
     (flags.cluster ?? channel.cluster) !== null || (hasDefault && (flags.namespace ?? channel.namespace) !== null);
-  const targets = named.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : named;
+  const targets =
+    namedTargets.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : namedTargets;
   const flagsFor = ({ inEnvironment = "" }: TargetContext["spec"]): Scope => {
     const cluster = context.clusters.find(({ environment }) => environment === args[inEnvironment]);
     return { ...flags, cluster: flags.cluster ?? cluster?.name ?? null };
   };
-  const read = targets.map(({ name, spec }) => ({
+  const parsed = targets.map(({ name, spec }) => ({
     path: given.command === undefined ? [...path, "args", name] : [...path, "command"],
     ...readTypedPlace(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
   }));
   return {
-    places: read.map((entry) => ("message" in entry ? entry : entry.place)),
-    warnings: read.flatMap((entry) => ("warning" in entry ? [{ path: entry.path, message: entry.warning }] : [])),
+    places: parsed.map((entry) => ("message" in entry ? entry : entry.place)),
+    warnings: parsed.flatMap((entry) => ("warning" in entry ? [{ path: entry.path, message: entry.warning }] : [])),
   };
 }
 
@@ -149,9 +152,9 @@ function parsePlaces(
   { path, context }: ReadContext,
 ): readonly (Place | Problem)[] {
   const { on, labels = {}, count = 1, ...change } = written;
-  const read = readPlace(on, context);
-  if ("message" in read) return [{ path, message: read.message, actual: on }];
-  const place: Place = { ...read, labels, ...change };
+  const parsed = readPlace(on, context);
+  if ("message" in parsed) return [{ path, message: parsed.message, actual: on }];
+  const place: Place = { ...parsed, labels, ...change };
   if (count === 1) return [place];
   return Array.from({ length: count }, (_, index) => ({ ...place, name: `${place.name}-${index + 1}` }));
 }

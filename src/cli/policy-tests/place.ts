@@ -14,7 +14,8 @@ export interface PlaceContext {
  */
 export function readPlace(text: string, context: PlaceContext): Place | { readonly message: string } {
   const colon = text.indexOf(":");
-  const [cluster, path] = colon === -1 ? withoutCluster(text, context) : [text.slice(0, colon), text.slice(colon + 1)];
+  const [cluster, path] =
+    colon === -1 ? splitWithDefaultCluster(text, context) : [text.slice(0, colon), text.slice(colon + 1)];
   const configured = context.clusters.find((entry) => entry.name === cluster);
   if (configured === undefined) {
     const names = context.clusters.map((entry) => entry.name);
@@ -33,7 +34,7 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
   };
 }
 
-function withoutCluster(text: string, { clusters }: PlaceContext): readonly [string, string] {
+function splitWithDefaultCluster(text: string, { clusters }: PlaceContext): readonly [string, string] {
   const defaultCluster = clusters.find((cluster) => cluster.isDefault === true);
   return defaultCluster === undefined || clusters.some((cluster) => cluster.name === text)
     ? [text, ""]

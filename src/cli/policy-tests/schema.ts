@@ -8,7 +8,7 @@ import { ciResults } from "../../core/records/ci.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { gateResults } from "../../core/records/quality.ts";
 
-const pods = { minimum: 0, maximum: 1_000_000 };
+const replicaRange = { minimum: 0, maximum: 1_000_000 };
 
 const placeMap = s.object("An object with more than its name.", ["on"], {
   on: s.text("`cluster:namespace/kind/name`; a namespace or a whole cluster for reads."),
@@ -17,15 +17,15 @@ const placeMap = s.object("An object with more than its name.", ["on"], {
     "What happens to it. Default: `delete` for that verb, else `update`.",
   ),
   replicas: s.object("Pods that it asks for.", ["after"], {
-    before: s.whole("Before.", { ...pods, default: 0 }),
-    after: s.whole("Afterwards.", pods),
+    before: s.whole("Before.", { ...replicaRange, default: 0 }),
+    after: s.whole("Afterwards.", replicaRange),
   }),
   count: s.whole("The number of objects like this; their names get a number.", { minimum: 1, maximum: 1_000 }),
 });
 
 const place = s.kind<string | s.ValueOf<typeof placeMap>>(
   { ...placeMap, type: ["string", "object"], minLength: 1 },
-  (written) => (typeof written === "string" ? written : s.readSetting(placeMap, written)),
+  (value) => (typeof value === "string" ? value : s.readSetting(placeMap, value)),
 );
 
 const person = (description: string) =>
@@ -108,7 +108,7 @@ const outcome = s.object(
     deny: s.text("The rule or freeze that refuses it, or the refusal's code, such as `no-rule`."),
     approvals,
   },
-  { check: (written) => (typeof written === "string" ? [] : exactlyOne("An expectation", outcomes)(written)) },
+  { check: (value) => (typeof value === "string" ? [] : exactlyOne("An expectation", outcomes)(value)) },
 );
 
 const expect = s.kind<s.ValueOf<typeof outcome> | (typeof outcomes)[number]>(
@@ -119,20 +119,20 @@ const expect = s.kind<s.ValueOf<typeof outcome> | (typeof outcomes)[number]>(
     if: { type: "object" },
     else: { enum: outcomes },
   },
-  (written) => (typeof written === "string" ? (written as "allow") : s.readSetting(outcome, written)),
+  (value) => (typeof value === "string" ? (value as "allow") : s.readSetting(outcome, value)),
 );
 
-const oneCase = s.object("A case.", ["name", "given", "expect"], {
+const testCase = s.object("A case.", ["name", "given", "expect"], {
   name: s.text("What it shows."),
   given,
   expect: expect("The decision. `allow` and `deny` can stand alone."),
 });
-export type Case = s.ValueOf<typeof oneCase>;
+export type Case = s.ValueOf<typeof testCase>;
 export type Expected = Case["expect"];
 
 export const cases = s.object("What a policy must decide, for `countersign policy test`.", ["cases"], {
   policy: s.file("The configuration with the policy to test, beside this file."),
-  cases: s.list("The cases.", oneCase, { minItems: 1 }),
+  cases: s.list("The cases.", testCase, { minItems: 1 }),
 });
 
 export const casesSchema: s.Schema = {

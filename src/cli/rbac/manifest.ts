@@ -110,8 +110,11 @@ export function parseKind(word: string): ListedKind {
 }
 
 /** The list is never unbounded: a bot that may impersonate any group may impersonate system:masters. */
-export function checkGroupsListed({ name, impersonation }: ClusterConfig, given: readonly string[] | undefined): void {
-  if (listedGroups(impersonation) !== null || given !== undefined) return;
+export function checkGroupsListed(
+  { name, impersonation }: ClusterConfig,
+  flagGroups: readonly string[] | undefined,
+): void {
+  if (listedGroups(impersonation) !== null || flagGroups !== undefined) return;
   throw new UsageError(
     `The groups of people in cluster ${name} are not listed. Add --groups NAME,NAME, or list them in clusters[].impersonation.groups.only, without *.`,
   );

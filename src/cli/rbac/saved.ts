@@ -9,8 +9,8 @@ import type { RbacOptions } from "./options.ts";
 
 export const initMarker = "# For the next countersign init: ";
 const rbacMarker = "# For the next countersign rbac: ";
-const lists = ["namespaces", "kinds", "groups", "users"];
-const flags = ["constrained", "clusterScoped", "standing", "watchSecrets", "watchApps", "allVerbs", "kubectl"];
+const listOptions = ["namespaces", "kinds", "groups", "users"];
+const booleanOptions = ["constrained", "clusterScoped", "standing", "watchSecrets", "watchApps", "allVerbs", "kubectl"];
 
 export interface SavedRbac {
   readonly options: Partial<RbacOptions>;
@@ -26,13 +26,13 @@ export const rbacFileBeside = (configFile: string, cluster: string): string =>
 /** Throws if a line is damaged, because ignoring it could widen the rights. */
 export function readSavedRbac(file: string): SavedRbac {
   const lines = (readText(file) ?? "").split("\n");
-  const damaged = (part: string) =>
+  const damagedFileError = (part: string) =>
     new UsageError(`${file}: can't read ${part}. Restore the file, or delete it and give all flags again.`);
   const readSavedLine = (marker: string): JsonObject | null => {
     const line = lines.find((text) => text.startsWith(marker));
     if (line === undefined) return null;
     const saved = tryJson(line.slice(marker.length));
-    if (!isJsonObject(saved)) throw damaged(`the line “${marker.trim()}”`);
+    if (!isJsonObject(saved)) throw damagedFileError(`the line “${marker.trim()}”`);
     return saved;
   };
   const setup = readSavedLine(initMarker);
@@ -41,14 +41,14 @@ export function readSavedRbac(file: string): SavedRbac {
     ...(setup && { bot: at(setup, "bot") ?? null, constrained: at(setup, "constrained") ?? null }),
   };
   const invalid = Object.entries(options).find(([key, value]) => !isOption(key, value));
-  if (invalid !== undefined) throw damaged(`the saved option “${invalid[0]}”`);
-  if (bot !== undefined && textAt(bot, "name") === "") throw damaged("the saved option “bot”");
+  if (invalid !== undefined) throw damagedFileError(`the saved option “${invalid[0]}”`);
+  if (bot !== undefined && textAt(bot, "name") === "") throw damagedFileError("the saved option “bot”");
   return { options: { ...options, ...(bot !== undefined && { bot: savedBotAccount(bot) }) }, setup };
 }
 
 function isOption(key: string, value: Json): boolean {
-  if (flags.includes(key)) return typeof value === "boolean";
-  return lists.includes(key) && Array.isArray(value) && value.every((item) => typeof item === "string");
+  if (booleanOptions.includes(key)) return typeof value === "boolean";
+  return listOptions.includes(key) && Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
 function savedBotAccount(saved: Json): BotAccount {
@@ -59,11 +59,11 @@ function savedBotAccount(saved: Json): BotAccount {
 /** The bot and the form of impersonation are stored in `init`'s line, if there is one. */
 export function formatSavedRbac(options: RbacOptions, setup: object | null): string {
   const { bot, constrained } = options;
-  const given = Object.entries(options).filter(
-    ([key, value]) => key !== "constrained" && [...lists, ...flags].includes(key) && value !== undefined,
+  const setOptions = Object.entries(options).filter(
+    ([key, value]) => key !== "constrained" && [...listOptions, ...booleanOptions].includes(key) && value !== undefined,
   );
   const line = (marker: string, saved: object) => `${marker}${JSON.stringify(saved)}\n`;
-  if (setup === null) return line(rbacMarker, { bot, constrained, ...Object.fromEntries(given) });
-  const own = given.length === 0 ? "" : line(rbacMarker, Object.fromEntries(given));
-  return own + line(initMarker, { ...setup, bot, constrained });
+  if (setup === null) return line(rbacMarker, { bot, constrained, ...Object.fromEntries(setOptions) });
+  const rbacLine = setOptions.length === 0 ? "" : line(rbacMarker, Object.fromEntries(setOptions));
+  return rbacLine + line(initMarker, { ...setup, bot, constrained });
 }

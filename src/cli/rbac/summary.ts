@@ -13,22 +13,22 @@ import { kindText, type VerbRights } from "./verbs.ts";
 const readVerbs: readonly string[] = ["get", "list", "watch"];
 
 export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Rights): string {
-  const isOwn = cluster.impersonation === undefined;
+  const actsAsItself = cluster.impersonation === undefined;
   const { bot, listed } = rights;
-  const writing = rights.verbs.filter((verb) => verbWriteRules(verb, rights).length > 0);
-  const written = resourceNames(writing.flatMap((verb) => verbWriteRules(verb, rights)));
-  const reviews = !isOwn || config.accounts.length > 0 || catalogueRules(rights).length > 0;
-  const reviewsText = reviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
+  const writingVerbs = rights.verbs.filter((verb) => verbWriteRules(verb, rights).length > 0);
+  const writtenResources = resourceNames(writingVerbs.flatMap((verb) => verbWriteRules(verb, rights)));
+  const needsAccessReviews = !actsAsItself || config.accounts.length > 0 || catalogueRules(rights).length > 0;
+  const reviewsText = needsAccessReviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
   const lines = [
     ...headingLines(cluster, rights),
     `Who: ${bot.kind === "User" ? `the user ${bot.name}` : `the service account ${bot.namespace}/${bot.name}`}.`,
-    `Where: ${scopeText(rights, isOwn)}${alsoListed(config, rights)}`,
-    `Reads: ${isOwn ? ownReads(rights) : "of its own, only what it watches. Everything else as the person who asks, within their rights."}`,
-    `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writing.map(({ name }) => name).join(", ") || "none"}.`,
-    `Writes: ${written.length === 0 ? "nothing." : `${written.join(", ")}. ${whoWrites(rights, isOwn)}`}`,
+    `Where: ${scopeText(rights, actsAsItself)}${listedKindsText(config, rights)}`,
+    `Reads: ${actsAsItself ? botReadsText(rights) : "of its own, only what it watches. Everything else as the person who asks, within their rights."}`,
+    `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writingVerbs.map(({ name }) => name).join(", ") || "none"}.`,
+    `Writes: ${writtenResources.length === 0 ? "nothing." : `${writtenResources.join(", ")}. ${writersText(rights, actsAsItself)}`}`,
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
     `Secrets: ${secretsText(cluster, rights)}`,
-    `Impersonation: ${impersonation(config, rights, isOwn)}${accountRights(config, rights)}${reviewsText}`,
+    `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
     ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];
@@ -52,15 +52,15 @@ function resourceNames(rules: readonly Rule[]): readonly string[] {
   ];
 }
 
-function scopeText({ namespaces, clusterScoped, watchesApps }: Rights, isOwn: boolean): string {
+function scopeText({ namespaces, clusterScoped, watchesApps }: Rights, actsAsItself: boolean): string {
   const watched = `workloads, pods, ConfigMaps, Certificates${watchesApps ? ", GitOps apps" : ""} and nodes`;
   if (namespaces === null) return `in all namespaces (narrow it with --namespaces). It watches ${watched}.`;
-  const actions = isOwn ? "reads and changes" : "changes";
+  const actions = actsAsItself ? "reads and changes" : "changes";
   const nodes = clusterScoped ? ", and changes of nodes" : "";
   return `${actions} in ${namespaces.join(", ") || "no namespace"}${nodes}. It watches ${watched} everywhere.`;
 }
 
-function alsoListed({ watches }: Config, { commits }: Rights): string {
+function listedKindsText({ watches }: Config, { commits }: Rights): string {
   const hasWatches = watches.channels.length > 0 || watches.account !== undefined;
   const kinds = [
     "namespaces",
@@ -70,7 +70,7 @@ function alsoListed({ watches }: Config, { commits }: Rights): string {
   return ` It lists all ${kinds.join(", ")}.`;
 }
 
-function ownReads({ reads }: Rights): string {
+function botReadsText({ reads }: Rights): string {
   const all = resourceNames(reads);
   const has = (resource: string) => reads.some(({ resources }) => resources.includes(resource));
   const notable = [
@@ -83,20 +83,20 @@ function ownReads({ reads }: Rights): string {
   return `${counted(all.length, "kind")}, among them ${notable.join(", ")}. Only the policy limits who sees them.`;
 }
 
-function whoWrites({ standing }: Rights, isOwn: boolean): string {
-  if (isOwn) return "Whoever has the bot's token can write them without an approval.";
+function writersText({ standing }: Rights, actsAsItself: boolean): string {
+  if (actsAsItself) return "Whoever has the bot's token can write them without an approval.";
   return standing
     ? "Approvals give no rights: people need their own."
     : "Approvals give these rights, each for its verb.";
 }
 
 function secretsText({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Rights): string {
-  const isOwn = impersonation === undefined;
+  const actsAsItself = impersonation === undefined;
   const hasSecrets = (rules: readonly Rule[]) => rules.some(({ resources }) => resources.includes("secrets"));
   const names = (has: (verb: VerbRights) => boolean) => rights.verbs.filter(has).map(({ name }) => name);
-  const readers = isOwn ? names(({ reads }) => hasSecrets(reads)) : [];
+  const readers = actsAsItself ? names(({ reads }) => hasSecrets(reads)) : [];
   const writers =
-    rights.standing && !isOwn ? [] : names(({ access }) => hasSecrets(writeRules(access, rights).namespaces));
+    rights.standing && !actsAsItself ? [] : names(({ access }) => hasSecrets(writeRules(access, rights).namespaces));
   const { accounts } = rights.granted;
   const clauses = [
     ...(readers.length === 0 ? [] : [`reads them for ${readers.join(", ")}`]),
@@ -109,19 +109,19 @@ function secretsText({ impersonation, watchTlsSecrets }: ClusterConfig, rights: 
     ...(accounts === null ? [] : [`manages the tokens of grants in ${accounts}`]),
   ];
   if (clauses.length > 0) return `the bot ${clauses.join("; ")}.`;
-  return isOwn
+  return actsAsItself
     ? 'none. Helm releases are in Secrets: for those, name the verbs in a rule, as in verbs: ["helm *"].'
     : "none, except what the person who asks may read.";
 }
 
-function impersonation(
+function impersonationText(
   { accounts }: Config,
   { users, groups, constrained, installation }: Rights,
-  isOwn: boolean,
+  actsAsItself: boolean,
 ): string {
   const accountUsers = accounts.map(({ user }) => user).join(", ");
   const form = constrained ? "constrained" : "not constrained";
-  if (isOwn)
+  if (actsAsItself)
     return accounts.length === 0
       ? "none. The cluster's audit log names the bot, and the bot's own log names the person."
       : `no people, only the accounts ${accountUsers} (${form}).`;
@@ -131,7 +131,7 @@ function impersonation(
   return `${form}. The bot may act as ${usersText}, in the groups ${inGroups} and no other${accountUsers && `; and as the accounts ${accountUsers}`}.`;
 }
 
-function accountRights({ accounts, installation }: Config, { isOfInit }: Rights): string {
+function accountRightsText({ accounts, installation }: Config, { isOfInit }: Rights): string {
   const has = (name: string) => accounts.some(({ user }) => user === name);
   const [watches, alerts] = [watchesUserName(installation), alertsUserName(installation)];
   return [
@@ -141,8 +141,8 @@ function accountRights({ accounts, installation }: Config, { isOfInit }: Rights)
 }
 
 function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {
-  const { namespaces, accounts, cluster: wide } = endRules(rights);
-  const bindings = [...namespaces, ...wide].flatMap(({ resources }) => resources).join(" and ");
+  const { namespaces, accounts, cluster: clusterRules } = endRules(rights);
+  const bindings = [...namespaces, ...clusterRules].flatMap(({ resources }) => resources).join(" and ");
   if (bindings === "")
     return [
       "Temporary access: none, so there is no namespace for grants, and no reaper once earlier grants have ended.",
@@ -151,11 +151,11 @@ function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {
   const tokensText =
     accounts.length === 0 ? "" : `, and serviceaccounts and secrets in the namespace ${rights.granted.accounts}`;
   const readers = cluster.impersonation === undefined ? "" : " Everybody (system:authenticated) may read these roles.";
-  const installed = isForChart(cluster, rights)
+  const installHint = isForChart(cluster, rights)
     ? "the chart installs it, with a service account of its own."
     : `it is not in this file. To print it: countersign rbac --cluster ${cluster.name} --reaper IMAGE${rights.kubectl ? " --kubectl" : ""}.`;
   return [
     `Temporary access: to the roles ${roles.join(", ")}. To end it, the bot may delete any ${bindings}${tokensText}.${readers}`,
-    `Reaper: ${installed} It may list and delete all ${bindings} in the cluster, not only those of grants${tokensText}.`,
+    `Reaper: ${installHint} It may list and delete all ${bindings} in the cluster, not only those of grants${tokensText}.`,
   ];
 }

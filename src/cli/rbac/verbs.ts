@@ -36,33 +36,33 @@ export interface VerbChoice {
 /** A verb is in the list unless it is certain that it can't run. */
 export function verbRightsIn(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
   return [...verbs.values()].flatMap((verb) => {
-    const rules = isConfigured(config, verb) ? rulesFor(config, cluster, verb) : [];
-    const isNeeded = rules.length > 0 || choice.allVerbs || isReadForRules(config, verb);
-    return isNeeded ? [verbRights(verb, choice.listed, isNamed(verb, rules))] : [];
+    const rules = isConfigured(config, verb) ? rulesAllowingVerb(config, cluster, verb) : [];
+    const isNeeded = rules.length > 0 || choice.allVerbs || isNeededByQualityGate(config, verb);
+    return isNeeded ? [verbRights(verb, choice.listed, isNamedInRule(verb, rules))] : [];
   });
 }
 
-function rulesFor({ policy }: Config, cluster: ClusterConfig, verb: AnyAction): readonly PolicyRule[] {
+function rulesAllowingVerb({ policy }: Config, cluster: ClusterConfig, verb: AnyAction): readonly PolicyRule[] {
   // An extension is decided as the grant that it extends.
   const names = verb.name === "extend" ? ["extend", "grant"] : [verb.name];
   return names.flatMap((name) => allowingRules(policy, { ...verb, name }, cluster));
 }
 
 /** A rule with a quality gate reads the dataset as `quality` does. */
-function isReadForRules({ policy }: Config, { name }: AnyAction): boolean {
+function isNeededByQualityGate({ policy }: Config, { name }: AnyAction): boolean {
   return name === "quality" && policy.rules.some(({ match }) => match.quality !== undefined);
 }
 
 function isConfigured({ file, runbooks }: Config, { name, system, asks }: AnyAction): boolean {
   if (name === promotionVerb) return file.promotion !== undefined;
   if (name === "rotate") return runbooks.length > 0;
-  const own = name === "resize" || name === "query clusters" ? "query-engine" : system;
-  const systems = own === undefined ? asks : [own];
+  const requiredSystem = name === "resize" || name === "query clusters" ? "query-engine" : system;
+  const systems = requiredSystem === undefined ? asks : [requiredSystem];
   return systems === undefined || systems.some((key) => listAt(file, key).length > 0);
 }
 
 /** `actions: read` and `verbs: "*"` were not written with Secrets in mind, so only a named verb gets rights on Secrets. */
-function isNamed({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
+function isNamedInRule({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
   return rules.some(({ match }) => match.verbs.some((verb) => !verb.startsWith("*") && matchesWildcard(verb, name)));
 }
 
@@ -72,22 +72,24 @@ const chartKinds: readonly ListedKind[] = [
   ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
 ];
 
-function verbRights(verb: AnyAction, listed: readonly ListedKind[], isNamed: boolean): VerbRights {
+function verbRights(verb: AnyAction, listed: readonly ListedKind[], isVerbNamed: boolean): VerbRights {
   const helmKinds =
-    isNamed && isHelmVerb(verb) ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)] : [];
+    isVerbNamed && isHelmVerb(verb)
+      ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)]
+      : [];
   const access = (verb.access ?? []).flatMap((rule): readonly AccessRule[] =>
     "listed" in rule ? [rule, ...helmKinds.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
   );
   const resources = [
-    ...verbReads(verb).filter((resource) => isNamed || resource !== "secrets"),
+    ...verbReads(verb).filter((resource) => isVerbNamed || resource !== "secrets"),
     ...(readsListed(verb) ? listed.map(kindText) : []),
   ];
-  return { name: verb.name, role: roleForVerb(verb.name), access, reads: resources.map(readRule) };
+  return { name: verb.name, role: roleForVerb(verb.name), access, reads: resources.map(toReadRule) };
 }
 
 export const kindText = ({ group, resource }: ListedKind): string => (group === "" ? resource : `${resource}.${group}`);
 
-function readRule(text: string): ReadRule {
+function toReadRule(text: string): ReadRule {
   const [kind = "", subresource] = text.split("/");
   const [resource = "", ...parts] = kind.split(".");
   const group = parts.join(".");
@@ -102,6 +104,6 @@ function readRule(text: string): ReadRule {
 }
 
 /** The resources that the topics of watches read. They include no Secrets. */
-export const watchReads = (): readonly ReadRule[] => [...new Set([...alwaysRead, ...readByWatches])].map(readRule);
+export const watchReads = (): readonly ReadRule[] => [...new Set([...alwaysRead, ...readByWatches])].map(toReadRule);
 
-export const basicReads: readonly ReadRule[] = alwaysRead.map(readRule);
+export const basicReads: readonly ReadRule[] = alwaysRead.map(toReadRule);

@@ -8,7 +8,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 
 const pageSize = 10;
-const pages = { usage: "N", summary: "which page", min: 1, max: 100 };
+const pageParam = { usage: "N", summary: "which page", min: 1, max: 100 };
 
 export const listAccessReview = defineRead({
   name: "access review",
@@ -16,7 +16,7 @@ export const listAccessReview = defineRead({
   shows: [],
   summary: "List the access that waits for your review",
   examples: ["access review", "access review --page 2"],
-  params: { page: parsedFlag(pages, wholeNumber(pages)) },
+  params: { page: parsedFlag(pageParam, wholeNumber(pageParam)) },
   needs: ["accessReviews"],
   observe: async ({ accessReviews }, _args, { person, isShared }) =>
     isShared === true
@@ -30,7 +30,7 @@ export const listAccessReview = defineRead({
     const text = `Access review ${campaign.id}: ${items.length} for you to answer.`;
     const start = (Math.min(page, Math.ceil(items.length / pageSize)) - 1) * pageSize;
     const shown = items.slice(start, start + pageSize);
-    const own = campaign.items.filter(needsAnswer).length - items.length;
+    const hiddenCount = campaign.items.filter(needsAnswer).length - items.length;
     return message(text, [
       {
         kind: "text",
@@ -43,12 +43,12 @@ export const listAccessReview = defineRead({
         others: items.length - shown.length,
         toSee: `Answer these and list again, or add --page ${page + 1}.`,
       },
-      ...(own === 0
+      ...(hiddenCount === 0
         ? []
         : [
             {
               kind: "small",
-              text: [`Not shown: ${own} that may be your own. If you have not signed in: `, code("/ops login")],
+              text: [`Not shown: ${hiddenCount} that may be your own. If you have not signed in: `, code("/ops login")],
             } as const,
           ]),
     ]);

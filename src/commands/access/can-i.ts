@@ -24,7 +24,7 @@ interface Facts {
   readonly lines: readonly string[];
   readonly opens: string | null;
   readonly eligible: ApprovalStatus["eligible"];
-  /** If only some kinds in the place are refused, returns the decision for the most common kind. */
+  /** The decision for the most common kind, if only some kinds in the place are refused; otherwise null. */
   readonly ofCommonKind: Decision | null;
 }
 
@@ -70,9 +70,9 @@ export const canI = defineRead({
     if (isRefusal(waiting)) return waiting;
     const extraArgs = canIExtraArgs((waiting ?? verb).name, args);
     if (isRefusal(extraArgs)) return extraArgs;
-    const waits = waiting === null ? {} : { waiting: waiting.name };
+    const waitingArg = waiting === null ? {} : { waiting: waiting.name };
     const kind = args.kind === undefined ? {} : { kind: args.kind };
-    const command = { verb: verb.name, target: args.target, ...extraArgs, ...waits, ...kind };
+    const command = { verb: verb.name, target: args.target, ...extraArgs, ...waitingArg, ...kind };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
     const simulate = (simulated: SimulatedCommand) =>
       policy.simulate(simulated, { ...commandContext.person, ...agent }, commandContext);
@@ -80,16 +80,20 @@ export const canI = defineRead({
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;
-    const concerned = { asker: commandContext.person, gains: question.beneficiary?.userId ?? null };
+    const parties = { asker: commandContext.person, gains: question.beneficiary?.userId ?? null };
     const eligible =
-      decision.kind === "approvals" ? await policy.eligibleApproversFor(decision.requirement, concerned) : [];
+      decision.kind === "approvals" ? await policy.eligibleApproversFor(decision.requirement, parties) : [];
     const tree = policy.explain(decision);
     const lines =
       decision.kind !== "deny" || (await maySeePlaces(policy, question, args.target)) ? tree : tree.slice(0, 1);
     const isForAnyKind = decision.kind === "deny" && args.kind === undefined && args.target.kind !== "object";
-    const narrower = isForAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
-    const other = narrower === null || isRefusal(narrower) ? null : await policy.decide(narrower);
-    const commonKindDecision = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
+    const commonKindQuestion = isForAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
+    const commonKindResult =
+      commonKindQuestion === null || isRefusal(commonKindQuestion) ? null : await policy.decide(commonKindQuestion);
+    const commonKindDecision =
+      commonKindResult === null || isRefusal(commonKindResult) || commonKindResult.kind === "deny"
+        ? null
+        : commonKindResult;
     return {
       verb: verb.name,
       decision,
@@ -174,11 +178,11 @@ function formatDecision(decision: Decision, verb: string): Text {
   }
 }
 
-function findVerb({ verbs }: Catalogue, typed: string): VerbEntry | Refusal {
+function findVerb({ verbs }: Catalogue, input: string): VerbEntry | Refusal {
   const names = verbs.map((verb) => verb.name.replaceAll(" ", "-"));
-  const found = verbs[names.indexOf(withoutAlias(typed.toLowerCase()))];
+  const found = verbs[names.indexOf(withoutAlias(input.toLowerCase()))];
   if (found !== undefined) return found;
-  const [suggestion] = nearest(typed.toLowerCase(), names, 1);
+  const [suggestion] = nearest(input.toLowerCase(), names, 1);
   const hint = suggestion === undefined ? `Commands are ${names.join(", ")}.` : `Did you mean ${suggestion}?`;
-  return refuse("no-such-verb", `Unknown command “${typed}”.`, hint);
+  return refuse("no-such-verb", `Unknown command “${input}”.`, hint);
 }

@@ -80,22 +80,22 @@ export const extend = defineChange({
   },
   decide: ({ grant, role, asked, objects, rules }, args, { approvedLengthMs }): Draft | Refusal => {
     // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
-    const total = approvedLengthMs ?? grant.lengthMs + args.for;
-    if (approvedLengthMs !== undefined && total <= grant.lengthMs)
+    const totalMs = approvedLengthMs ?? grant.lengthMs + args.for;
+    if (approvedLengthMs !== undefined && totalMs <= grant.lengthMs)
       return refuse(
         "already-done",
         `${grant.id} already lasts ${formatDuration(grant.lengthMs)}.`,
         "See it: `/ops grants`",
       );
     if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
-    if (total > role.maxForMs) return tooLong(grant, role);
-    if (grant.credential === "token" && args.for < minTokenMs) return tooShort(grant, args.for);
+    if (totalMs > role.maxForMs) return refuseTooLong(grant, role);
+    if (grant.credential === "token" && args.for < minTokenMs) return refuseTooShort(grant, args.for);
     const access: PlannedAccess = {
       kind: "extension",
       grant: grant.id,
       role: role.name,
       beneficiary: grant.beneficiary,
-      lengthMs: total,
+      lengthMs: totalMs,
       credential: grant.credential,
       where: grant.where,
       rules,
@@ -104,10 +104,10 @@ export const extend = defineChange({
     };
     const { membership } = grant;
     return draft({
-      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${formatDuration(total - grant.lengthMs)} to ${formatDuration(total)}`,
+      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${formatDuration(totalMs - grant.lengthMs)} to ${formatDuration(totalMs)}`,
       changes:
         membership === undefined
-          ? objects.map((live) => extensionChange(live, total))
+          ? objects.map((live) => extensionChange(live, totalMs))
           : [membershipChange(membership, { before: true, after: true })],
       goals:
         membership === undefined
@@ -122,7 +122,7 @@ export const extend = defineChange({
       ],
       verifyWithinMs: 60_000,
       access,
-      decidedAs: { ...asked, args: { ...asked.args, for: formatDurationArg(total) } },
+      decidedAs: { ...asked, args: { ...asked.args, for: formatDurationArg(totalMs) } },
     });
   },
 });
@@ -154,19 +154,19 @@ function grantNamespace(grant: Grant): string | null {
   return grant.objects.at(-1)?.namespace ?? null;
 }
 
-function tooLong(grant: Grant, role: RoleConfig): Refusal {
-  const left = role.maxForMs - grant.lengthMs;
+function refuseTooLong(grant: Grant, role: RoleConfig): Refusal {
+  const remainingMs = role.maxForMs - grant.lengthMs;
   return refuse(
     "too-long",
     `${role.name} is limited to ${formatDuration(role.maxForMs)}, and ${grant.id} already has ${formatDuration(grant.lengthMs)}.`,
-    left > 0
-      ? `At most: \`/ops extend ${grant.id} for ${formatDuration(left)}\``
+    remainingMs > 0
+      ? `At most: \`/ops extend ${grant.id} for ${formatDuration(remainingMs)}\``
       : `When it has ended: ${formatRegrantHint(grant)}`,
   );
 }
 
 /** A token has a minimum lifetime. If the plan runs before the grant ends, at least the added time is left for it. */
-function tooShort({ id }: Grant, forMs: number): Refusal {
+function refuseTooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",
     `${formatDuration(forMs)} is too short: the API server makes no token for less than ${formatDuration(minTokenMs)}.`,

@@ -68,11 +68,11 @@ export const grant = defineChange({
     const credential = credentialFor(role, args.as);
     if (isRefusal(credential)) return credential;
     const commandFor = (lengthMs: number) => formatGrantCommand(role, { ...args, for: lengthMs }, placeText(args.on));
-    const tooLongOrShort = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
-    if (tooLongOrShort !== null) return tooLongOrShort;
+    const lengthRefusal = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
+    if (lengthRefusal !== null) return lengthRefusal;
     const grantee = await lookUpGrantee(people, args.person, commandContext);
     if (isRefusal(grantee)) return grantee;
-    const start = await startFor(people, args.from, commandContext);
+    const start = await resolveStartTime(people, args.from, commandContext);
     if (isRefusal(start)) return start;
     const held = await findOverlappingGrants(grants, grantee, { commandContext, notBefore: start, lengthMs: args.for });
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
@@ -110,9 +110,9 @@ export const grant = defineChange({
     };
   },
   decide: (facts, args, commandContext): Draft | Refusal => {
-    const wanted = { lengthMs: args.for, commandContext, beneficiary: toPersonRef(facts.grantee) };
+    const grantRequest = { lengthMs: args.for, commandContext, beneficiary: toPersonRef(facts.grantee) };
     if (facts.kind === "membership") {
-      const planned = membershipDraft(facts, wanted);
+      const planned = membershipDraft(facts, grantRequest);
       return isRefusal(planned) ? planned : draft(planned);
     }
     if (facts.gained.lines.length === 0) {
@@ -122,11 +122,11 @@ export const grant = defineChange({
         ? refuse("already-so", `${message}.`, "No access is needed.")
         : refuseAlreadyHeld(message, heldBy);
     }
-    return draft(grantDraft(facts, wanted));
+    return draft(grantDraft(facts, grantRequest));
   },
 });
 
-async function startFor(
+async function resolveStartTime(
   people: { person(userId: string): Promise<Person | Refusal> },
   text: string | undefined,
   commandContext: { readonly person: Person; readonly requestedAt: number },

@@ -31,8 +31,8 @@ export const grants = defineRead({
   answer: (found) => {
     if (found.length === 0)
       return message("No grants.", [{ kind: "text", icon: "ok", text: ["Nobody has temporary access now."] }]);
-    const all = found.length === maxGrants ? `${maxGrants} or more` : `${found.length}`;
-    return message(`${all} ${plural(found.length, "grant")}`, [
+    const countText = found.length === maxGrants ? `${maxGrants} or more` : `${found.length}`;
+    return message(`${countText} ${plural(found.length, "grant")}`, [
       { kind: "list", rows: found.map(grantParts), toSee: "To see one person's: `/ops grants @PERSON`" },
     ]);
   },

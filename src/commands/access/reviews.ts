@@ -22,16 +22,16 @@ export const reviews = defineRead({
         { kind: "text", icon: "ok", text: ["Break-glass was never used here."] },
       ]);
     const open = all.filter((review) => review.state === "open");
-    const done = all.filter((review) => review.state !== "open");
-    const listOf = (reviews: readonly Review[]): Part => ({
+    const reviewed = all.filter((review) => review.state !== "open");
+    const renderList = (reviews: readonly Review[]): Part => ({
       kind: "list",
       rows: reviews.map((review) => reviewParts(review, now)),
       toSee: "To see every use: `/ops audit breakglass.used`",
     });
     const parts: Part[] = [];
-    if (open.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for a review" }, listOf(open));
-    if (done.length > 0) parts.push({ kind: "heading", icon: "info", text: "Reviewed" }, listOf(done));
-    return message(`${open.length} waiting for a review, ${done.length} reviewed`, parts);
+    if (open.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for a review" }, renderList(open));
+    if (reviewed.length > 0) parts.push({ kind: "heading", icon: "info", text: "Reviewed" }, renderList(reviewed));
+    return message(`${open.length} waiting for a review, ${reviewed.length} reviewed`, parts);
   },
 });
 
@@ -39,10 +39,10 @@ export const reviews = defineRead({
 export function reviewParts(review: Review, now: number): readonly Piece[] {
   const { rule, verdicts } = review;
   const missing = rule.count - verdicts.length;
-  const late = now >= review.dueAt ? "overdue since " : "due ";
+  const dueLabel = now >= review.dueAt ? "overdue since " : "due ";
   const state =
     review.state === "open"
-      ? [` Needs ${counted(missing, "review")} from ${rule.group}, ${late}`, time(review.dueAt), "."]
+      ? [` Needs ${counted(missing, "review")} from ${rule.group}, ${dueLabel}`, time(review.dueAt), "."]
       : [review.state === "ok" ? " It was right." : " It was not right."];
   return [
     {

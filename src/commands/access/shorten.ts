@@ -22,15 +22,15 @@ export const shorten = defineOwn({
   },
   needs: ["grants"],
   run: async ({ grants }, args, commandContext) => {
-    const shorter = await grants.shorten(args.request, commandContext.person, args.to);
-    if (isRefusal(shorter)) return shorter;
-    return message(`${shorter.id} is shortened to ${formatDuration(args.to)}.`, [
+    const shortened = await grants.shorten(args.request, commandContext.person, args.to);
+    if (isRefusal(shortened)) return shortened;
+    return message(`${shortened.id} is shortened to ${formatDuration(args.to)}.`, [
       {
         kind: "text",
         icon: "ok",
         text: [
-          code(shorter.id),
-          ` is shortened to ${formatDuration(args.to)}. Earlier votes no longer count: vote again on the new card (version ${shorter.version}).`,
+          code(shortened.id),
+          ` is shortened to ${formatDuration(args.to)}. Earlier votes no longer count: vote again on the new card (version ${shortened.version}).`,
         ],
       },
     ]);

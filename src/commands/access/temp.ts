@@ -14,13 +14,13 @@ export const temp = defineRead({
   params: {},
   needs: ["grants"],
   observe: async ({ grants }) => grants.temporary(),
-  answer: (things) => {
-    if (things.length === 0)
+  answer: (entries) => {
+    if (entries.length === 0)
       return message("Nothing temporary.", [
         { kind: "text", icon: "ok", text: ["Nothing temporary is active or planned."] },
       ]);
-    const rows = things.filter(({ unread }) => unread === undefined).map((thing) => [line(thing)]);
-    const truncated = things.filter(({ unread }) => unread !== undefined);
+    const rows = entries.filter(({ unread }) => unread === undefined).map((entry) => [renderEntry(entry)]);
+    const truncated = entries.filter(({ unread }) => unread !== undefined);
     const others = truncated.reduce((sum, { unread = 0 }) => sum + unread, 0);
     const count = rows.length + others;
     const toSee = "To see less: `/ops grants`, `/ops freezes` or `/ops delegations`";
@@ -31,7 +31,7 @@ export const temp = defineRead({
   },
 });
 
-function line({ id, what, userId, from, until }: TemporaryThing): Piece {
+function renderEntry({ id, what, userId, from, until }: TemporaryThing): Piece {
   const holder: readonly Span[] = userId === null ? [] : [", ", personName(userId)];
   const begins: readonly Span[] = from === null ? [] : [", from ", time(from)];
   const ends: readonly Span[] = until === null ? [] : [", until ", time(until)];

@@ -13,7 +13,7 @@ import { createLister } from "../../kubernetes/live/list.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { render } from "./render.ts";
 
-const tools = [
+const readersByGroup = [
   ["batch", jobSystems],
   ["velero.io", veleroSystems],
   ["postgresql.cnpg.io", postgresSystems],
@@ -30,8 +30,8 @@ export const backups = defineRead({
   },
   needs: ["clusters", "clock"],
   async observe({ clusters, clock }, { target }) {
-    const only = targetCluster(target);
-    const names = only === null ? clusters.all().map(({ name }) => name) : [only];
+    const clusterName = targetCluster(target);
+    const names = clusterName === null ? clusters.all().map(({ name }) => name) : [clusterName];
     const found = (await Promise.all(names.map((name) => readClusterBackups(clusters, name, target)))).flat();
     const systems = found
       .flatMap((result) => result.systems)
@@ -55,6 +55,6 @@ export async function readClusterBackups(
   const list = isRefusal(cluster) ? cluster : await createLister(cluster, namespace);
   if (isRefusal(list)) return [{ systems: [], gaps: [`${list.message} ${list.hint}`] }];
   return Promise.all(
-    tools.filter(([group]) => object === null || object.kind.group === group).map(([, read]) => read(list)),
+    readersByGroup.filter(([group]) => object === null || object.kind.group === group).map(([, read]) => read(list)),
   );
 }

@@ -38,14 +38,14 @@ export function backupStatus(system: BackupSystem, now: number): BackupStatus {
   const good = attempts.find(
     ({ outcome, expiresAt }) => outcome === "succeeded" && (expiresAt === undefined || expiresAt > now),
   );
-  const since = (outcome: BackupAttempt["outcome"]) =>
+  const findSinceLastGood = (outcome: BackupAttempt["outcome"]) =>
     attempts.find((attempt) => attempt.outcome === outcome && attempt.at >= (good?.at ?? 0));
   const rpo = readDuration(readAnnotation(system, rpoAnnotation) ?? defaultRpo);
   const facts = {
     system,
     good,
-    failed: since("failed"),
-    running: since("running"),
+    failed: findSinceLastGood("failed"),
+    running: findSinceLastGood("running"),
     rpoMs: isRefusal(rpo) ? null : rpo,
     isAhead: good !== undefined && good.at > now + skewMs,
   };

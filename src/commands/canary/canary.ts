@@ -64,7 +64,7 @@ export const canary = defineChange({
       return refuse(
         "already-so",
         `${to} already gets ${Math.round(percent)}% of the requests, and the first step must be higher.`,
-        seeWeights(live),
+        weightsHint(live),
       );
     // An earlier step of the run may create or repair the route.
     const unconfirmed = isAhead === true ? null : checkRouteConfirms(object);
@@ -90,16 +90,17 @@ export const canary = defineChange({
   },
 });
 
-const seeWeights = ({ ref }: Live): string => `See its backends: \`/ops traffic ${typedName(ref)}\``;
+const weightsHint = ({ ref }: Live): string => `See its backends: \`/ops traffic ${typedName(ref)}\``;
 
 /** Finds the backend that was typed, with its highest share in any rule. */
 function findBackend(live: Live, input: string): (Backend & { readonly percent: number }) | Refusal {
-  const refuseRoute = (message: string) => refuse("bad-argument", `${fullName(live.ref)} ${message}`, seeWeights(live));
+  const refuseRoute = (message: string) =>
+    refuse("bad-argument", `${fullName(live.ref)} ${message}`, weightsHint(live));
   const rules = routeRules(live.object)
     .map((rule) => ruleBackends(live.object, rule))
-    .filter((all) => all.length > 1);
+    .filter((backends) => backends.length > 1);
   const matches = rules
-    .flatMap((all) => all.map((entry) => ({ ...entry, percent: weightPercent(entry, all) })))
+    .flatMap((backends) => backends.map((entry) => ({ ...entry, percent: weightPercent(entry, backends) })))
     .filter(({ id, subset }) => input === id || input === subset)
     .toSorted((a, b) => b.percent - a.percent);
   const [backend] = matches;
@@ -107,10 +108,10 @@ function findBackend(live: Live, input: string): (Backend & { readonly percent: 
     return refuseRoute(`has no rule with “${input}” and a second backend. Add the new version with weight 0 first.`);
   if (matches.some(({ id }) => id !== backend.id))
     return refuseRoute(`has several subsets “${input}”. Name one, such as ${backend.id}.`);
-  const shifted = rules.filter((all) => splitsWith(all, backend.id));
-  if (shifted.some((all) => all.length > 2 || all.every(({ id }) => id === backend.id)))
+  const shiftedRules = rules.filter((backends) => splitsWith(backends, backend.id));
+  if (shiftedRules.some((backends) => backends.length > 2 || backends.every(({ id }) => id === backend.id)))
     return refuseRoute(`must have exactly one other backend in each rule with ${backend.id}.`);
-  if (shifted.some((all) => all.every(({ weight }) => weight === 0)))
+  if (shiftedRules.some((backends) => backends.every(({ weight }) => weight === 0)))
     return refuseRoute("has a rule whose weights are all 0. A canary would turn it on.");
   return backend;
 }

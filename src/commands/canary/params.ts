@@ -27,7 +27,12 @@ function readPercent(text: string): number | Refusal {
   return badArgument(`The limit is a percentage below 100 with its sign, not “${text}”.`, "--max-errors 0.5%");
 }
 
-const requests = { usage: "N", summary: "the fewest requests in a step; 100 if left out", min: 1, max: 100_000_000 };
+const minRequestsParam = {
+  usage: "N",
+  summary: "the fewest requests in a step; 100 if left out",
+  min: 1,
+  max: 100_000_000,
+};
 
 export const canaryParams = {
   target: target({ kinds: routeKinds, scope: "object", summary: "an HTTPRoute or a VirtualService" }),
@@ -35,6 +40,6 @@ export const canaryParams = {
   steps: parsedFlag({ usage: "PERCENTS", summary: "its share at each step; 10,25,50,100 if left out" }, readSteps),
   every: parsedFlag({ usage: "DURATION", summary: "how long each step is checked; 5m if left out" }, readEvery),
   maxErrors: parsedFlag({ usage: "PERCENT", summary: "the highest error rate; 1% if left out" }, readPercent),
-  minRequests: parsedFlag(requests, wholeNumber(requests)),
+  minRequests: parsedFlag(minRequestsParam, wholeNumber(minRequestsParam)),
   instance: flag({ usage: "NAME", summary: "which Prometheus, if the cluster has several" }),
 };

@@ -11,8 +11,8 @@ import { placeText } from "./findings/fixes.ts";
 import { render, type Shown } from "./findings/render.ts";
 import { allChecks } from "./topics/index.ts";
 
-const names = [...checkSets, ...allChecks.map(({ name }) => name)].join(", ");
-const pages = { usage: "N", summary: "which page of --show", min: 1, max: 100_000 };
+const checkNamesText = [...checkSets, ...allChecks.map(({ name }) => name)].join(", ");
+const pageParam = { usage: "N", summary: "which page of --show", min: 1, max: 100_000 };
 
 export const checks = defineRead({
   name: "checks",
@@ -27,10 +27,10 @@ export const checks = defineRead({
     "checks daily --show known",
   ],
   params: {
-    set: optionalParsedWord({ usage: "SET", summary: `${names}; daily by default` }, readSet),
+    set: optionalParsedWord({ usage: "SET", summary: `${checkNamesText}; daily by default` }, readSet),
     target: scope({ summary: "a cluster or a namespace; all if left out" }),
     show: parsedFlag({ usage: "new|known", summary: "list these findings of the last digest" }, readShown),
-    page: parsedFlag(pages, wholeNumber(pages)),
+    page: parsedFlag(pageParam, wholeNumber(pageParam)),
     digest: flag({ usage: "ID", summary: "the digest that --show means, as its buttons name it; yours by default" }),
   },
   needs: checkNeeds,
@@ -51,14 +51,18 @@ export const checks = defineRead({
     const results = await Promise.all(
       selectChecks(set).map(async ({ name, run }) => ({ name, verdicts: await run(context) })),
     );
-    const before = await ports.checks.memory(id);
+    const previous = await ports.checks.memory(id);
     // Paging changes nothing, and nobody writes to another reader's digest.
-    const isRun = show === undefined && page === undefined && digest === undefined;
-    const at = isRun ? Math.max(context.now, (before?.at ?? 0) + 1) : (before?.at ?? context.now);
-    const found = buildDigest(results, before?.findings ?? {}, at);
+    const isNewRun = show === undefined && page === undefined && digest === undefined;
+    const at = isNewRun ? Math.max(context.now, (previous?.at ?? 0) + 1) : (previous?.at ?? context.now);
+    const found = buildDigest(results, previous?.findings ?? {}, at);
     const reader = person.runsAs === undefined ? "person" : "account";
     const remember = { id, reader, at, findings: found.remembered } as const;
-    return { found, view: { set, place, id, show: show ?? "new", page: page ?? 1 }, kept: isRun ? { remember } : {} };
+    return {
+      found,
+      view: { set, place, id, show: show ?? "new", page: page ?? 1 },
+      kept: isNewRun ? { remember } : {},
+    };
   },
   answer: ({ found, view, kept }) => ({ ...render(found, view), ...kept }),
 });
@@ -77,7 +81,7 @@ function readSet(text: string): string | Refusal {
   const place = /^[a-z0-9][a-z0-9-]*(:[a-z0-9-]*)?$/.test(text) ? text : "shop";
   return refuse(
     "bad-argument",
-    `“${text}” is not a set or a check. There are: ${names}.`,
+    `“${text}” is not a set or a check. There are: ${checkNamesText}.`,
     `A place comes after it: \`/ops checks daily ${place}\``,
   );
 }

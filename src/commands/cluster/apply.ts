@@ -75,22 +75,22 @@ export const apply = defineChange({
     if (isRefusal(stages)) return stages;
     const conflicts = args.conflicts ?? (args.forceConflicts ? "take" : "ask");
     const options = { conflicts, namespace: args.namespace ?? null };
-    const written = { manifests, text: args.manifest, documents: stages.now };
-    const objects = await prepareAll(cluster, written, options);
+    const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
+    const objects = await prepareAll(cluster, parsedManifest, options);
     if (isRefusal(objects)) return objects;
     const readAs = stages.now.flatMap(formatReadAs);
     return { cluster: cluster.info.name, objects, readAs, later: stages.laterText, laterCount: stages.laterCount };
   },
   decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {
     const changed = objects.filter((object) => !object.unchanged);
-    if (changed.length === 0) return nothingToDo(cluster, objects.length, laterCount);
+    if (changed.length === 0) return refuseUnchanged(cluster, objects.length, laterCount);
     const changes: ObjectChange[] = changed.map(applyChange);
-    const same = objects.length - changed.length;
+    const unchangedCount = objects.length - changed.length;
     const verification = changed.map(applyGoals);
     const notes = [
       ...readAs,
       ...verification.flatMap((part) => part.notes),
-      ...(same > 0 ? [`Unchanged: ${same} of ${objects.length} objects.`] : []),
+      ...(unchangedCount > 0 ? [`Unchanged: ${unchangedCount} of ${objects.length} objects.`] : []),
       ...(later === null
         ? []
         : [
@@ -124,7 +124,7 @@ export const apply = defineChange({
   },
 });
 
-function nothingToDo(cluster: string, count: number, laterCount: number): Refusal {
+function refuseUnchanged(cluster: string, count: number, laterCount: number): Refusal {
   if (laterCount > 0) {
     return refuse(
       "no-such-kind",
@@ -136,20 +136,20 @@ function nothingToDo(cluster: string, count: number, laterCount: number): Refusa
   return refuse("already-so", `Nothing to change: ${message} already like this on ${cluster}.`, "");
 }
 
-const rolling: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
+const rollingKinds: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
 /** Uses the object as it will be stored, because a manifest may pause a rollout. */
 function applyGoals({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
   if (after !== null && isSpark(ref.kind)) return appliedGoal(ref, live, after);
-  if (after === null || ref.kind.group !== "apps" || !rolling.has(ref.kind.kind))
+  if (after === null || ref.kind.group !== "apps" || !rollingKinds.has(ref.kind.kind))
     return { goals: [{ kind: "present", object: ref }], notes: [] };
   return rolloutGoalsAndNotes(after, ref);
 }
 
 function applyRisks(prepared: PreparedDocument): readonly RiskFact[] {
-  const owners =
+  const ownershipRisks =
     prepared.live === null ? [] : ownershipFacts(prepared.live, fullName(prepared.ref), prepared.neighbours);
-  const taken = prepared.takes.map(
+  const takeoverRisks = prepared.takes.map(
     (conflict): RiskFact => ({
       kind: "takes-fields",
       level: "medium",
@@ -157,5 +157,5 @@ function applyRisks(prepared: PreparedDocument): readonly RiskFact[] {
       object: fullName(prepared.ref),
     }),
   );
-  return [...owners, ...taken];
+  return [...ownershipRisks, ...takeoverRisks];
 }

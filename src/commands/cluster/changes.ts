@@ -39,19 +39,27 @@ export const changes = defineRead({
       listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null }),
     ]);
     if (isRefusal(seen)) return seen;
-    const named = await withPastImages(clusters, cluster, seen.changes);
-    const before = { since: query.since, until: completeSince(seen, until), seen: named, own: own.requests };
+    const changesWithImages = await withPastImages(clusters, cluster, seen.changes);
+    const releaseQuery = {
+      since: query.since,
+      until: completeSince(seen, until),
+      seen: changesWithImages,
+      own: own.requests,
+    };
     const object = args.target.kind === "object" ? args.target.object : null;
-    const past = object === null || before.until <= before.since ? null : await pastReleases(clusters, object, before);
+    const olderReleases =
+      object === null || releaseQuery.until <= releaseQuery.since
+        ? null
+        : await pastReleases(clusters, object, releaseQuery);
     return {
       where,
       since: query.since,
       until,
       isTyped: args.since !== undefined,
-      seen: { ...seen, changes: [...named, ...(past ?? [])] },
+      seen: { ...seen, changes: [...changesWithImages, ...(olderReleases ?? [])] },
       own,
       isWide: namespace === null,
-      hasRevisions: past !== null,
+      hasRevisions: olderReleases !== null,
       auditFilter: object?.name ?? namespace ?? "",
     };
   },

@@ -41,7 +41,7 @@ export const describe = defineRead({
     if (isRefusal(events)) return events;
     const lines = events.lines.map((line) => ({ ...line, text: cluster.hide(line.text) }));
     // The key is random, so a tag in this answer reveals nothing about the value.
-    const object = redactObject(withoutManagers(cluster.hide(live.object)), randomBytes(32));
+    const object = redactObject(withoutManagedFields(cluster.hide(live.object)), randomBytes(32));
     const page = args.yaml ? null : await renderPage(cluster, live.ref, object);
     return { live: { ...live, object }, events: { ...events, lines }, page };
   },
@@ -53,7 +53,7 @@ export const describe = defineRead({
         : (isForProgram ? eventTable : eventParts)(lines.slice(0, 15), false);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: fullName(live.ref) },
-      ...(page === null ? withYaml(live.object, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
+      ...(page === null ? yamlAndEventParts(live.object, lineParts, yaml || isForProgram) : [...page, ...lineParts]),
     ];
     if (lines.length > 15 || events.remaining > 0)
       parts.push({ kind: "small", text: ["Older events: ", code(`/ops events ${fullName(live.ref)}`)] });
@@ -64,17 +64,17 @@ export const describe = defineRead({
 });
 
 /** YAML with more lines than this does not fit a phone's screen. */
-const longYaml = 30;
+const maxUnfoldedYamlLines = 30;
 
 /** Long YAML is folded if the object's conditions show its state, unless the person asked for YAML. */
-function withYaml(object: KubeObject, events: readonly Piece[], wantsYaml: boolean): readonly Piece[] {
+function yamlAndEventParts(object: KubeObject, events: readonly Piece[], wantsYaml: boolean): readonly Piece[] {
   const text = yamlText(object);
-  const conditions = wantsYaml || text.split("\n").length <= longYaml ? [] : conditionLines(object);
+  const conditions = wantsYaml || text.split("\n").length <= maxUnfoldedYamlLines ? [] : conditionLines(object);
   if (conditions.length === 0) return [{ kind: "code", text }, ...events];
   return [...conditions, ...events, ...foldParts("YAML", [{ kind: "code", text }])];
 }
 
-function withoutManagers(object: KubeObject): KubeObject {
+function withoutManagedFields(object: KubeObject): KubeObject {
   const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");
   return { ...object, metadata };
 }

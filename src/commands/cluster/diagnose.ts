@@ -101,9 +101,9 @@ export async function runDiagnosis(
   if (isRefusal(facts)) return facts;
   await yieldToEventLoop();
   const diagnosis = judge(facts, external);
-  const shown = diagnosis.causes.length === 0 ? [] : external.signals.flatMap(({ picture }) => picture ?? []);
+  const signalPictures = diagnosis.causes.length === 0 ? [] : external.signals.flatMap(({ picture }) => picture ?? []);
   const releases = target.kind === "object" ? releaseMarkers(facts, target.object.name) : [];
-  const pictures = shown
+  const pictures = signalPictures
     .slice(0, 1)
     .map((picture) => ({ ...picture, moments: [...picture.moments, ...plotMarkers(facts, picture, releases)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
@@ -113,22 +113,31 @@ export async function runDiagnosis(
 
 const toPlot = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);
 
-type Moments = Picture["moments"];
+type Markers = Picture["moments"];
 
 /** Returns plot markers for releases, oldest first. If `owner` is given, other workloads' ReplicaSets are left out. */
-function releaseMarkers({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
+function releaseMarkers({ objects }: Pick<Facts, "objects">, owner?: string): Markers {
   return objects
     .filter(({ kind }) => kind === "ReplicaSet")
-    .filter((set) => owner === undefined || owner === textAt(listAt(set, "metadata", "ownerReferences")[0], "name"))
-    .flatMap((set) => {
-      const atMs = momentAt(set, "metadata", "creationTimestamp") ?? 0;
-      const revision = firstRevision(mapAt(set, "metadata", "annotations"));
+    .filter(
+      (replicaSet) =>
+        owner === undefined || owner === textAt(listAt(replicaSet, "metadata", "ownerReferences")[0], "name"),
+    )
+    .flatMap((replicaSet) => {
+      const atMs = momentAt(replicaSet, "metadata", "creationTimestamp") ?? 0;
+      const revision = firstRevision(mapAt(replicaSet, "metadata", "annotations"));
       return revision === "" ? [] : [{ atMs, says: `release ${revision}` }];
     })
     .toSorted((a, b) => a.atMs - b.atMs);
 }
 
 /** Marks the plotted workload's releases. For another target, such as a Service, it marks those of every workload read. */
-export function plotMarkers(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
-  return (own.length > 0 ? own : releaseMarkers(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+export function plotMarkers(
+  facts: Pick<Facts, "objects">,
+  { fromMs, untilMs }: Picture,
+  targetReleases: Markers = [],
+): Markers {
+  return (targetReleases.length > 0 ? targetReleases : releaseMarkers(facts)).filter(
+    ({ atMs }) => atMs >= fromMs && atMs <= untilMs,
+  );
 }

@@ -54,13 +54,16 @@ export const diff = defineRead({
     if (isRefusal(documents)) return documents;
     const stages = await splitStages(cluster, documents, args.namespace ?? null);
     if (isRefusal(stages)) return stages;
-    const written = { manifests, text: args.manifest, documents: stages.now };
-    const all = await prepareAll(cluster, written, { conflicts: "take", namespace: args.namespace ?? null });
-    if (isRefusal(all)) return all;
+    const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
+    const preparedDocuments = await prepareAll(cluster, parsedManifest, {
+      conflicts: "take",
+      namespace: args.namespace ?? null,
+    });
+    if (isRefusal(preparedDocuments)) return preparedDocuments;
     // Values are hidden last, when every secret value is known.
-    const shown = cluster.hide(all.flatMap(({ live, after }) => [live, after].map(normalizeOrNull)));
+    const shown = cluster.hide(preparedDocuments.flatMap(({ live, after }) => [live, after].map(normalizeOrNull)));
     const diffs: ObjectDiff[] = [];
-    for (const [index, prepared] of all.entries()) {
+    for (const [index, prepared] of preparedDocuments.entries()) {
       const name = fullName(prepared.ref);
       const { before, after } = withZeros({ before: shown[2 * index] ?? null, after: shown[2 * index + 1] ?? null });
       diffs.push({ name, text: textDiff(name, before, after) });
@@ -70,7 +73,7 @@ export const diff = defineRead({
   answer: ({ diffs, readAs, laterCount }) => {
     const notes: Part[] = readAs.map((text) => ({ kind: "small", text: [text] }));
     const changed = diffs.filter((entry) => entry.text !== "");
-    const later: Part[] =
+    const deferredNotes: Part[] =
       laterCount === 0
         ? []
         : [
@@ -90,18 +93,20 @@ export const diff = defineRead({
               : `All ${diffs.length} objects are already like this.`,
           ],
         },
-        ...later,
+        ...deferredNotes,
       ]);
-    const whole = changed.map((entry) => entry.text).join("\n");
+    const diffText = changed.map((entry) => entry.text).join("\n");
     const attachments: Attachment[] = [
-      { name: "changes.diff", title: counted(changed.length, "object changes", "objects change"), text: whole },
+      { name: "changes.diff", title: counted(changed.length, "object changes", "objects change"), text: diffText },
     ];
     const parts: Part[] = changed.map((entry) => ({ kind: "text", text: [code(entry.name), " changes"] }));
-    const fits = whole.length <= 2500;
+    const fitsInMessage = diffText.length <= 2500;
     return message(
       `${changed.length} of ${counted(diffs.length, "object")} ${plural(changed.length, "changes", "change")}`,
-      fits ? [...parts, { kind: "code", text: whole }, ...notes, ...later] : [...parts, ...notes, ...later],
-      fits ? [] : attachments,
+      fitsInMessage
+        ? [...parts, { kind: "code", text: diffText }, ...notes, ...deferredNotes]
+        : [...parts, ...notes, ...deferredNotes],
+      fitsInMessage ? [] : attachments,
     );
   },
 });

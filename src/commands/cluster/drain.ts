@@ -29,7 +29,7 @@ interface Facts extends PodsOnNode {
 }
 
 /** How long to wait for evicted pods to go, on top of their own grace period. */
-const goneWithinMs = 10 * minuteMs;
+const podExitTimeoutMs = 10 * minuteMs;
 
 export const drain = defineChange({
   name: "drain",
@@ -70,7 +70,7 @@ export const drain = defineChange({
       pod,
       outcome: classifyForDrain(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
     }));
-    const leaving = sortGuardedLast(
+    const toEvict = sortGuardedLast(
       outcomes.filter((outcome): outcome is PodToEvict => outcome.outcome.kind === "evicted"),
       budgets,
     );
@@ -79,36 +79,36 @@ export const drain = defineChange({
       approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
     const refusal =
       approvedEvictions === null
-        ? (checkLossAllowed(leaving, { name, ...args }) ?? checkOverlappingBudgets(leaving, budgets))
+        ? (checkLossAllowed(toEvict, { name, ...args }) ?? checkOverlappingBudgets(toEvict, budgets))
         : null;
     if (refusal !== null) return refusal;
     const isCordoned = at(live.object, "spec", "unschedulable") === true;
-    if (isCordoned && leaving.length === 0)
+    if (isCordoned && toEvict.length === 0)
       return refuse(
         "already-so",
         `${name} is cordoned and has no pods to evict.`,
         `To allow new pods on it: \`/ops uncordon ${name}\``,
       );
     const cordon = isCordoned ? [] : [patchChange(live, { spec: { unschedulable: true } })];
-    const evictions = approvedEvictions ?? leaving.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }));
-    const longest = Math.max(
+    const evictions = approvedEvictions ?? toEvict.map((pod) => planEviction(pod, { cluster: live.ref.cluster, kind }));
+    const maxGraceSeconds = Math.max(
       0,
-      ...leaving.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
+      ...toEvict.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
     );
     return draft({
       title: `Drain node ${formatObjectInProse(live.ref)}: evict ${counted(evictions.length, "pod")}`,
       changes: [...cordon, ...evictions],
       goals: [{ kind: "drained", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
-      risks: [...noNodesLeftRisks(others, name), ...evictionRisks(evictions, name), ...blockedRisks(leaving, budgets)],
+      risks: [...noNodesLeftRisks(others, name), ...evictionRisks(evictions, name), ...blockedRisks(toEvict, budgets)],
       notes: [
-        ...stayNotes(outcomes.map(({ outcome }) => outcome)),
+        ...keptPodNotes(outcomes.map(({ outcome }) => outcome)),
         ...otherNodesNotes(others),
         `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / minuteMs} minutes.`,
         "Only these pods are evicted. Pods that come to the node later are named at the end.",
         "Uncordon does not bring evicted pods back.",
       ],
-      verifyWithinMs: goneWithinMs + longest * 1_000,
+      verifyWithinMs: podExitTimeoutMs + maxGraceSeconds * 1_000,
     });
   },
 });
@@ -121,20 +121,22 @@ interface DrainArgs {
 
 /** Refuses permanent loss unless a flag allows it. The hint lists all the flags that are needed. */
 function checkLossAllowed(
-  leaving: readonly PodToEvict[],
+  toEvict: readonly PodToEvict[],
   { name, deleteEmptydirData, force }: DrainArgs,
 ): Refusal | null {
-  const losing = deleteEmptydirData ? [] : leaving.filter(({ outcome }) => outcome.loses.length > 0);
-  const unmanaged = force ? [] : leaving.filter(({ outcome }) => outcome.isUnmanaged);
-  if (losing.length + unmanaged.length === 0) return null;
+  const losingData = deleteEmptydirData ? [] : toEvict.filter(({ outcome }) => outcome.loses.length > 0);
+  const unmanaged = force ? [] : toEvict.filter(({ outcome }) => outcome.isUnmanaged);
+  if (losingData.length + unmanaged.length === 0) return null;
   const message = [
-    ...(losing.length === 0 ? [] : [`These pods would lose their emptyDir data: ${formatPods(losing, formatLosses)}.`]),
+    ...(losingData.length === 0
+      ? []
+      : [`These pods would lose their emptyDir data: ${formatPods(losingData, formatLosses)}.`]),
     ...(unmanaged.length === 0
       ? []
       : [`No controller would create these pods again: ${formatPods(unmanaged, () => "")}.`]),
   ];
   const flags = [
-    ...(deleteEmptydirData || losing.length > 0 ? [" --delete-emptydir-data"] : []),
+    ...(deleteEmptydirData || losingData.length > 0 ? [" --delete-emptydir-data"] : []),
     ...(force || unmanaged.length > 0 ? [" --force"] : []),
   ].join("");
   return refuse("missing-argument", message.join(" "), `To evict them too: \`/ops drain ${name}${flags}\``);
@@ -142,17 +144,17 @@ function checkLossAllowed(
 
 const formatLosses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
 
-const namesShown = 10;
+const maxNamesShown = 10;
 
-function formatPods(leaving: readonly PodToEvict[], suffix: (outcome: Drained) => string): string {
-  const names = leaving.slice(0, namesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${suffix(outcome)}`);
-  const rest = leaving.length - names.length;
+function formatPods(toEvict: readonly PodToEvict[], suffix: (outcome: Drained) => string): string {
+  const names = toEvict.slice(0, maxNamesShown).map(({ pod, outcome }) => `${namespacedName(pod)}${suffix(outcome)}`);
+  const rest = toEvict.length - names.length;
   return `${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
 const stayReasons = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;
 
-function stayNotes(outcomes: readonly DrainOutcome[]): readonly string[] {
+function keptPodNotes(outcomes: readonly DrainOutcome[]): readonly string[] {
   const counts = (["daemon", "static", "leaving"] as const).map((kind) => {
     const count = outcomes.filter((outcome) => outcome.kind === kind).length;
     return count === 0 ? "" : `${count} ${stayReasons[kind]}`;

@@ -34,7 +34,7 @@ export const events = defineRead({
     warnings: onOff("only warnings"),
   },
   needs: ["clusters", "clock"],
-  observe: async ({ clusters, clock: now }, args): Promise<Facts | Refusal> => {
+  observe: async ({ clusters, clock }, args): Promise<Facts | Refusal> => {
     const place = resolvePlace(clusters, args.target);
     if (isRefusal(place)) return place;
     const found = await listEvents(place.cluster, {
@@ -43,7 +43,7 @@ export const events = defineRead({
       ...(place.involved === undefined ? {} : { involved: place.involved, withOwned: true }),
     });
     if (isRefusal(found)) return found;
-    const from = args.since === undefined ? 0 : now.now() - args.since;
+    const from = args.since === undefined ? 0 : clock.now() - args.since;
     const lines = found.lines.filter((event) => event.at >= from);
     return {
       events: { ...found, lines },
@@ -75,7 +75,7 @@ export const events = defineRead({
 });
 
 /** The default of the API server's --event-ttl. An event older than the period proves that the server keeps enough. */
-const keptMs = hourMs;
+const eventTtlMs = hourMs;
 
 function coverageGaps(
   { lines, remaining }: Events,
@@ -83,9 +83,9 @@ function coverageGaps(
 ): readonly string[] {
   if (askedMs === undefined) return [];
   const period = `the ${formatDuration(askedMs)} asked for`;
-  const isKept = askedMs <= keptMs || lines.some(({ at }) => at < from);
+  const isRetained = askedMs <= eventTtlMs || lines.some(({ at }) => at < from);
   return [
-    ...(isKept ? [] : [`This may not cover ${period}: Kubernetes keeps events for about an hour.`]),
+    ...(isRetained ? [] : [`This may not cover ${period}: Kubernetes keeps events for about an hour.`]),
     ...(remaining > 0 ? [`This misses events of ${period}: there are too many to read.`] : []),
   ];
 }

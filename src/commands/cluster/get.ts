@@ -63,14 +63,14 @@ export const get = defineRead({
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
     return isRefusal(kind)
-      ? withKindChoices(kind, formatCommand(args))
+      ? withKindChoices(kind, commandFormatter(args))
       : [scopeIn(cluster, chooseNamespace(kind, args))];
   },
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
-    if (isRefusal(kind)) return withKindChoices(kind, formatCommand(args));
+    if (isRefusal(kind)) return withKindChoices(kind, commandFormatter(args));
     if (!kind.verbs.includes("list")) {
       return refuse(
         "wrong-kind",
@@ -96,8 +96,8 @@ export const get = defineRead({
   },
   answer: ({ table, what }, args, { isForProgram }) => {
     if (table.rows.length === 0) {
-      const none = message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }]);
-      return args.name === undefined ? none : { ...none, isEmpty: true };
+      const emptyMessage = message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }]);
+      return args.name === undefined ? emptyMessage : { ...emptyMessage, isEmpty: true };
     }
     const showNamespace =
       (args.namespace === undefined || args.allNamespaces) && table.rows.some((row) => row.namespace !== null);
@@ -127,13 +127,13 @@ interface Place {
 }
 
 /** Formats the same command for another kind. */
-function formatCommand({
+function commandFormatter({
   kind: { name },
   ...args
 }: Place & { readonly kind: KindName; readonly cluster?: string | undefined }) {
-  const where = args.allNamespaces ? " -A" : args.namespace === undefined ? "" : ` -n ${args.namespace}`;
-  const on = args.cluster === undefined ? "" : ` --cluster ${args.cluster}`;
-  return (kind: string) => `get ${kind}${name === undefined ? "" : `/${name}`}${where}${on}`;
+  const namespaceFlag = args.allNamespaces ? " -A" : args.namespace === undefined ? "" : ` -n ${args.namespace}`;
+  const clusterFlag = args.cluster === undefined ? "" : ` --cluster ${args.cluster}`;
+  return (kind: string) => `get ${kind}${name === undefined ? "" : `/${name}`}${namespaceFlag}${clusterFlag}`;
 }
 
 /** Returns null for all namespaces, and for cluster-scoped kinds. */

@@ -65,13 +65,13 @@ export const history = defineRead({
   },
 });
 
-const formatNumber = ({ revision, problem }: Revision, index: number): string =>
+const formatRevisionLabel = ({ revision, problem }: Revision, index: number): string =>
   `${revision}${index === 0 ? " (current)" : ""}${problem === undefined ? "" : " (bad)"}`;
 const formatImages = ({ images }: Revision): string => images.map(shortImage).join(", ");
 
 function renderList(newestFirst: readonly Revision[]): Part {
   const rows = newestFirst.map((revision, index): readonly Piece[] => [
-    { kind: "text", text: [bold(formatNumber(revision, index)), ` ${formatImages(revision)}`] },
+    { kind: "text", text: [bold(formatRevisionLabel(revision, index)), ` ${formatImages(revision)}`] },
     {
       kind: "small",
       text: [time(revision.createdAt), revision.changeCause === "" ? "" : ` · ${revision.changeCause}`],
@@ -82,7 +82,7 @@ function renderList(newestFirst: readonly Revision[]): Part {
 
 function renderTable(newestFirst: readonly Revision[]): Part {
   const rows = newestFirst.map((revision, index) => [
-    formatNumber(revision, index),
+    formatRevisionLabel(revision, index),
     formatClock(revision.createdAt),
     formatImages(revision),
     revision.changeCause,

@@ -44,20 +44,20 @@ export const logs = defineRead({
   },
   needs: ["clusters", "systems", "policy"],
   observe: async ({ clusters, systems, policy }, args, { person, requestedAt }): Promise<Facts | Refusal> => {
-    const read = await readLiveLog(clusters, args);
-    const isGone = isRefusal(read) && (read.code === "no-such-target" || read.code === "no-logs");
-    if (!isGone || args.previous) return read;
+    const liveLog = await readLiveLog(clusters, args);
+    const isGone = isRefusal(liveLog) && (liveLog.code === "no-such-target" || liveLog.code === "no-logs");
+    if (!isGone || args.previous) return liveLog;
     const max = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
     const query = { object: args.target, since: args.since, max, person, requestedAt };
     const found = await readStoredLog({ clusters, systems, policy }, query);
-    if (found === null) return read;
+    if (found === null) return liveLog;
     const { pod, others, text, more, server, warnings } = found;
     return {
       pod,
       others,
       hasFailed: false,
       log: { container: "", text, more },
-      kept: { why: read.message, server, warnings },
+      kept: { why: liveLog.message, server, warnings },
     };
   },
   answer: (facts, args, { requestedAt: now }) => {
@@ -69,15 +69,15 @@ export const logs = defineRead({
     const counts = { read: splitLines(log.text).length, matching: lines.length, shown: shown.length };
     const gaps = logGaps({ ...facts, now, counts }, args.since);
     if (shown.length === 0) {
-      const isAll = args.grep === undefined && args.since === undefined;
-      // With a gap, the log does not even reach back as far as was asked.
-      const longer = args.since !== undefined && gaps.length === 0 ? "a longer --since, " : "";
+      const isUnfiltered = args.grep === undefined && args.since === undefined;
+      // A longer --since would not help if the log does not even cover the requested period.
+      const sinceHint = args.since !== undefined && gaps.length === 0 ? "a longer --since, " : "";
       return withFixes(
-        isAll && args.previous ? [] : [isAll ? { previous: "" } : { since: null, grep: null }],
+        isUnfiltered && args.previous ? [] : [isUnfiltered ? { previous: "" } : { since: null, grep: null }],
         refuse(
           "no-logs",
-          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.${unsearchedNote(log, args.grep)}`,
-          `Try ${longer}another --grep, or --previous for the log before the last restart.`,
+          `${gaps.map((gap) => `${gap} `).join("")}${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isUnfiltered ? "logged nothing yet" : "no matching lines"}.${unsearchedNote(log, args.grep)}`,
+          `Try ${sinceHint}another --grep, or --previous for the log before the last restart.`,
         ),
       );
     }
@@ -123,8 +123,8 @@ const shortenedNote = (count: number): string => `Of ${counted(count, "very long
 /** Says which part of the log was not searched, because “no matching lines” is true only of the part that was read. */
 function unsearchedNote({ text, more, shortened }: LogText, pattern: string | undefined): string {
   if (pattern === undefined) return "";
-  const older = more ? ` Only its last ${counted(splitLines(text).length, "line")} could be searched.` : "";
-  return shortened === undefined ? older : `${older} ${shortenedNote(shortened)}`;
+  const olderLinesNote = more ? ` Only its last ${counted(splitLines(text).length, "line")} could be searched.` : "";
+  return shortened === undefined ? olderLinesNote : `${olderLinesNote} ${shortenedNote(shortened)}`;
 }
 
 /** Strips colour codes, which programs put even inside words and nobody searches for. */
@@ -157,9 +157,9 @@ interface LogCoverage extends Pick<LiveLog, "log" | "startedAt"> {
 /** Says why the answer of `logs --since` covers less than the period that was asked for. */
 export function logGaps({ log, startedAt, now, counts }: LogCoverage, askedMs: number | undefined): readonly string[] {
   if (askedMs === undefined) return [];
-  const less = `This covers less than the ${formatDuration(askedMs)} asked for`;
-  if (counts.shown < counts.matching) return [`${less}: only the last ${counted(counts.shown, "line")} fit.`];
-  if (log.more) return [`${less}: only the last ${counted(counts.read, "line")} could be read.`];
+  const gapPrefix = `This covers less than the ${formatDuration(askedMs)} asked for`;
+  if (counts.shown < counts.matching) return [`${gapPrefix}: only the last ${counted(counts.shown, "line")} fit.`];
+  if (log.more) return [`${gapPrefix}: only the last ${counted(counts.read, "line")} could be read.`];
   if (startedAt === undefined || startedAt <= now - askedMs) return [];
   return [`This covers ${onlyTheLast(now - startedAt, askedMs)}: the container started then.`];
 }

@@ -17,7 +17,7 @@ import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
 
 /** The annotation that kubectl sets (pkg/polymorphichelpers/objectrestarter.go). */
-const annotation = "kubectl.kubernetes.io/restartedAt";
+const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
 export const restart = defineChange({
   name: "restart",
@@ -48,19 +48,19 @@ export const restart = defineChange({
         `First type \`/ops resume ${fullName(live.ref)}\``,
       );
     }
-    const why = rolloutBlocker(live.object);
-    if (why !== null) {
+    const blocker = rolloutBlocker(live.object);
+    if (blocker !== null) {
       return refuse(
         "unsupported-strategy",
-        `A restart of ${fullName(live.ref)} would replace no pod. ${why}`,
+        `A restart of ${fullName(live.ref)} would replace no pod. ${blocker}`,
         `Delete its pods one by one: \`/ops delete pod/NAME -n ${live.ref.namespace}\``,
       );
     }
-    const last = isRollout(live.ref)
+    const lastRestartedAt = isRollout(live.ref)
       ? restartAtValue(live)
-      : textAt(live.object, "spec", "template", "metadata", "annotations", annotation);
+      : textAt(live.object, "spec", "template", "metadata", "annotations", restartAnnotation);
     // kubectl refuses this too: the second patch would change nothing. A step that is planned ahead gets a later time.
-    if (commandContext.isAhead !== true && last === restartedAt) {
+    if (commandContext.isAhead !== true && lastRestartedAt === restartedAt) {
       return refuse(
         "already-so",
         `${fullName(live.ref)} was restarted this second.`,
@@ -71,7 +71,7 @@ export const restart = defineChange({
     const baseDraft = draft({
       title: `Restart ${formatObjectInProse(live.ref)}`,
       changes: [
-        patchChange(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } }),
+        patchChange(live, { spec: { template: { metadata: { annotations: { [restartAnnotation]: restartedAt } } } } }),
       ],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "none", because: "not possible." },

@@ -39,7 +39,7 @@ const revision = {
 };
 
 /** The name of a ReplicaSet or a ControllerRevision ends in a hash. */
-const numberOrName = (text: string): number | string | Refusal =>
+const parseRevision = (text: string): number | string | Refusal =>
   /^[a-z0-9][a-z0-9.-]*-[a-z0-9]{5,10}$/.test(text) ? text : wholeNumber(revision)(text);
 
 interface Facts {
@@ -64,7 +64,7 @@ export const rollback = defineChange({
   ],
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
-    to: parsedFlag<number | string>(revision, numberOrName),
+    to: parsedFlag<number | string>(revision, parseRevision),
     now: onOff("with Git: suspend the app and roll back first, then commit"),
   },
   needs: ["clusters", "manifests", "pastChanges"],
@@ -75,7 +75,8 @@ export const rollback = defineChange({
     return isRefusal(revisions) ? revisions : { live, revisions: await markFailedInHelm(ports, live, revisions) };
   },
   decide: ({ live, revisions }, typed, commandContext) => {
-    const to = typeof typed.to === "string" ? findNamed({ live, revisions }, typed.to, commandContext) : typed.to;
+    const to =
+      typeof typed.to === "string" ? findRevisionByName({ live, revisions }, typed.to, commandContext) : typed.to;
     if (isRefusal(to)) return to;
     const args = { ...typed, to };
     if (isRollout(live.ref)) return asUndo(undo.decide({ live, revisions }, args, commandContext), args);
@@ -92,23 +93,23 @@ export const rollback = defineChange({
       );
     }
     const planned = objectChanges(approved).find(({ object }) => fullName(object) === name);
-    const isPrevious = planned === undefined && args.to === undefined;
-    const running = isPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
+    const targetsPrevious = planned === undefined && args.to === undefined;
+    const running = targetsPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
     const chosen =
       running ?? (planned === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(planned, revisions));
     // The owner may have a release that the cluster's history does not know.
-    const forOwner = isPrevious ? { edits: { object: live.ref, fields: [] } } : {};
+    const ownerEdits = targetsPrevious ? { edits: { object: live.ref, fields: [] } } : {};
     if (isRefusal(chosen)) {
       const hint = `${chosen.hint} Details: \`/ops history ${name}\``.trim();
       // A Rollout keeps revisions of its own, with other numbers.
       const redirect = args.to === undefined ? redirectToRollout(live, "rollback") : null;
-      return redirect ?? { ...refuse(chosen.code, `${name}: ${chosen.message}`, hint), ...forOwner };
+      return redirect ?? { ...refuse(chosen.code, `${name}: ${chosen.message}`, hint), ...ownerEdits };
     }
     const current = revisions.at(-1);
     const edits = editsToRevision({ live, revisions }, chosen, declared);
     if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), chosen.template)) {
       if (declared !== undefined && edits.fields.length > 0)
-        return { ...toRunning(live, chosen, findDeclared(revisions, declared)), edits };
+        return { ...draftReturnToRunning(live, chosen, findDeclared(revisions, declared)), edits };
       const refusal =
         checkRolledOut(live) ??
         refuse(
@@ -118,18 +119,18 @@ export const rollback = defineChange({
         );
       return planned === undefined ? { ...refusal, edits } : refusal;
     }
-    const better = lastReady(revisions, mapAt(live.object, "spec", "template"));
+    const healthierRevision = lastReady(revisions, mapAt(live.object, "spec", "template"));
     // Switching between two revisions that differ only by a restart would fix nothing.
-    if (isPrevious && better !== null && isOnlyRestarted(live, chosen))
-      return { ...onlyRestarted(name, chosen, better), ...forOwner };
+    if (targetsPrevious && healthierRevision !== null && isOnlyRestarted(live, chosen))
+      return { ...refuseRestartOnly(name, chosen, healthierRevision), ...ownerEdits };
     const facts = templateFacts(live);
-    const read = rolloutGoalsAndNotes(live.object, live.ref);
+    const verification = rolloutGoalsAndNotes(live.object, live.ref);
     const from = current === undefined ? "" : ` from revision ${current.revision}`;
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${chosen.revision} (${chosen.images.map(shortImage).join(", ")})`,
-      changes: [changeTo(live, chosen)],
+      changes: [rollbackChange(live, chosen)],
       edits,
-      goals: read.goals,
+      goals: verification.goals,
       restores: { object: live.ref, revision: chosen.revision, name: chosen.name, template: chosen.template },
       undo:
         current === undefined
@@ -143,10 +144,10 @@ export const rollback = defineChange({
       risks: [...badRevisionRisks(name, chosen.revision, chosen.problem), ...facts.risks],
       ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
       ...(args.now && { isAtOnce: true }),
-      ...(args.to === undefined && lastHealthy(revisions, chosen, better)),
+      ...(args.to === undefined && lastHealthyField(revisions, chosen, healthierRevision)),
       notes: [
-        ...read.notes,
-        ...imageNotes(live, chosen, better),
+        ...verification.notes,
+        ...imageNotes(live, chosen, healthierRevision),
         `${onlyTemplateNote} Replicas, ConfigMaps, Secrets and autoscalers stay as they are.`,
         ...facts.notes,
       ],
@@ -155,7 +156,7 @@ export const rollback = defineChange({
 });
 
 /** A new request may name only the revision that runs, so that a name can't bypass a rule about a number. */
-function findNamed({ live, revisions }: Facts, name: string, { approved }: CommandContext): number | Refusal {
+function findRevisionByName({ live, revisions }: Facts, name: string, { approved }: CommandContext): number | Refusal {
   const found = revisions.find((entry) => entry.name === name);
   if (found !== undefined && (approved !== undefined || found === revisions.at(-1))) return found.revision;
   const workload = fullName(live.ref);
@@ -168,14 +169,18 @@ function findNamed({ live, revisions }: Facts, name: string, { approved }: Comma
   ]);
 }
 
-/** Drafts a rollback that changes only the owner. `left` is the owner's revision, if that ever ran. */
-function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision | undefined): Draft {
+/** Drafts a rollback that changes only the source in Git or Helm. `ownerRevision` is its revision, if that ever ran. */
+function draftReturnToRunning(
+  live: WorkloadWithRollouts,
+  running: Revision,
+  ownerRevision: Revision | undefined,
+): Draft {
   const name = fullName(live.ref);
   const { revision, template } = running;
   const facts = templateFacts(live);
   return draft({
-    ...formatReturnToRunning({ verb: "rollback", live, name }, running, left),
-    changes: [changeTo(live, running)],
+    ...formatReturnToRunning({ verb: "rollback", live, name }, running, ownerRevision),
+    changes: [rollbackChange(live, running)],
     goals: rolloutGoalsAndNotes(live.object, live.ref).goals,
     restores: { object: live.ref, revision, name: running.name, template },
     ...facts,
@@ -187,8 +192,8 @@ function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision
 function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | undefined }): Draft | Refusal {
   if (isRefusal(plan)) return plan;
   const to = args.to === undefined ? {} : { to: String(args.to) };
-  const own = { verb: undo.name, args: { target: exactName(args.target), ...to } };
-  return { ...plan, alsoDecidedAs: [own, plan.alsoDecidedAs ?? []].flat() };
+  const undoInvocation = { verb: undo.name, args: { target: exactName(args.target), ...to } };
+  return { ...plan, alsoDecidedAs: [undoInvocation, plan.alsoDecidedAs ?? []].flat() };
 }
 
 /**
@@ -204,12 +209,12 @@ function findRequestedRevision({ call: { body } }: ObjectChange, revisions: read
 }
 
 /** Returns a revision that still has ready pods, or else the last one without a known problem. */
-function lastHealthy(
+function lastHealthyField(
   revisions: readonly Revision[],
   chosen: Revision,
-  better: Revision | null,
+  healthierRevision: Revision | null,
 ): Pick<Draft, "lastHealthy"> {
-  const serving = (better?.readyPods ?? 0) > 0 && chosen.readyPods === 0 ? better : null;
+  const serving = (healthierRevision?.readyPods ?? 0) > 0 && chosen.readyPods === 0 ? healthierRevision : null;
   const found =
     serving ?? revisions.findLast(({ revision, problem }) => revision <= chosen.revision && problem === undefined);
   return found === undefined || found === chosen ? {} : { lastHealthy: found.revision };
@@ -218,33 +223,42 @@ function lastHealthy(
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>
   startsTheSame(mapAt(object, "spec", "template"), template);
 
-function onlyRestarted(name: string, chosen: Revision, better: Revision): Refusal {
+function refuseRestartOnly(name: string, chosen: Revision, healthierRevision: Revision): Refusal {
   const message = `Revision ${chosen.revision} of ${name} has the same images as now (${formatImages(chosen)}). It only differs by a restart.`;
-  const command = `rollback ${name} --to ${better.revision}`;
-  const label = `Roll back to ${better.revision} (${formatImages(better)})`.slice(0, 70);
-  return refuse("already-so", message, `${formatBetterRevision(better)}. Type \`/ops ${command}\``, [
+  const command = `rollback ${name} --to ${healthierRevision.revision}`;
+  const label = `Roll back to ${healthierRevision.revision} (${formatImages(healthierRevision)})`.slice(0, 70);
+  return refuse("already-so", message, `${formatBetterRevision(healthierRevision)}. Type \`/ops ${command}\``, [
     { label, command },
   ]);
 }
 
 /** Notes what differs if the images are the same, and names a healthier revision if there is one. */
-function imageNotes(live: Workload, chosen: Revision, better: Revision | null): readonly string[] {
-  const now = mapAt(live.object, "spec", "template");
+function imageNotes(live: Workload, chosen: Revision, healthierRevision: Revision | null): readonly string[] {
+  const currentTemplate = mapAt(live.object, "spec", "template");
   const differs = isOnlyRestarted(live, chosen) ? "it only differs by a restart" : "other fields change";
-  const same =
-    templateImages(now).join() === templateImages(chosen.template).join() ? [`Same images as now: ${differs}.`] : [];
-  const isBetter = better !== null && better !== chosen && (better.readyPods ?? 0) > 0 && chosen.readyPods === 0;
+  const sameImageNotes =
+    templateImages(currentTemplate).join() === templateImages(chosen.template).join()
+      ? [`Same images as now: ${differs}.`]
+      : [];
+  const isBetter =
+    healthierRevision !== null &&
+    healthierRevision !== chosen &&
+    (healthierRevision.readyPods ?? 0) > 0 &&
+    chosen.readyPods === 0;
   return isBetter
-    ? [...same, `${formatBetterRevision(better)}: \`/ops rollback ${fullName(live.ref)} --to ${better.revision}\``]
-    : same;
+    ? [
+        ...sameImageNotes,
+        `${formatBetterRevision(healthierRevision)}: \`/ops rollback ${fullName(live.ref)} --to ${healthierRevision.revision}\``,
+      ]
+    : sameImageNotes;
 }
 
 const formatImages = (revision: Revision): string => revision.images.map(shortImage).join(", ");
 
-const formatBetterRevision = (better: Revision): string =>
-  `${(better.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${better.revision} (${formatImages(better)})`;
+const formatBetterRevision = (healthierRevision: Revision): string =>
+  `${(healthierRevision.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${healthierRevision.revision} (${formatImages(healthierRevision)})`;
 
-function changeTo(live: Workload, chosen: Revision): ObjectChange {
+function rollbackChange(live: Workload, chosen: Revision): ObjectChange {
   const byTemplate = chosen.data === null;
   return {
     kind: "object",
@@ -264,9 +278,13 @@ function changeTo(live: Workload, chosen: Revision): ObjectChange {
 
 /** kubectl: DeploymentRollbacker, getDeploymentPatch (pkg/polymorphichelpers/rollback.go). */
 function deploymentPatch(deployment: KubeObject, chosen: Revision): Json {
-  const hasAny = Object.keys(mapAt(deployment, "metadata", "annotations")).length > 0;
+  const hasAnnotations = Object.keys(mapAt(deployment, "metadata", "annotations")).length > 0;
   return [
     { op: "replace", path: "/spec/template", value: chosen.template },
-    { op: hasAny ? "replace" : "add", path: "/metadata/annotations", value: undoneAnnotations(deployment, chosen) },
+    {
+      op: hasAnnotations ? "replace" : "add",
+      path: "/metadata/annotations",
+      value: undoneAnnotations(deployment, chosen),
+    },
   ];
 }

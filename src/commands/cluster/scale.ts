@@ -72,19 +72,22 @@ export const scale = defineChange({
     if (redirect !== null) return redirect;
     // If the owner declares no replica count, the current one applies.
     const from = numberAt(declared?.object, count, "spec", "replicas");
-    const most = Math.max(from, count);
-    const whole = withPodTemplate(live);
-    const risks = [...ownerFacts(whole, { from: most, to: args.replicas }), ...lostClaims(live, args.replicas < most)];
+    const largestCount = Math.max(from, count);
+    const workload = withPodTemplate(live);
+    const risks = [
+      ...scalingOwnershipRisks(workload, { from: largestCount, to: args.replicas }),
+      ...lostClaimRisks(live, args.replicas < largestCount),
+    ];
     const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
     // If an autoscaler sets the replicas, no other owner is edited.
-    const forOwner = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined ? {} : { edits };
+    const ownerEdits = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined ? {} : { edits };
     if (count === args.replicas && from === count && isAhead !== true) {
       const name = fullName(live.ref);
       const hint = `Are they ready? \`/ops status ${name}\``;
-      return { ...refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint), ...forOwner };
+      return { ...refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint), ...ownerEdits };
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
-    const bound = count === 0 ? { bound: boundTemplate(whole) } : {};
+    const bound = count === 0 ? { bound: templateBinding(workload) } : {};
     const base = draft({
       title: `Scale ${formatObjectInProse(live.ref)} from ${from} to ${counted(args.replicas, "replica")}`,
       changes: [
@@ -105,7 +108,7 @@ export const scale = defineChange({
           ...bound,
         },
       ],
-      ...forOwner,
+      ...ownerEdits,
       goals: [{ kind: "replicas", object: live.ref, replicas: args.replicas }],
       undo: {
         kind: "command",
@@ -117,7 +120,7 @@ export const scale = defineChange({
       notes: controllerNotes(live.object, "update"),
       observations: toObservations(live.neighbours),
     });
-    if (live.rollouts.length > 0) return ownPodsOnly(live, base);
+    if (live.rollouts.length > 0) return withOwnPodsOnlyNote(live, base);
     if (!isRollout(live.ref)) return base;
     const goals = [rolloutGoal(live, { after: "scale", hash: "", replicas: args.replicas })];
     return { ...base, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
@@ -125,7 +128,7 @@ export const scale = defineChange({
 });
 
 /** Scaling up from zero starts a template that no pod runs yet. The Scale object does not show it. */
-function boundTemplate({ object }: Workload): Bound {
+function templateBinding({ object }: Workload): Bound {
   const template = mapAt(object, "spec", "template");
   return {
     fields: [],
@@ -133,7 +136,7 @@ function boundTemplate({ object }: Workload): Bound {
   };
 }
 
-function ownPodsOnly(live: WorkloadWithRollouts, base: Draft): Draft {
+function withOwnPodsOnlyNote(live: WorkloadWithRollouts, base: Draft): Draft {
   return {
     ...base,
     title: `${base.title}, and leave the pods of its Rollout running`,
@@ -143,7 +146,7 @@ function ownPodsOnly(live: WorkloadWithRollouts, base: Draft): Draft {
 }
 
 /** Keeps only the risks that apply: scaling up disrupts no pod, and an autoscaler is inactive at zero replicas. */
-function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {
+function scalingOwnershipRisks({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {
   const disruptionBudgets = to > from ? [] : neighbours.disruptionBudgets;
   const autoscalers = to === 0 ? [] : neighbours.autoscalers;
   const facts = ownershipFacts(object, fullName(ref), { autoscalers, disruptionBudgets });
@@ -151,9 +154,9 @@ function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from:
 }
 
 /** A StatefulSet may delete the claims of removed pods. The Scale in the dry run does not show that. */
-function lostClaims({ object, ref }: Workload, isDown: boolean): readonly RiskFact[] {
+function lostClaimRisks({ object, ref }: Workload, isScalingDown: boolean): readonly RiskFact[] {
   const policy = textAt(object, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
-  if (!isDown || policy !== "Delete") return [];
+  if (!isScalingDown || policy !== "Delete") return [];
   const message = `${ref.kind.kind} ${ref.name} deletes the volumes of the removed pods, with their data.`;
   return [{ kind: "data-loss", level: "high", says: message, object: fullName(ref) }];
 }

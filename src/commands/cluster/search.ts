@@ -72,8 +72,8 @@ export const search = defineRead({
     const namespace = targetNamespace(target);
     const { system } = server;
     if (namespace === null) {
-      const covered = server.clusters.length === 0 ? [null] : server.clusters;
-      return covered.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
+      const coveredClusters = server.clusters.length === 0 ? [null] : server.clusters;
+      return coveredClusters.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
     }
     const others = serverClusters(narrowToCluster(server.clusterScope, targetCluster(target)), clusters).filter(
       (cluster) => cluster !== targetCluster(target),
@@ -82,7 +82,7 @@ export const search = defineRead({
     return all.map((of): SystemPlace => ({ kind: "system", system, cluster: targetCluster(of), of }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
-    const { target, text = "", level = null, since: time = defaultSinceMs } = args;
+    const { target, text = "", level = null, since: sinceMs = defaultSinceMs } = args;
     const server = logServerFor(systems, { cluster: targetCluster(target), named: args.system });
     if (isRefusal(server)) return server;
     const namespace = targetNamespace(target);
@@ -90,18 +90,19 @@ export const search = defineRead({
     const refused = await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
     const pods = target.kind === "object" ? await readPodPattern(clusters, target.object) : null;
-    const query = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(time, requestedAt) };
+    const query = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(sinceMs, requestedAt) };
     const found = await trackWait(server.title, searchLogs(server.logs, query));
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     const where = formatWhere(target, view);
     const start = firstTenth(query);
-    const isKept = start === null || (await trackWait(server.title, hasLinesIn(server.logs, { ...query, ...start })));
-    const empty = isKept ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, time)];
+    const isRetained =
+      start === null || (await trackWait(server.title, hasLinesIn(server.logs, { ...query, ...start })));
+    const retentionGaps = isRetained ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, sinceMs)];
     return {
       ...found,
       warnings,
-      gaps: [...found.warnings, ...empty],
+      gaps: [...found.warnings, ...retentionGaps],
       query,
       where,
       server: server.title,

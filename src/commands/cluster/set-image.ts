@@ -84,18 +84,18 @@ export const setImage = defineChange({
           const images = formatImages(inverse, "=").join(" ");
           return { invocation: { verb: "set image", args: { target: name, images } }, says: `Set ${images} again` };
         },
-        alreadySo: `${name} already runs ${targets.map((c) => c.image).join(", ")}.`,
+        alreadySo: `${name} already runs ${targets.map((entry) => entry.image).join(", ")}.`,
       },
       context,
     );
     if (isRefusal(planned) || holder === live) return planned;
-    const onHolder = { target: exactName(holder.ref), images: args.images };
-    return { ...planned, alsoDecidedAs: { verb: "set image", args: onHolder } };
+    const holderArgs = { target: exactName(holder.ref), images: args.images };
+    return { ...planned, alsoDecidedAs: { verb: "set image", args: holderArgs } };
   },
 });
 
-const formatImages = (edits: readonly Edit[], between: string): readonly string[] =>
-  edits.map(({ path, after }) => `${itemName(path)}${between}${after ?? ""}`);
+const formatImages = (edits: readonly Edit[], separator: string): readonly string[] =>
+  edits.map(({ path, after }) => `${itemName(path)}${separator}${after ?? ""}`);
 
 interface Container {
   readonly list: "containers" | "initContainers";
@@ -129,7 +129,7 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
     const name = pair.slice(0, Math.max(equals, 0));
     const image = pair.slice(equals + 1);
     if (equals < 1 || image === "") {
-      const container = containers.find((c) => c.name === pair || c.name === name) ?? containers[0];
+      const container = containers.find((entry) => entry.name === pair || entry.name === name) ?? containers[0];
       const repository = container?.image.replace(/@.*$/, "").replace(/:[^/]*$/, "") ?? "IMAGE";
       const example = /[/:]/.test(pair) && equals === -1 ? pair : `${repository}:TAG`;
       return refuse(
@@ -146,15 +146,15 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
       );
     if (name === "*" && pairs.length > 1)
       return refuse("bad-argument", "* already means every container.", "Leave out the * or the others.");
-    const named = name === "*" ? containers : containers.filter((container) => container.name === name);
-    if (named.length === 0) {
+    const selected = name === "*" ? containers : containers.filter((container) => container.name === name);
+    if (selected.length === 0) {
       return refuse(
         "bad-argument",
         `${workload} has no container “${name}”.`,
         `Its containers: ${containers.map((container) => container.name).join(", ")}`,
       );
     }
-    const earlier = [...targets.values()].find((c) => c.name === name && c.image !== image);
+    const earlier = [...targets.values()].find((entry) => entry.name === name && entry.image !== image);
     if (earlier !== undefined) {
       const others = pairs.filter((p) => !p.startsWith(`${name}=`));
       const commands = [earlier.image, image].map((ref) =>
@@ -166,7 +166,7 @@ function parseImages(text: string, { containers, name: workload }: WorkloadConta
         `Type ${orCommands(commands)}`,
       );
     }
-    for (const c of named) targets.set(`${c.list}/${c.name}`, { ...c, image });
+    for (const entry of selected) targets.set(`${entry.list}/${entry.name}`, { ...entry, image });
   }
   return [...targets.values()];
 }

@@ -108,9 +108,9 @@ async function readStatuses(
   return seen.length === 0 && refused !== undefined ? refused : seen;
 }
 
-const toClusterStatus = ({ on: _, ...place }: ClusterScope, read: CompletedStatus | null): ClusterStatus => ({
+const toClusterStatus = ({ on: _, ...place }: ClusterScope, completed: CompletedStatus | null): ClusterStatus => ({
   ...place,
-  ...(read ?? { overview: null }),
+  ...(completed ?? { overview: null }),
   isLoading: false,
 });
 

@@ -52,13 +52,13 @@ export const top = defineRead({
       return message("No metrics yet.", [
         { kind: "text", icon: "info", text: [`The metrics API of ${cluster} has no data for ${args.what} yet.`] },
       ]);
-    const total = new Map<string, { namespace: string | null; name: string; cpu: number; memory: number }>();
+    const totals = new Map<string, { namespace: string | null; name: string; cpu: number; memory: number }>();
     for (const entry of usage) {
       const key = `${entry.namespace}/${entry.name}`;
-      const sum = total.get(key) ?? { namespace: entry.namespace, name: entry.name, cpu: 0, memory: 0 };
-      total.set(key, { ...sum, cpu: sum.cpu + entry.cpuMillicores, memory: sum.memory + entry.memoryBytes });
+      const sum = totals.get(key) ?? { namespace: entry.namespace, name: entry.name, cpu: 0, memory: 0 };
+      totals.set(key, { ...sum, cpu: sum.cpu + entry.cpuMillicores, memory: sum.memory + entry.memoryBytes });
     }
-    const rows = [...total.values()]
+    const rows = [...totals.values()]
       .sort((a, b) => b.cpu - a.cpu)
       .map((entry) => [
         ...(entry.namespace === null ? [] : [entry.namespace]),

@@ -42,7 +42,7 @@ export const traces = defineRead({
   },
   needs: ["clusters", "systems"],
   looksAt: async ({ clusters, systems }, { namespace, ...flags }) => {
-    const server = traceServerFor(systems, flags);
+    const server = chooseTraceServer(systems, flags);
     if (isRefusal(server)) return server;
     if (namespace !== undefined)
       return serverClusters(narrowToCluster(server.clusterScope, flags.cluster ?? null), clusters).map(
@@ -50,14 +50,14 @@ export const traces = defineRead({
           return { kind: "system", system: server.system, cluster, of: { kind: "namespace", cluster, namespace } };
         },
       );
-    const covered = server.clusters.length === 0 ? [null] : server.clusters;
-    return covered.map((cluster): SystemPlace => ({ kind: "system", system: server.system, cluster }));
+    const coveredClusters = server.clusters.length === 0 ? [null] : server.clusters;
+    return coveredClusters.map((cluster): SystemPlace => ({ kind: "system", system: server.system, cluster }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
-    const server = traceServerFor(systems, args);
+    const server = chooseTraceServer(systems, args);
     if (isRefusal(server)) return server;
-    const { operation = null, namespace = null, since: time = defaultSinceMs } = args;
-    const range = { fromMs: requestedAt - time, untilMs: requestedAt };
+    const { operation = null, namespace = null, since: sinceMs = defaultSinceMs } = args;
+    const range = { fromMs: requestedAt - sinceMs, untilMs: requestedAt };
     const service = namespace === null ? await findService(server, args.service, range) : args.service;
     if (isRefusal(service)) return service;
     const view = narrowToCluster(server.clusterScope, args.cluster ?? null);
@@ -73,14 +73,15 @@ export const traces = defineRead({
     const found = await trackWait(server.title, server.traces.find(query, maxRows));
     if (isRefusal(found)) return found;
     const start = firstTenth(range);
-    const early = start && (await trackWait(server.title, server.traces.find({ ...query, ...start }, 1)));
-    const isEmpty = start && early && !isRefusal(early) && early.failed.length + early.slow.length === 0;
-    const empty = isEmpty ? [emptyStartGap(`${server.title} has no such trace`, start, time)] : [];
+    const earlyTraces = start && (await trackWait(server.title, server.traces.find({ ...query, ...start }, 1)));
+    const isEmpty =
+      start && earlyTraces && !isRefusal(earlyTraces) && earlyTraces.failed.length + earlyTraces.slow.length === 0;
+    const retentionGaps = isEmpty ? [emptyStartGap(`${server.title} has no such trace`, start, sinceMs)] : [];
     const warnings = [mixedWarning(server.title, view) ?? []].flat();
     return {
       ...found,
       warnings,
-      gaps: [...found.warnings, ...empty],
+      gaps: [...found.warnings, ...retentionGaps],
       query,
       server: formatServer(server.title, view),
     };
@@ -94,17 +95,18 @@ async function findService(
   input: string,
   range: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<string | Refusal> {
-  const known = await trackWait(title, store.services(range));
-  if (isRefusal(known)) return known;
-  const same = known.find((name) => name === input) ?? known.find((name) => name.toLowerCase() === input.toLowerCase());
-  if (same !== undefined) return same;
-  const near = nearest(input, known);
-  const commands = near.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
-  const examples = known.slice(0, 5).join(", ");
+  const services = await trackWait(title, store.services(range));
+  if (isRefusal(services)) return services;
+  const match =
+    services.find((name) => name === input) ?? services.find((name) => name.toLowerCase() === input.toLowerCase());
+  if (match !== undefined) return match;
+  const similar = nearest(input, services);
+  const commands = similar.map((name) => `traces ${/\s/.test(name) ? `"${name}"` : name}`);
+  const examples = services.slice(0, 5).join(", ");
   return refuse(
     "no-such-target",
     `${title} knows no service “${input}”.`,
-    near.length > 0
+    similar.length > 0
       ? `Type ${orCommands(commands)}.`
       : examples === ""
         ? "It has no traces of any service in that time. Look further back with --since."
@@ -127,7 +129,7 @@ interface ServerQuery {
 }
 
 /** Chooses which configured trace server a command should ask. */
-function traceServerFor(
+function chooseTraceServer(
   systems: Pick<Systems, "traces">,
   { cluster = null, instance, system }: ServerQuery,
 ): TraceServer | Refusal {

@@ -61,9 +61,9 @@ export const whoCan = defineRead({
     if (isRefusal(rbac)) return rbac;
     const missing = place === null ? null : await checkNamespace(cluster, place);
     if (missing?.code === "no-such-namespace") return missing;
-    const access = accessTo(kind, args.kind.part, { verb: verb.toLowerCase(), namespace: place });
-    const inside = place === null ? "" : ` in ${place}`;
-    const what = `${access.verb} ${args.kind.part === undefined ? kind.resource : `${kind.resource}/${args.kind.part}`}${inside} on ${cluster.info.name}`;
+    const access = buildAccess(kind, args.kind.part, { verb: verb.toLowerCase(), namespace: place });
+    const namespaceText = place === null ? "" : ` in ${place}`;
+    const what = `${access.verb} ${args.kind.part === undefined ? kind.resource : `${kind.resource}/${args.kind.part}`}${namespaceText} on ${cluster.info.name}`;
     return { ...findHolders(access, rbac.bindings, rbac.roles), what, unread: rbac.unread };
   },
   answer: ({ holders, what, unread, unknownRoles }) => {
@@ -93,13 +93,13 @@ function renderRow({ kind, name, namespace, binding, role }: Holder): readonly s
 }
 
 /** The word after the kind is a subresource if the kind has one of that name. */
-function accessTo(
+function buildAccess(
   { group, resource, subresources }: Kind,
   part: string | undefined,
   action: Pick<Access, "verb" | "namespace">,
 ): Access {
-  const named = part === undefined ? {} : subresources.includes(part) ? { subresource: part } : { name: part };
-  return { group, resource, ...named, ...action };
+  const partField = part === undefined ? {} : subresources.includes(part) ? { subresource: part } : { name: part };
+  return { group, resource, ...partField, ...action };
 }
 
 function parseResource(text: string): NamedResource | Refusal {

@@ -73,10 +73,10 @@ export const hasReadyEndpoint = (snapshot: Snapshot, service: KubeObject): boole
 export function reachedBy(
   snapshot: Snapshot,
   ingress: KubeObject,
-  names = ingressServiceNames(ingress),
+  serviceNames = ingressServiceNames(ingress),
 ): readonly ObjectName[] {
   const { namespace } = nameOf(ingress);
-  const services = names
+  const services = serviceNames
     .map((name) => snapshot.get({ kind: "Service", namespace, name }))
     .filter((service) => service !== undefined);
   const workloads = services.flatMap((service) => workloadsBehind(snapshot, service)).map(nameOf);

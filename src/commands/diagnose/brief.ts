@@ -4,6 +4,6 @@ import { redact } from "../../core/secrets/secrets.ts";
 /** Redacts before it cuts, because half a secret matches no pattern. */
 export function brief(text: string, maxLength: number): string {
   // Searching a whole one-line log for secrets would be slow.
-  const clean = redact(text.slice(0, 20 * maxLength));
-  return clean.length > maxLength ? `${clean.slice(0, maxLength - 1).toWellFormed()}…` : clean;
+  const redacted = redact(text.slice(0, 20 * maxLength));
+  return redacted.length > maxLength ? `${redacted.slice(0, maxLength - 1).toWellFormed()}…` : redacted;
 }

@@ -6,37 +6,37 @@ import { type RankedFinding, resultPreface, visiblyFailingObject } from "./rank.
 import type { Snapshot } from "./snapshot.ts";
 
 /** These kinds fail whenever the workload behind them does, so that is not worth reporting. */
-const entrances = ["Service", "Ingress"];
+const entranceKinds = ["Service", "Ingress"];
 
 /** A message about pods does not name their workload, so the name is added for these kinds. */
-const workloads = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob", "Pod"];
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob", "Pod"];
 
-/** Slack shows three lines of evidence. */
-const lastShown = 2;
+/** The effect is inserted as the third line of evidence, because Slack shows three. */
+const lastShownIndex = 2;
 
 /** `root.explains` must hold only what concerns the target. */
 export function withConsequence(snapshot: Snapshot, causes: readonly Cause[], root: RankedFinding): RankedFinding {
   const { target } = snapshot;
   if (target === null || root.explains.length === 0) return root;
   if (root.evidence.some(({ message }) => message.startsWith(resultPreface))) return root;
-  const depthOf = ({ cause }: Finding): number =>
+  const layerIndex = ({ cause }: Finding): number =>
     layers.indexOf(causes.find(({ slug }) => slug === cause)?.layer ?? "signal");
-  const elsewhere = root.explains
-    .toSorted((a, b) => depthOf(a) - depthOf(b))
+  const otherEffects = root.explains
+    .toSorted((a, b) => layerIndex(a) - layerIndex(b))
     .map((effect) => ({ effect, on: visiblyFailingObject(snapshot, effect) }))
-    .filter(({ on }) => objectKey(on) !== objectKey(root.on) && !entrances.includes(on.kind));
-  const [first] = elsewhere;
+    .filter(({ on }) => objectKey(on) !== objectKey(root.on) && !entranceKinds.includes(on.kind));
+  const [first] = otherEffects;
   if (first === undefined) return root;
   const last =
-    elsewhere.find(({ on }) => objectKey(on) === objectKey(target)) ??
-    elsewhere.find(({ on }) => objectKey(on) !== objectKey(first.on)) ??
+    otherEffects.find(({ on }) => objectKey(on) === objectKey(target)) ??
+    otherEffects.find(({ on }) => objectKey(on) !== objectKey(first.on)) ??
     first;
   const clauses = [...new Set([first, last])].map(
     ({ effect, on }) =>
-      `${workloads.includes(on.kind) && !effect.message.includes(on.name) ? `in ${on.name}, ` : ""}${asClause(effect)}`,
+      `${workloadKinds.includes(on.kind) && !effect.message.includes(on.name) ? `in ${on.name}, ` : ""}${asClause(effect)}`,
   );
   const evidence = { message: `${resultPreface}${clauses.join("; ")}.`, weight: 0 };
-  return { ...root, evidence: root.evidence.toSpliced(lastShown, 0, evidence) };
+  return { ...root, evidence: root.evidence.toSpliced(lastShownIndex, 0, evidence) };
 }
 
 const asClause = ({ message, object }: Finding): string =>

@@ -46,21 +46,22 @@ export function findUncreated(snapshot: Snapshot): readonly UncreatedPods[] {
 function missingPodCount(controller: KubeObject): number {
   switch (textAt(controller, "kind")) {
     case "DaemonSet": {
-      const [wanted, current] = [
+      const [desiredPath, currentPath] = [
         ["status", "desiredNumberScheduled"],
         ["status", "currentNumberScheduled"],
       ] as const;
-      return numberAt(controller, 0, ...wanted) - numberAt(controller, 0, ...current);
+      return numberAt(controller, 0, ...desiredPath) - numberAt(controller, 0, ...currentPath);
     }
     case "CronJob":
       return at(controller, "spec", "suspend") === true ? 0 : 1;
     case "Job": {
       const isOver = ["Complete", "Failed", "Suspended"].some((type) => conditionIn(controller, type)?.isTrue === true);
-      const left =
+      const remaining =
         numberAt(controller, Infinity, "spec", "completions") - numberAt(controller, 0, "status", "succeeded");
       return isOver
         ? 0
-        : Math.min(left, numberAt(controller, 1, "spec", "parallelism")) - numberAt(controller, 0, "status", "active");
+        : Math.min(remaining, numberAt(controller, 1, "spec", "parallelism")) -
+            numberAt(controller, 0, "status", "active");
     }
     default:
       return numberAt(controller, 1, "spec", "replicas") - numberAt(controller, 0, "status", "replicas");
@@ -69,7 +70,7 @@ function missingPodCount(controller: KubeObject): number {
 
 function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<UncreatedPods, "reported" | "since"> | null {
   const failure = conditionIn(controller, "ReplicaFailure");
-  const scheduled = momentAt(controller, "status", "lastScheduleTime") ?? 0;
+  const lastScheduledAt = momentAt(controller, "status", "lastScheduleTime") ?? 0;
   const events = snapshot
     .events(nameOf(controller))
     .filter((event) => textAt(event, "reason") === "FailedCreate" && snapshot.at - lastSeen(event) < retryMs)
@@ -77,7 +78,7 @@ function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<Uncreated
     // started it.
     .filter(
       (event) =>
-        lastSeen(event) > scheduled && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
+        lastSeen(event) > lastScheduledAt && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
     );
   const since = earliest([...events.map(firstSeen), failure?.since ?? null]);
   if (failure?.isTrue === true && failure.message !== "") return { reported: failure.message, since };

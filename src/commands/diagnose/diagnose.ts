@@ -58,8 +58,10 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     }),
   );
   const harmed = all.flatMap(([{ isRisk, isFallback }, finding]) => (isRisk || isFallback ? [] : finding.harmed));
-  const reached = all.some(([{ isFallback }]) => isFallback) ? affectedKeys(snapshot, { harmed }) : null;
-  const found = all.filter(([{ isFallback }, { object }]) => !isFallback || reached?.has(objectKey(object)) !== true);
+  const alreadyAffected = all.some(([{ isFallback }]) => isFallback) ? affectedKeys(snapshot, { harmed }) : null;
+  const found = all.filter(
+    ([{ isFallback }, { object }]) => !isFallback || alreadyAffected?.has(objectKey(object)) !== true,
+  );
   // Findings that are unrelated to the target are dropped, however severe.
   const isRelevant = (finding: Finding): boolean =>
     isAbout(snapshot, { ...finding, reach: affectedKeys(snapshot, finding) });
@@ -105,8 +107,8 @@ const isSilenced = ({ signals }: Facts, { message }: Finding): boolean =>
 const minShownRiskWeight = 50;
 const maxRisks = { short: 2, whole: 8 };
 
-export const risksToShow = ({ risks }: Diagnosis, isWhole: boolean): readonly RankedFinding[] =>
-  isWhole
+export const risksToShow = ({ risks }: Diagnosis, showsAll: boolean): readonly RankedFinding[] =>
+  showsAll
     ? risks.slice(0, maxRisks.whole)
     : risks.filter(({ weight }) => weight >= minShownRiskWeight).slice(0, maxRisks.short);
 
@@ -150,20 +152,20 @@ const entranceKinds = /^(?:Service|Ingress|\w+Route)$/;
 
 /** Lists the workloads, services, ingresses and routes that a root cause affects. Pods are named by their workload. */
 function findAffected(snapshot: Snapshot, root: RankedFinding): Affected {
-  const stableName = (named: ObjectName): ObjectName => {
-    const pod = named.kind === "Pod" ? snapshot.get(named) : undefined;
+  const stableName = (objectName: ObjectName): ObjectName => {
+    const pod = objectName.kind === "Pod" ? snapshot.get(objectName) : undefined;
     const [kind = "", name] = pod === undefined ? [] : podWorkloadKey(pod).split("/");
-    return name === undefined ? named : { kind, namespace: named.namespace, name };
+    return name === undefined ? objectName : { kind, namespace: objectName.namespace, name };
   };
   const harmed = [root, ...root.explains].flatMap((finding) => finding.harmed);
   return {
     subject: stableName(root.object),
-    workloads: unique(harmed.filter(({ kind }) => workloadKinds.includes(kind)).map(stableName)),
-    entrances: unique(root.explains.map(({ object }) => object).filter(({ kind }) => entranceKinds.test(kind))),
+    workloads: uniqueSorted(harmed.filter(({ kind }) => workloadKinds.includes(kind)).map(stableName)),
+    entrances: uniqueSorted(root.explains.map(({ object }) => object).filter(({ kind }) => entranceKinds.test(kind))),
   };
 }
 
-const unique = (all: readonly ObjectName[]): readonly ObjectName[] =>
+const uniqueSorted = (all: readonly ObjectName[]): readonly ObjectName[] =>
   [...new Map(all.map((entry) => [objectKey(entry), entry]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, entry]) => entry);

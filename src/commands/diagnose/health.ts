@@ -12,7 +12,7 @@ const servingKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 
 export const servingWorkloads = (snapshot: Snapshot): readonly KubeObject[] => servingKinds.flatMap(snapshot.all);
 
-const judgeOf = memoizeWeak((snapshot: Snapshot) => {
+const healthEvaluator = memoizeWeak((snapshot: Snapshot) => {
   const evictions = snapshot.all("Event").filter(({ reason }) => reason === "Evicted");
   const events = Map.groupBy(evictions, (event) => nameOf(event).namespace);
   const watched = Map.groupBy(snapshot.watched, ({ namespace }) => namespace);
@@ -23,7 +23,7 @@ const judgeOf = memoizeWeak((snapshot: Snapshot) => {
   });
 });
 
-export const workloadHealth = (snapshot: Snapshot, workload: KubeObject): Health => judgeOf(snapshot)(workload);
+export const workloadHealth = (snapshot: Snapshot, workload: KubeObject): Health => healthEvaluator(snapshot)(workload);
 
 const symptomsByPod = memoizeWeak(({ symptoms }: Health) => Map.groupBy(symptoms, ({ pod }) => pod));
 
@@ -45,16 +45,16 @@ export interface Harm {
 }
 
 export function findHarms(snapshot: Snapshot, findings: readonly Pick<Finding, "harmed">[]): readonly Harm[] {
-  const named = new Map(findings.flatMap(({ harmed }) => harmed).map((ref) => [objectKey(ref), ref]));
-  const objects = [...named.values()]
+  const harmedByKey = new Map(findings.flatMap(({ harmed }) => harmed).map((ref) => [objectKey(ref), ref]));
+  const objects = [...harmedByKey.values()]
     .filter(({ kind }) => kind === "Pod" || servingKinds.includes(kind))
     .map(snapshot.get)
     .filter((object) => object !== undefined);
-  const counts = (symptom: Symptom): boolean => symptom.isPresent || symptom.level !== "noted";
+  const isRelevantSymptom = (symptom: Symptom): boolean => symptom.isPresent || symptom.level !== "noted";
   return [...new Set(objects.map(snapshot.workload))].map((workload) => {
     const health = workloadHealth(snapshot, workload);
     const symptoms = health.symptoms.filter(
-      (symptom) => counts(symptom) && named.has(objectKey(workloadPod(workload, symptom))),
+      (symptom) => isRelevantSymptom(symptom) && harmedByKey.has(objectKey(workloadPod(workload, symptom))),
     );
     return { workload: nameOf(workload), health, symptoms };
   });

@@ -1,7 +1,7 @@
 // Distinguishes errors that would repeat with the same program and settings from those that may be transient.
 import type { Next } from "./finding.ts";
 
-const lasting = [
+const permanentErrorPatterns = [
   // Code or a library is missing, or does not fit.
   /\b(?:ModuleNotFound|Import|Syntax|Indentation|Name|Reference|NoClassDefFound|NoSuchMethod|NoSuchField|UnsupportedClassVersion)Error\b/,
   /\b(?:ClassNotFound|ClassCast|UnsupportedFileSystem|Parse)Exception\b|No FileSystem for scheme|No suitable driver/,
@@ -13,7 +13,7 @@ const lasting = [
 ];
 
 /** An unknown error counts as transient. */
-export const isLasting = (reason: string): boolean => lasting.some((pattern) => pattern.test(reason));
+export const isLasting = (reason: string): boolean => permanentErrorPatterns.some((pattern) => pattern.test(reason));
 
 export const correctFirst: Next = {
   kind: "edit",

@@ -16,7 +16,7 @@ const redactedLength = 12_000;
 const maxWrappers = 10;
 
 /** Matches the prefixes before the cause that add no information. */
-const wrapper = new RegExp(
+const wrapperPrefix = new RegExp(
   `^(?:${[
     /: |Caused by: |\[cause\]: |---> |Uncaught |Unhandled exception\. |Exception in thread "[^"]{0,100}" /,
     /(?:error|fatal|panic): |Error: |PHP Fatal error: |thread '[^']{0,100}'(?: \(\d+\))? panicked at \S{1,200}: /,
@@ -45,6 +45,6 @@ export function lastLogLine(log: string): string {
 /** Redacts first, because the dropped part may be what identifies a secret. */
 function shorten(line: string): string {
   let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
-  for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapper, "");
+  for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapperPrefix, "");
   return brief(text.replace(/ SQLSTATE: \w{5}\b.*$/, ""), maxReasonLength);
 }

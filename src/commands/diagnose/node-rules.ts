@@ -51,7 +51,11 @@ export const isUnhealthyNodeTaint = (taint: Json): boolean =>
   );
 
 /** Returns the largest allocatable amount of a resource on any node; null if no node was read. */
-export const maxAllocatable = (nodes: readonly KubeObject[], amountIn: (text: string) => number, resource: string) =>
+export const maxAllocatable = (
+  nodes: readonly KubeObject[],
+  parseAmount: (text: string) => number,
+  resource: string,
+) =>
   nodes.length === 0
     ? null
-    : Math.max(...nodes.map((node) => amountIn(textAt(node, "status", "allocatable", resource) || "0")));
+    : Math.max(...nodes.map((node) => parseAmount(textAt(node, "status", "allocatable", resource) || "0")));

@@ -9,17 +9,16 @@ import { nameOf, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */
-export function isLongOver(snapshot: Snapshot, work: KubeObject, endedAt: number): boolean {
-  if ((momentAt(snapshot.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
+export function isLongOver(snapshot: Snapshot, run: KubeObject, endedAt: number): boolean {
+  if ((momentAt(snapshot.controller(run), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
   const { target } = snapshot;
   const isTarget =
-    target !== null &&
-    [work, snapshot.workload(work)].some((object) => objectKey(nameOf(object)) === objectKey(target));
+    target !== null && [run, snapshot.workload(run)].some((object) => objectKey(nameOf(object)) === objectKey(target));
   return snapshot.at - endedAt > dayMs && !isTarget;
 }
 
 /** Exit code 130: somebody pressed Ctrl+C. */
-const interrupted = 130;
+const interruptExitCode = 130;
 
 /**
  * True for a finished pod that is no problem: an attempt of a completed Job, an interrupted shell, or an old failure.
@@ -30,7 +29,7 @@ export function isHarmlessLeftover(snapshot: Snapshot, pod: KubeObject): boolean
   if (textAt(pod, "status", "phase") !== "Failed") return false;
   const ends = containersOf(pod).flatMap(({ end }) => end ?? []);
   const isBarePod = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
-  if (isBarePod && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
+  if (isBarePod && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interruptExitCode)) return true;
   const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
   return endedAt !== null && (isLongOver(snapshot, owner ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
 }
@@ -47,7 +46,7 @@ function isRetried(snapshot: Snapshot, pod: KubeObject, endedAt: number): boolea
   const lastedMs = isDisrupted ? 0 : endedAt - (momentAt(pod, "status", "startTime") ?? 0);
   return snapshot.pods(snapshot.workload(job)).some((other) => {
     const start = momentAt(other, "status", "startTime") ?? 0;
-    const runs = snapshot.controller(other) === job && isTrue(other, "Ready");
-    return runs && start >= endedAt && snapshot.at - start > lastedMs + marginMs;
+    const isRunningRetry = snapshot.controller(other) === job && isTrue(other, "Ready");
+    return isRunningRetry && start >= endedAt && snapshot.at - start > lastedMs + marginMs;
   });
 }

@@ -2,12 +2,12 @@
 // Commands hold names from logs, events and annotations, which anybody may write.
 import type { Next } from "./finding.ts";
 
-const isCommand = /^(?:kubectl|helm) /;
+const commandStartPattern = /^(?:kubectl|helm) /;
 /** Matches one call of the program, with no shell syntax outside single quotes. */
-const oneCall = /^(?:kubectl|helm) (?:[\w .,/:=@%+#-]|'[^']*')+$/;
+const singleCallPattern = /^(?:kubectl|helm) (?:[\w .,/:=@%+#-]|'[^']*')+$/;
 
 /** True if pasting the text runs the command that it shows and nothing else. */
 export function isPastable(next: Next): boolean {
-  if (next.kind === "run" || next.paste === undefined || !isCommand.test(next.paste)) return true;
-  return next.paste.split("\n").every((line) => oneCall.test(line));
+  if (next.kind === "run" || next.paste === undefined || !commandStartPattern.test(next.paste)) return true;
+  return next.paste.split("\n").every((line) => singleCallPattern.test(line));
 }

@@ -10,13 +10,13 @@ export type PodDependency = ObjectName & { readonly kind: NeededKind };
 export function podDependencies(pod: KubeObject): readonly PodDependency[] {
   const spec = pod.spec;
   const containers = listContainers(spec, "init-first");
-  const from = [
+  const envSources = [
     ...containers.flatMap((container) => listAt(container, "envFrom")),
     ...containers.flatMap((container) => listAt(container, "env")).map((variable) => at(variable, "valueFrom") ?? null),
   ];
   const volumes = listAt(spec, "volumes");
   const found: readonly (readonly [NeededKind, string])[] = [
-    ...from.flatMap((source) => [
+    ...envSources.flatMap((source) => [
       ["ConfigMap", textAt(source, "configMapRef", "name") || textAt(source, "configMapKeyRef", "name")] as const,
       ["Secret", textAt(source, "secretRef", "name") || textAt(source, "secretKeyRef", "name")] as const,
     ]),

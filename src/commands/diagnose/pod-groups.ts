@@ -32,7 +32,7 @@ export function groupPodsBySymptom<S extends Symptom>(
   findSymptom: (pod: KubeObject) => S | null,
 ): readonly Group<S>[] {
   const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
-  for (const pod of podsThatCount(snapshot)) {
+  for (const pod of relevantPods(snapshot)) {
     const symptom = findSymptom(pod);
     if (symptom === null) continue;
     const workload = snapshot.workload(pod);
@@ -63,12 +63,12 @@ export const onWorkload = ({
 
 /** Returns a phrase such as “2 of 4 pods” or “its pod”. */
 export function formatPodCount(snapshot: Snapshot, { workload, pods }: Group<Symptom>): string {
-  const all = snapshot.pods(workload).filter(isWanted).length;
-  if (all <= 1) return "its pod";
-  return pods.length >= all ? `all ${all} pods` : `${pods.length} of ${all} pods`;
+  const total = snapshot.pods(workload).filter(isWanted).length;
+  if (total <= 1) return "its pod";
+  return pods.length >= total ? `all ${total} pods` : `${pods.length} of ${total} pods`;
 }
 
-const podsThatCount = memoizeWeak((snapshot: Snapshot) =>
+const relevantPods = memoizeWeak((snapshot: Snapshot) =>
   snapshot.all("Pod").filter((pod) => !isHarmlessLeftover(snapshot, pod)),
 );
 

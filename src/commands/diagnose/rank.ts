@@ -21,7 +21,7 @@ export interface RankedFinding extends Finding {
 export const hintBelow = 50;
 
 /** Clocks of nodes differ, and events come late. */
-const slackMs = 2 * minuteMs;
+const toleranceMs = 2 * minuteMs;
 
 /**
  * Returns the root causes, each with the findings that it explains nested under it. Sorted by weight, then by how much
@@ -37,27 +37,27 @@ export function rankFindings(
     weight: totalWeight(finding),
     reach: affectedKeys(snapshot, finding),
   }));
-  const harming = Map.groupBy(
+  const findingsByHarmedKey = Map.groupBy(
     scored.flatMap((entry) => entry.finding.harmed.map((harmed) => ({ entry, key: objectKey(harmed) }))),
     ({ key }) => key,
   );
-  const explainedBy = (source: ScoredFinding): readonly ScoredFinding[] => {
+  const effectsOf = (source: ScoredFinding): readonly ScoredFinding[] => {
     const reachedFindings = new Set(
-      [...source.reach].flatMap((key) => harming.get(key) ?? []).map((other) => other.entry),
+      [...source.reach].flatMap((key) => findingsByHarmedKey.get(key) ?? []).map((other) => other.entry),
     );
-    return [...reachedFindings].filter((other) => comesBefore(source, other));
+    return [...reachedFindings].filter((other) => canExplain(source, other));
   };
-  const explained = new Map(scored.map((entry) => [entry, explainedBy(entry)]));
+  const explained = new Map(scored.map((entry) => [entry, effectsOf(entry)]));
   const effects = new Set([...explained.values()].flat());
   return scored
     .filter((entry) => !effects.has(entry))
     .map((entry) => {
-      const own = (explained.get(entry) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
-      const finding = withLasting(snapshot, entry.finding, own);
+      const rootEffects = (explained.get(entry) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
+      const finding = withLastingEffects(snapshot, entry.finding, rootEffects);
       return {
         ...finding,
         weight: totalWeight(finding),
-        explains: own.map(({ finding }) => finding),
+        explains: rootEffects.map(({ finding }) => finding),
         isRisk: entry.cause.isRisk === true,
         on: visiblyFailingObject(snapshot, entry.finding),
       };
@@ -65,16 +65,16 @@ export function rankFindings(
     .toSorted(byRank);
 }
 
-const maxLasting = 2;
+const maxLastingEffects = 2;
 
 export const resultPreface = "As a result, ";
 
 /** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
-function withLasting(snapshot: Snapshot, root: Finding, effects: readonly ScoredFinding[]): Finding {
+function withLastingEffects(snapshot: Snapshot, root: Finding, effects: readonly ScoredFinding[]): Finding {
   const lasting = effects
     .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(snapshot, { ...finding, reach }))
     .map(({ finding }) => finding)
-    .slice(0, maxLasting);
+    .slice(0, maxLastingEffects);
   if (lasting.length === 0) return root;
   const evidence = lasting.map(({ message }) => ({ message: `${resultPreface}${message}.`, weight: 15 }));
   const steps = [root, ...lasting].flatMap(({ next }) => next);
@@ -93,7 +93,7 @@ interface ScoredFinding {
   readonly reach: ReadonlySet<string>;
 }
 
-const comesBefore = (source: ScoredFinding, other: ScoredFinding): boolean =>
+const canExplain = (source: ScoredFinding, other: ScoredFinding): boolean =>
   layers.indexOf(source.cause.layer) < layers.indexOf(other.cause.layer) &&
   // A risk neither causes a current failure nor results from one.
   source.cause.isRisk !== true &&
@@ -103,7 +103,7 @@ const comesBefore = (source: ScoredFinding, other: ScoredFinding): boolean =>
   (source.weight >= hintBelow || other.weight < hintBelow) &&
   (source.finding.since === null ||
     other.finding.since === null ||
-    source.finding.since <= other.finding.since + slackMs);
+    source.finding.since <= other.finding.since + toleranceMs);
 
 const byId = (a: Finding, b: Finding): number => (findingId(a) < findingId(b) ? -1 : 1);
 
@@ -127,11 +127,11 @@ const findingId = ({ cause, object, message }: Finding): string => `${objectKey(
 /** Returns the directly affected objects and everything that depends on them. */
 export function affectedKeys(snapshot: Snapshot, { harmed }: Pick<Finding, "harmed">): ReadonlySet<string> {
   const reached = new Set<string>();
-  const open: ObjectName[] = [...harmed];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+  const pending: ObjectName[] = [...harmed];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (reached.has(objectKey(next))) continue;
     reached.add(objectKey(next));
-    open.push(...snapshot.dependents(next));
+    pending.push(...snapshot.dependents(next));
   }
   return reached;
 }

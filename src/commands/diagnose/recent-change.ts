@@ -6,7 +6,7 @@ import { momentAt } from "../../kubernetes/health/times.ts";
 import type { Evidence } from "./finding.ts";
 
 /** A change up to this long before the problem may have caused it. */
-const shortlyMs = 30 * minuteMs;
+const maxLeadTimeMs = 30 * minuteMs;
 
 /** Returns the object's last change as evidence, but only if it came shortly before `since`. */
 export function recentChangeEvidence(object: KubeObject, since: number | null): readonly Evidence[] {
@@ -22,7 +22,7 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
 
 /** Returns a phrase such as “4 minutes before”; null if `at` is after `since`, or too long before it. */
 export function minutesBefore(at: number, since: number | null): string | null {
-  if (since === null || at > since || since - at > shortlyMs) return null;
+  if (since === null || at > since || since - at > maxLeadTimeMs) return null;
   const minutes = Math.round((since - at) / minuteMs);
   return `${minutes === 0 ? "less than a minute" : minutes === 1 ? "a minute" : `${minutes} minutes`} before`;
 }

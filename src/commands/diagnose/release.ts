@@ -16,11 +16,12 @@ import type { Group } from "./pod-groups.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Argo Rollouts keeps the same annotations as the Deployment controller. */
-const revisionAnnotation = (set: KubeObject | undefined, name: string): string =>
-  textAt(set, "metadata", "annotations", `deployment.kubernetes.io/${name}`) ||
-  textAt(set, "metadata", "annotations", `rollout.argoproj.io/${name}`);
+const revisionAnnotation = (replicaSet: KubeObject | undefined, name: string): string =>
+  textAt(replicaSet, "metadata", "annotations", `deployment.kubernetes.io/${name}`) ||
+  textAt(replicaSet, "metadata", "annotations", `rollout.argoproj.io/${name}`);
 
-export const revisionNumber = (set: KubeObject | undefined): number => Number(revisionAnnotation(set, "revision") || 0);
+export const revisionNumber = (replicaSet: KubeObject | undefined): number =>
+  Number(revisionAnnotation(replicaSet, "revision") || 0);
 
 export interface Release {
   readonly revision: number;
@@ -33,7 +34,7 @@ export interface Release {
 export type DependsOn = (template: JsonObject) => Json;
 
 /** A problem that began within this time after a release may be caused by it. */
-const soonMs = 15 * minuteMs;
+const blameWindowMs = 15 * minuteMs;
 
 /**
  * Returns the release that a group of pods shares, if it may be the cause: the problem began soon after it, and no pod
@@ -45,71 +46,76 @@ export function releaseBehind(
   dependsOn?: DependsOn,
 ): Release | null {
   const sets = [...new Set(group.pods.map((pod) => snapshot.controller(pod)))];
-  const [set] = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
+  const [replicaSet] = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
   const isSameRelease =
-    set !== undefined && sets.every((other) => other !== undefined && startsAs(other) === startsAs(set));
-  return isSameRelease ? replicaSetRelease(snapshot, set, group.since, dependsOn) : null;
+    replicaSet !== undefined && sets.every((other) => other !== undefined && startsAs(other) === startsAs(replicaSet));
+  return isSameRelease ? replicaSetRelease(snapshot, replicaSet, group.since, dependsOn) : null;
 }
 
 /** Like `releaseBehind`, but for the pods of one ReplicaSet, which may not exist yet. */
 export function replicaSetRelease(
   snapshot: Snapshot,
-  set: KubeObject,
+  replicaSet: KubeObject,
   since: number | "its begin" | null,
   dependsOn?: DependsOn,
 ): Release | null {
-  const workload = snapshot.controller(set);
-  if (textAt(set, "kind") !== "ReplicaSet" || workload === undefined) return null;
+  const workload = snapshot.controller(replicaSet);
+  if (textAt(replicaSet, "kind") !== "ReplicaSet" || workload === undefined) return null;
   const newestFirst = snapshot
     .all("ReplicaSet")
     .filter((other) => snapshot.controller(other) === workload && revisionNumber(other) > 0)
     .toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
   // Restarts after a release count as part of that release.
-  const count = newestFirst.findIndex((other) => startsAs(other) !== startsAs(set));
+  const count = newestFirst.findIndex((other) => startsAs(other) !== startsAs(replicaSet));
   const first = newestFirst[count - 1];
-  if (first === undefined || !newestFirst.slice(0, count).includes(set)) return null;
-  const readyOf = (object: KubeObject): number =>
+  if (first === undefined || !newestFirst.slice(0, count).includes(replicaSet)) return null;
+  const readyPodCount = (object: KubeObject): number =>
     snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === object && isWanted(pod) && isReady(pod))
       .length;
-  const older = newestFirst.slice(count).filter((other) => startsAs(other) !== startsAs(set));
-  const serving = older.find((other) => readyOf(other) > 0);
+  const older = newestFirst.slice(count).filter((other) => startsAs(other) !== startsAs(replicaSet));
+  const serving = older.find((other) => readyPodCount(other) > 0);
   // After a rollback, the previous revision is the one that somebody has just rolled back from.
   const isRollback = isReused(first) && firstRevisionNumber(first) < firstRevisionNumber(older[0]);
   const created = momentAt(first, "metadata", "creationTimestamp");
   const isRedeploy = isReused(first) && !isRollback;
   const began = (isRedeploy ? redeployedAt(snapshot, workload, first, serving !== undefined) : null) ?? created;
   if (began === null || since === null) return null;
-  if (since !== "its begin" && (since < began - 1_000 || since > began + soonMs)) return null;
+  if (since !== "its begin" && (since < began - 1_000 || since > began + blameWindowMs)) return null;
   const previous = serving ?? (isRollback ? undefined : older[0]);
   if (previous === undefined) return null;
-  const part = (object: KubeObject) => canonicalJson(dependsOn?.(mapAt(object, "spec", "template")) ?? null);
-  if (dependsOn !== undefined && part(previous) === part(set)) return null;
+  const relevantFields = (object: KubeObject) => canonicalJson(dependsOn?.(mapAt(object, "spec", "template")) ?? null);
+  if (dependsOn !== undefined && relevantFields(previous) === relevantFields(replicaSet)) return null;
   const [revision, before] = [revisionNumber(first), revisionNumber(previous)];
-  const release = { workload: nameOf(workload), revision, at: began, template: templateDigest(set) };
+  const release = { workload: nameOf(workload), revision, at: began, template: templateDigest(replicaSet) };
   return {
     revision,
     before,
     evidence: [
-      { message: `It began with release ${revision}${imagesText(previous, set)}.`, weight: 15, release },
+      { message: `It began with release ${revision}${imagesText(previous, replicaSet)}.`, weight: 15, release },
       ...(serving === undefined
         ? []
-        : [{ message: `${counted(readyOf(serving), "pod")} of release ${before} still run.`, weight: 15 }]),
+        : [{ message: `${counted(readyPodCount(serving), "pod")} of release ${before} still run.`, weight: 15 }]),
     ],
   };
 }
 
-const isReused = (set: KubeObject): boolean => revisionAnnotation(set, "revision-history") !== "";
+const isReused = (replicaSet: KubeObject): boolean => revisionAnnotation(replicaSet, "revision-history") !== "";
 
-const firstRevisionNumber = (set: KubeObject | undefined): number =>
-  Number(revisionAnnotation(set, "revision-history").split(",")[0] || revisionNumber(set));
+const firstRevisionNumber = (replicaSet: KubeObject | undefined): number =>
+  Number(revisionAnnotation(replicaSet, "revision-history").split(",")[0] || revisionNumber(replicaSet));
 
 /**
  * A template that is deployed again reuses its old ReplicaSet, so only its pods show when. They may just be
  * replacements, unless the rollout is still running or the template was written shortly before.
  */
-function redeployedAt(snapshot: Snapshot, workload: KubeObject, set: KubeObject, isUnderWay: boolean): number | null {
-  const own = snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === set && isWanted(pod));
-  const podsCreatedAt = Math.min(...own.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
+function redeployedAt(
+  snapshot: Snapshot,
+  workload: KubeObject,
+  replicaSet: KubeObject,
+  isUnderWay: boolean,
+): number | null {
+  const setPods = snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === replicaSet && isWanted(pod));
+  const podsCreatedAt = Math.min(...setPods.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
   const isWritten = managedWrites(workload).some(
     (write) =>
       at(write, "fieldsV1", "f:spec", "f:template") !== undefined &&
@@ -133,14 +139,16 @@ export const isReady = (pod: KubeObject): boolean =>
     (condition) => textAt(condition, "type") === "Ready" && textAt(condition, "status") === "True",
   );
 
-const templateImages = (set: KubeObject | undefined): readonly string[] =>
-  listAt(set, "spec", "template", "spec", "containers").map((container) => shortImage(textAt(container, "image")));
+const templateImages = (replicaSet: KubeObject | undefined): readonly string[] =>
+  listAt(replicaSet, "spec", "template", "spec", "containers").map((container) =>
+    shortImage(textAt(container, "image")),
+  );
 
 /** Returns `: checkout:v1 → checkout:v2`, or "" if the images did not change. */
 function imagesText(before: KubeObject | undefined, now: KubeObject): string {
-  const [old, fresh] = [templateImages(before), templateImages(now)];
-  const at = fresh.findIndex((image, index) => image !== old[index]);
-  return at === -1 || old[at] === undefined ? "" : `: ${old[at]} → ${fresh[at]}`;
+  const [oldImages, newImages] = [templateImages(before), templateImages(now)];
+  const at = newImages.findIndex((image, index) => image !== oldImages[index]);
+  return at === -1 || oldImages[at] === undefined ? "" : `: ${oldImages[at]} → ${newImages[at]}`;
 }
 
 /** Returns the rollback step, if there is a release to blame. `rollback` refuses a paused Deployment. */

@@ -19,9 +19,9 @@ export const endingSince = (snapshot: Snapshot, pod: KubeObject, container: Cont
 export function readyNowEvidence({ at }: Snapshot, { isReady, restarts, lastEnd }: Container): readonly Evidence[] {
   if (!isReady || lastEnd === null) return [];
   const ago = formatMinutesToDays(at - (lastEnd.finishedAt ?? at));
-  const ran =
+  const runLengthText =
     runLengthMs(lastEnd) < 2 * minuteMs ? "" : `, after running for ${formatMinutesToDays(runLengthMs(lastEnd))}`;
-  const message = `It is ready now, but restarted ${counted(restarts, "time")}, the last time ${ago} ago${ran}.`;
+  const message = `It is ready now, but restarted ${counted(restarts, "time")}, the last time ${ago} ago${runLengthText}.`;
   return [{ message, weight: 10 }];
 }
 

@@ -17,8 +17,8 @@ export function parseSchedulerMessage(message: string): SchedulerMessage {
   const [, count = "0", rest = message] = /^0\/(\d+) nodes are available: ?(.*)$/s.exec(message) ?? [];
   const nodes = Number(count);
   // What follows the first full stop is about preemption.
-  const [own = ""] = rest.split(/\.(?:\s|$)/);
-  const exclusions = own.split(/, (?=\d+ )/).map((part) => {
+  const [mainSentence = ""] = rest.split(/\.(?:\s|$)/);
+  const exclusions = mainSentence.split(/, (?=\d+ )/).map((part) => {
     const counted = /^(\d+) (.+)$/s.exec(part);
     return { nodes: counted === null ? nodes : Number(counted[1]), reason: counted?.[2] ?? part };
   });
@@ -29,7 +29,7 @@ export function parseSchedulerMessage(message: string): SchedulerMessage {
  * Listed in the order of the scheduler's filters. The first filter that fails excludes a node, so a later one was
  * closer to accepting the pod.
  */
-const obstacles = {
+const obstaclePatterns = {
   cordon: /were unschedulable/,
   taint: /\btaints?\b/,
   selector: /Pod's node affinity|node selector|requested node name|scheduler-enforced node affinity/,
@@ -42,20 +42,20 @@ const obstacles = {
   spread: /topology spread/,
   neighbours: /affinity rules/,
 } as const;
-export type Obstacle = keyof typeof obstacles | "other";
+export type Obstacle = keyof typeof obstaclePatterns | "other";
 
 export const toObstacle = ({ reason }: Exclusion): Obstacle =>
-  (Object.keys(obstacles) as readonly (keyof typeof obstacles)[]).find((obstacle) =>
-    obstacles[obstacle].test(reason),
+  (Object.keys(obstaclePatterns) as readonly (keyof typeof obstaclePatterns)[]).find((obstacle) =>
+    obstaclePatterns[obstacle].test(reason),
   ) ?? "other";
 
-const order: readonly Obstacle[] = ["other", ...(Object.keys(obstacles) as readonly Obstacle[])];
+const obstacleOrder: readonly Obstacle[] = ["other", ...(Object.keys(obstaclePatterns) as readonly Obstacle[])];
 
 /** Returns the exclusion of the nodes that came closest to accepting the pod; on a tie, the one with the most nodes. */
 export function closestExclusion(exclusions: readonly Exclusion[]): Exclusion | undefined {
   return exclusions.toSorted(
     (a, b) =>
-      order.indexOf(toObstacle(b)) - order.indexOf(toObstacle(a)) ||
+      obstacleOrder.indexOf(toObstacle(b)) - obstacleOrder.indexOf(toObstacle(a)) ||
       b.nodes - a.nodes ||
       Number(b.reason.includes("/")) - Number(a.reason.includes("/")) ||
       (a.reason < b.reason ? -1 : 1),

@@ -11,13 +11,13 @@ import { podDependencies } from "./pod-dependencies.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { UnscheduledPod } from "./unscheduled.ts";
 
-const required = "requiredDuringSchedulingIgnoredDuringExecution";
+const requiredAffinityKey = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /** Returns text to follow the obstacle's sentence, or "" if the facts have no detail. */
 export function obstacleDetail(snapshot: Snapshot, pod: KubeObject, { obstacle, exclusion }: UnscheduledPod): string {
   switch (obstacle) {
     case "selector":
-      return unmetLabels(snapshot, pod);
+      return describeUnmetLabels(snapshot, pod);
     case "spread":
       return describeSpread(pod, exclusion.reason);
     case "neighbours":
@@ -59,13 +59,13 @@ function requirementText(value: Json): string {
 /** Returns what a pod's spec requires of a node's labels: its node selector, and the first term of its node affinity. */
 const nodeRequirements = (spec: Json | undefined): readonly Json[] => [
   ...Object.entries(mapAt(spec, "nodeSelector")).map(([key, value]) => ({ key, operator: "In", values: [value] })),
-  ...listAt(spec, "affinity", "nodeAffinity", required, "nodeSelectorTerms", 0, "matchExpressions"),
+  ...listAt(spec, "affinity", "nodeAffinity", requiredAffinityKey, "nodeSelectorTerms", 0, "matchExpressions"),
 ];
 
 export const nodeRequirementsText = (spec: Json | undefined): string =>
   nodeRequirements(spec).map(requirementText).join(" and ");
 
-function unmetLabels(snapshot: Snapshot, pod: KubeObject): string {
+function describeUnmetLabels(snapshot: Snapshot, pod: KubeObject): string {
   const [nodes, requirements] = [snapshot.all("Node"), nodeRequirements(pod.spec)];
   if (requirements.length === 0) return "";
   const unmet = requirements.find(
@@ -90,11 +90,11 @@ function describeSpread(pod: KubeObject, reason: string): string {
 
 function describeAffinity(pod: KubeObject, reason: string): string {
   if (reason.includes("existing pods")) return "the anti-affinity of pods that run there keeps it away";
-  const isApart = reason.includes("anti-affinity");
+  const isAntiAffinity = reason.includes("anti-affinity");
   return formatFew(
-    listAt(pod, "spec", "affinity", isApart ? "podAntiAffinity" : "podAffinity", required).map(
+    listAt(pod, "spec", "affinity", isAntiAffinity ? "podAntiAffinity" : "podAffinity", requiredAffinityKey).map(
       (rule) =>
-        `it ${isApart ? "must not" : "must"} share ${textAt(rule, "topologyKey")} with a pod that has ${selectorText(at(rule, "labelSelector"))}`,
+        `it ${isAntiAffinity ? "must not" : "must"} share ${textAt(rule, "topologyKey")} with a pod that has ${selectorText(at(rule, "labelSelector"))}`,
     ),
   );
 }
@@ -126,13 +126,13 @@ function describeVolumePlaces(snapshot: Snapshot, pod: KubeObject): string {
   );
   if (places.length === 0) return formatFew(podClaims(pod).map(({ name }) => name));
   const reachable = snapshot.all("Node").filter((node) => reachesVolumes(snapshot, pod, node));
-  const why = reachable.map((node) => {
+  const nodeReasons = reachable.map((node) => {
     const [name, [taint]] = [textAt(node, "metadata", "name"), untoleratedTaints(pod, node)];
     if (isCordoned(node)) return `${name} is cordoned`;
     if (taint !== undefined) return `${name} has the taint ${taintText(taint)}`;
     return selectsNode(pod, node) ? `${name} has no room for it` : `the pod does not select ${name}`;
   });
-  return `${formatFew(places)}${snapshot.all("Node").length === 0 ? "" : `; ${formatFew(why) || "no node is there"}`}`;
+  return `${formatFew(places)}${snapshot.all("Node").length === 0 ? "" : `; ${formatFew(nodeReasons) || "no node is there"}`}`;
 }
 
 /** False if the node is too small for the pod even when empty, or can't use its volumes. */
@@ -155,7 +155,19 @@ function describeHolders(snapshot: Snapshot, pod: KubeObject): string {
 
 /** Returns the node that a DaemonSet's pod is pinned to; "" for other pods. */
 export const pinnedNodeName = (pod: KubeObject): string =>
-  textAt(pod, "spec", "affinity", "nodeAffinity", required, "nodeSelectorTerms", 0, "matchFields", 0, "values", 0);
+  textAt(
+    pod,
+    "spec",
+    "affinity",
+    "nodeAffinity",
+    requiredAffinityKey,
+    "nodeSelectorTerms",
+    0,
+    "matchFields",
+    0,
+    "values",
+    0,
+  );
 
 const parseAmount = (resource: string, text: string): number =>
   resource === "cpu" ? cpuMillicores(text || "0") : (parseQuantity(text) ?? 0);

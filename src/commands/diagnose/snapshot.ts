@@ -49,7 +49,7 @@ export function buildSnapshot(facts: Facts): Snapshot {
     .map(({ object }) => object);
   const byKey = new Map(sorted.map((object) => [objectKey(nameOf(object)), object]));
   const byKind = Map.groupBy(sorted, (object) => textAt(object, "kind"));
-  const gone = new Set(absent.map(objectKey));
+  const absentKeys = new Set(absent.map(objectKey));
   const listed = new Set(facts.listed);
   const custom = sorted.filter(reportsOwnState);
   const logsByContainer = new Map(logs.map(({ pod, container, text }) => [`${objectKey(pod)} ${container}`, text]));
@@ -89,7 +89,7 @@ export function buildSnapshot(facts: Facts): Snapshot {
     all,
     custom,
     get: (named) => byKey.get(objectKey(named)),
-    isAbsent: (named) => gone.has(objectKey(named)) && !byKey.has(objectKey(named)),
+    isAbsent: (named) => absentKeys.has(objectKey(named)) && !byKey.has(objectKey(named)),
     isListed: (kind, namespace, fieldSelector) =>
       [null, namespace].some((place) => ["", fieldSelector].some((fields) => listed.has(listKey(kind, place, fields)))),
     events: (object) => eventsByObject.get(objectKey(object)) ?? [],
@@ -108,9 +108,9 @@ function indexDependents({
   custom,
 }: Pick<Snapshot, "all" | "controller" | "custom">): ReadonlyMap<string, readonly ObjectName[]> {
   const found = new Map<string, ObjectName[]>();
-  const add = (on: ObjectName, dependent: ObjectName): void => {
-    const existing = found.get(objectKey(on));
-    if (existing === undefined) found.set(objectKey(on), [dependent]);
+  const add = (object: ObjectName, dependent: ObjectName): void => {
+    const existing = found.get(objectKey(object));
+    if (existing === undefined) found.set(objectKey(object), [dependent]);
     else existing.push(dependent);
   };
   for (const kind of ["Pod", "ReplicaSet", "Job", "Deployment", "StatefulSet", "DaemonSet"])
@@ -119,13 +119,14 @@ function indexDependents({
       if (owner !== undefined) add(nameOf(object), nameOf(owner));
     }
   const services = Map.groupBy(all("Service"), selectorIndexKey);
-  const addServices = (on: KubeObject, labels: JsonObject): void => {
-    for (const label of labelKeys(on, labels))
-      for (const service of services.get(label) ?? []) if (selects(service, labels)) add(nameOf(on), nameOf(service));
+  const addServices = (object: KubeObject, labels: JsonObject): void => {
+    for (const label of labelKeys(object, labels))
+      for (const service of services.get(label) ?? [])
+        if (selects(service, labels)) add(nameOf(object), nameOf(service));
   };
   for (const pod of all("Pod")) {
     addServices(pod, labelsOf(pod));
-    for (const needed of podDependencies(pod)) add(needed, nameOf(pod));
+    for (const dependency of podDependencies(pod)) add(dependency, nameOf(pod));
   }
   const waiting = all("Pod").filter((pod) => waitingInit(pod) !== undefined);
   for (const job of all("Job")) for (const pod of waiting) if (isAwaited(job, pod)) add(nameOf(job), nameOf(pod));

@@ -20,8 +20,8 @@ export function isAbout(
   return false;
 }
 
-function podNodeName(snapshot: Snapshot, named: Finding["object"]): string {
-  const pod = named.kind === "Pod" ? snapshot.get(named) : undefined;
+function podNodeName(snapshot: Snapshot, objectName: Finding["object"]): string {
+  const pod = objectName.kind === "Pod" ? snapshot.get(objectName) : undefined;
   const node = (pod?.spec as { readonly nodeName?: unknown } | undefined)?.nodeName;
   return typeof node === "string" ? node : "";
 }

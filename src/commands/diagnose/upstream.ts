@@ -13,7 +13,7 @@ import type { Snapshot } from "./snapshot.ts";
 import { isAbout } from "./target.ts";
 
 /** The symptoms of a program whose dependency is down. */
-const symptoms: ReadonlySet<string> = new Set([
+const dependencySymptoms: ReadonlySet<string> = new Set([
   "readiness-probe-fails",
   "readiness-flaps",
   "startup-probe-fails",
@@ -26,19 +26,19 @@ const symptoms: ReadonlySet<string> = new Set([
   "job-failed",
 ]);
 /** These causes cut off all callers although the pods are ready. */
-const cutsOff = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
+const blockingCausePattern = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
 
 /** A caller may notice before the callee's own state shows it. */
-const slackMs = 5 * minuteMs;
+const toleranceMs = 5 * minuteMs;
 
 /** The weight if a callee is down, but nothing shows that the target suffers from it. */
-const besideWeight = 55;
+const unrelatedCalleeWeight = 55;
 
 export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]): readonly RankedFinding[] {
   const causes = roots.filter(({ isRisk }) => !isRisk);
   const reaches = new Map(causes.map((cause) => [cause, affectedKeys(snapshot, cause)]));
   const callsTo = Map.groupBy(causes.length === 0 ? [] : callsOf(snapshot), ({ service }) => objectKey(service));
-  const broken = new Map(
+  const brokenCalls = new Map(
     causes.map((cause) => [
       cause,
       [...(reaches.get(cause) ?? [])]
@@ -47,22 +47,22 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
     ]),
   );
   const parents = new Map<RankedFinding, RankedFinding>();
-  const topOf = (finding: RankedFinding): RankedFinding => {
+  const rootOf = (finding: RankedFinding): RankedFinding => {
     const next = parents.get(finding);
-    return next === undefined ? finding : topOf(next);
+    return next === undefined ? finding : rootOf(next);
   };
   for (const effect of causes) {
-    const follows = (cause: RankedFinding): boolean =>
-      reliesOn(snapshot, effect, cause) || (broken.get(cause) ?? []).some((call) => isEffect(effect, cause, call));
+    const followsFrom = (cause: RankedFinding): boolean =>
+      reliesOn(snapshot, effect, cause) || (brokenCalls.get(cause) ?? []).some((call) => isEffect(effect, cause, call));
     // If two causes depend on each other, the higher ranked one stays on top.
-    const cause = causes.find((candidate) => topOf(candidate) !== effect && follows(candidate));
+    const cause = causes.find((candidate) => rootOf(candidate) !== effect && followsFrom(candidate));
     if (cause !== undefined) parents.set(effect, cause);
   }
-  const children = Map.groupBy(parents.keys(), topOf);
-  // A cause takes the place of its highest effect.
-  const tops = [...new Set(roots.map(topOf))];
-  // An operator or an app mostly repeats that one of its objects fails. Its finding stays, since it may have its own reason.
-  const isEcho = (finding: RankedFinding): boolean =>
+  const children = Map.groupBy(parents.keys(), rootOf);
+  // A root cause is sorted where the highest ranked of its effects was.
+  const topCauses = [...new Set(roots.map(rootOf))];
+  // An operator's finding mostly repeats that one of its objects fails. It is ranked lower but kept, since it may have its own reason.
+  const repeatsOtherFinding = (finding: RankedFinding): boolean =>
     finding.cause === "custom-resource-not-ready" &&
     causes.some(
       (other) =>
@@ -70,13 +70,16 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
         other.weight >= 50 &&
         finding.harmed
           .slice(1)
-          .some((own) => objectKey(own) === objectKey(other.on) && objectKey(own) === objectKey(other.object)),
+          .some(
+            (ownedObject) =>
+              objectKey(ownedObject) === objectKey(other.on) && objectKey(ownedObject) === objectKey(other.object),
+          ),
     );
-  const order = (finding: RankedFinding): number => (finding.isRisk ? 2 : Number(isEcho(finding)));
-  return tops
+  const order = (finding: RankedFinding): number => (finding.isRisk ? 2 : Number(repeatsOtherFinding(finding)));
+  return topCauses
     .toSorted((a, b) => order(a) - order(b))
     .map((root) => {
-      const calls = broken.get(root) ?? [];
+      const calls = brokenCalls.get(root) ?? [];
       const effects = (children.get(root) ?? []).flatMap((effect): readonly Finding[] => [effect, ...effect.explains]);
       const callers = [...new Map(calls.map((call) => [call.workload, call])).values()];
       const isBeside =
@@ -86,7 +89,7 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
       return {
         ...root,
         isBeside,
-        weight: isBeside ? Math.min(root.weight, besideWeight) : root.weight,
+        weight: isBeside ? Math.min(root.weight, unrelatedCalleeWeight) : root.weight,
         harmed: [...root.harmed, ...callers.map(({ workload }) => nameOf(workload))],
         evidence: [...root.evidence, ...callers.slice(0, 2).map((call) => ({ message: formatCall(call), weight: 0 }))],
         explains: [...root.explains, ...effects],
@@ -102,15 +105,17 @@ function isCutOff(snapshot: Snapshot, cause: RankedFinding, { callee, pods }: Ca
     cause.harmed.some((harmed) => pods.some((pod) => objectKey(nameOf(pod)) === objectKey(harmed)))
   )
     return false;
-  if (cutsOff.test(cause.cause)) return true;
+  if (blockingCausePattern.test(cause.cause)) return true;
   const isDown = !hasReadyEndpoint(snapshot, callee) && !podsBehind(snapshot, callee).some(isReady);
   return isDown && !/^(?:autoscaler|alert|requests|helm)-/.test(cause.cause);
 }
 
 function isEffect(effect: RankedFinding, cause: RankedFinding, { harm, workload }: Call): boolean {
-  if (harm === "none" || !symptoms.has(effect.cause) || objectKey(effect.on) !== objectKey(nameOf(workload)))
+  if (harm === "none" || !dependencySymptoms.has(effect.cause) || objectKey(effect.on) !== objectKey(nameOf(workload)))
     return false;
-  return harm === "proven" || cause.since === null || effect.since === null || cause.since <= effect.since + slackMs;
+  return (
+    harm === "proven" || cause.since === null || effect.since === null || cause.since <= effect.since + toleranceMs
+  );
 }
 
 function reliesOn(snapshot: Snapshot, effect: RankedFinding, cause: RankedFinding): boolean {

@@ -18,7 +18,7 @@ interface Write {
   readonly by: string | null;
 }
 
-const maxNamed = 2;
+const maxChangesShown = 2;
 
 /** Returns the finding with those changes as evidence. Changes that no failing pod uses are ignored. */
 export function withChanges<F extends Omit<Finding, "cause">>(
@@ -34,11 +34,11 @@ export function withChanges<F extends Omit<Finding, "cause">>(
     (done === "deleted" || objectKey(object) !== objectKey(finding.object)) &&
     minutesBefore(at, finding.since) !== null;
   // A watch knows more, such as the request. The objects' own metadata also covers times when nothing was watching.
-  const all = [...watched, ...findWrites(snapshot, finding.harmed)].filter(mayBeCause);
-  const evidence = all
-    .filter((write, index) => all.findIndex(({ object }) => objectKey(object) === objectKey(write.object)) === index)
+  const writes = [...watched, ...findWrites(snapshot, finding.harmed)].filter(mayBeCause);
+  const evidence = writes
+    .filter((write, index) => writes.findIndex(({ object }) => objectKey(object) === objectKey(write.object)) === index)
     .toSorted((a, b) => b.at - a.at)
-    .slice(0, maxNamed)
+    .slice(0, maxChangesShown)
     .map(({ object: { kind, name }, done, at, by }) => ({
       message: `${by === null ? `${kind} ${name} was ${done}` : `${by} ${done} ${kind} ${name}`} ${minutesBefore(at, finding.since)}.`,
       weight: 10,

@@ -9,12 +9,12 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** Returns the volume that the claim names, or else the volumes of its class. Free volumes come first. */
 export function candidatesFor(snapshot: Snapshot, claim: KubeObject): readonly KubeObject[] {
-  const named = textAt(claim, "spec", "volumeName");
+  const volumeName = textAt(claim, "spec", "volumeName");
   const isFree = (volume: KubeObject) => Number(at(volume, "spec", "claimRef") === undefined);
   return snapshot
     .all("PersistentVolume")
     .filter((volume) =>
-      named === "" ? storageClassName(volume) === storageClassName(claim) : nameOf(volume).name === named,
+      volumeName === "" ? storageClassName(volume) === storageClassName(claim) : nameOf(volume).name === volumeName,
     )
     .toSorted((a, b) => isFree(b) - isFree(a));
 }
@@ -24,19 +24,19 @@ const volumeMode = (object: KubeObject): string => textAt(object, "spec", "volum
 
 /** Returns text to follow the volume's name, or "" if the volume fits. */
 export function describeMisfit(volume: KubeObject, claim: KubeObject): string {
-  const holder = at(volume, "spec", "claimRef");
-  const isOwn =
-    ["name", "namespace"].every((part) => textAt(holder, part) === textAt(claim, "metadata", part)) &&
-    ["", textAt(claim, "metadata", "uid")].includes(textAt(holder, "uid"));
-  if (holder !== undefined && !isOwn)
+  const claimRef = at(volume, "spec", "claimRef");
+  const isBoundToClaim =
+    ["name", "namespace"].every((part) => textAt(claimRef, part) === textAt(claim, "metadata", part)) &&
+    ["", textAt(claim, "metadata", "uid")].includes(textAt(claimRef, "uid"));
+  if (claimRef !== undefined && !isBoundToClaim)
     return textAt(volume, "status", "phase") === "Released"
       ? "is Released: its spec.claimRef still names a deleted claim"
       : "belongs to another claim";
   if (storageClassName(volume) !== storageClassName(claim))
     return `has the class "${storageClassName(volume)}", not "${storageClassName(claim)}"`;
   const offered = listAt(volume, "spec", "accessModes");
-  const lacking = listAt(claim, "spec", "accessModes").filter((mode) => !offered.includes(mode));
-  if (lacking.length > 0) return `has the access mode ${offered.join(", ")}, not ${lacking.join(", ")}`;
+  const missingModes = listAt(claim, "spec", "accessModes").filter((mode) => !offered.includes(mode));
+  if (missingModes.length > 0) return `has the access mode ${offered.join(", ")}, not ${missingModes.join(", ")}`;
   const [size, requested] = [
     textAt(volume, "spec", "capacity", "storage"),
     textAt(claim, "spec", "resources", "requests", "storage"),

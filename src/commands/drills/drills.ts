@@ -19,14 +19,19 @@ export const listDrills = defineRead({
   params: {},
   needs: ["drills"],
   observe: ({ drills }) => drills.recent(),
-  answer: (all) => {
-    if (all.length === 0)
+  answer: (recentDrills) => {
+    if (recentDrills.length === 0)
       return notice("info", sentence("There are no recent drills. To start one: `/ops help drill start`"));
-    const running = all.filter(isOngoing);
-    const rows = [...running, ...all.filter((drill) => !isOngoing(drill)).slice(0, maxShown)].map((drill): Piece[] => [
-      { kind: "text", text: [bold(headline(drill)), " · ", incidentChannelSpan(drill), " · ", time(drill.declaredAt)] },
-      ...drillParts(drill),
-    ]);
+    const running = recentDrills.filter(isOngoing);
+    const rows = [...running, ...recentDrills.filter((drill) => !isOngoing(drill)).slice(0, maxShown)].map(
+      (drill): Piece[] => [
+        {
+          kind: "text",
+          text: [bold(headline(drill)), " · ", incidentChannelSpan(drill), " · ", time(drill.declaredAt)],
+        },
+        ...drillParts(drill),
+      ],
+    );
     return message(`Drills: ${running.length} running, and the last ${rows.length - running.length} that ended`, [
       { kind: "list", rows, toSee: "To see one: `/ops incident show ID`" },
     ]);

@@ -70,10 +70,10 @@ export const startDrill = defineChange({
     if (isRefusal(workload)) return workload;
     return (await drills.checkAllowed(args.target, commandContext.requestId)) ?? { workload, config: drills.config() };
   },
-  decide: ({ workload, config }, { fault, target: object, for: typedMs }, commandContext) => {
+  decide: ({ workload, config }, { fault, target: object, for: requestedMs }, commandContext) => {
     const { replicas } = fault;
     const name = fullName(object);
-    const afterMs = typedMs ?? Math.min(config.defaultForMs, config.maxForMs);
+    const afterMs = requestedMs ?? Math.min(config.defaultForMs, config.maxForMs);
     if (afterMs < minDurationMs || afterMs > config.maxForMs)
       return refuse(
         "over-limit",
@@ -81,7 +81,7 @@ export const startDrill = defineChange({
         `Type \`/ops drill start ${fault.name} ${name} for ${formatDurationArg(afterMs < minDurationMs ? minDurationMs : config.maxForMs)}\``,
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
-    const another = "Choose another workload: `/ops status`";
+    const chooseAnotherHint = "Choose another workload: `/ops status`";
     const length = formatDuration(afterMs);
     const redirect = redirectToRollout(
       workload.live,
@@ -90,7 +90,11 @@ export const startDrill = defineChange({
     );
     if (redirect !== null) return redirect;
     if (before <= replicas)
-      return refuse("already-so", `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`, another);
+      return refuse(
+        "already-so",
+        `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`,
+        chooseAnotherHint,
+      );
     const scaled = scale.decide(
       workload,
       { target: object, replicas, undoIfWorse: false, via: undefined },
@@ -101,7 +105,7 @@ export const startDrill = defineChange({
       return refuse(
         "bad-argument",
         `${name} deletes the volumes of removed pods, and the bot can't undo that.`,
-        another,
+        chooseAnotherHint,
       );
     return {
       ...scaled,

@@ -59,23 +59,23 @@ export const breakglass = defineOwn({
         `Open its form again: \`/ops breakglass ${args.request}\``,
       );
     const reason = (args.why ?? parseReason(args.because) ?? "").trim();
-    const used = await breakGlass.use({
+    const result = await breakGlass.use({
       id: args.request,
       by: commandContext.person,
       typed: { id, target },
       token,
       reason,
     });
-    if (isRefusal(used)) return used;
-    const { request: opened, notNotified } = used;
-    const skipped = opened.brokenGlass?.skipped ?? "its approvals";
-    return message(`${opened.id} starts without ${skipped}.`, [
+    if (isRefusal(result)) return result;
+    const { request, notNotified } = result;
+    const skipped = request.brokenGlass?.skipped ?? "its approvals";
+    return message(`${request.id} starts without ${skipped}.`, [
       {
         kind: "text",
         icon: "high",
         text: [
-          code(opened.id),
-          ` starts without ${skipped}: ${opened.plan.title}. The skipped approvers are notified.`,
+          code(request.id),
+          ` starts without ${skipped}: ${request.plan.title}. The skipped approvers are notified.`,
         ],
       },
       ...(notNotified.length === 0

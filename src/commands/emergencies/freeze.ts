@@ -75,7 +75,7 @@ export const freeze = defineChange({
       );
     const before = existing === undefined ? null : (existing as unknown as Json);
     return draft({
-      title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : daysText(days, args.calendar)} (${name})`,
+      title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : formatCalendarWindow(days, args.calendar)} (${name})`,
       changes: [
         {
           kind: "setting",
@@ -101,7 +101,7 @@ export const freeze = defineChange({
 });
 
 /** Uses and names the calendar's time zone, because titles are read in every zone. */
-function daysText({ from, until, zone }: CalendarWindow, calendar = ""): string {
+function formatCalendarWindow({ from, until, zone }: CalendarWindow, calendar = ""): string {
   return ` on ${calendar}, from ${momentText(from, zone)} until ${momentText(until, zone)} ${zone}`;
 }
 

@@ -24,13 +24,13 @@ export const freezes = defineRead({
   looksAt: async (_ports, { target }) => (target.kind === "everything" ? [] : [target]),
   observe: ({ freezes: port, clock }, { target }, { person }) =>
     target.kind === "everything" ? port.overview(clock.now()) : port.overviewFor(clock.now(), { target, person }),
-  answer: (all, { target }) => {
+  answer: (freezeList, { target }) => {
     const where = target.kind === "everything" ? "" : ` for ${formatTarget(target)}`;
-    if (all.length === 0)
+    if (freezeList.length === 0)
       return message(`Nothing is frozen${where}.`, [
         { kind: "text", icon: "ok", text: [`Nothing is frozen${where}, and no freeze is planned.`] },
       ]);
-    const rows = all.map((freeze) => ({ freeze, parts: renderFreeze(freeze) }));
+    const rows = freezeList.map((freeze) => ({ freeze, parts: renderFreeze(freeze) }));
     const {
       now = [],
       next = [],
@@ -43,16 +43,16 @@ export const freezes = defineRead({
       ...now.flatMap(({ parts }) => parts),
       ...(next.length === 0 ? [] : [{ kind: "heading", icon: "info", text: "Next" } as const]),
       ...next.flatMap(({ parts }) => parts),
-      ...(nowhere.length === 0 ? [] : [withoutCluster]),
+      ...(nowhere.length === 0 ? [] : [noClusterHeading]),
       ...nowhere.flatMap(({ parts }) => parts),
-      ...([...now, ...nowhere].some(({ freeze }) => freeze.by !== null) ? [howToEnd] : []),
+      ...([...now, ...nowhere].some(({ freeze }) => freeze.by !== null) ? [unfreezeHint] : []),
     ]);
   },
 });
 
-const withoutCluster: Part = { kind: "heading", icon: "warn", text: "Not in force: no configured cluster matches" };
+const noClusterHeading: Part = { kind: "heading", icon: "warn", text: "Not in force: no configured cluster matches" };
 
-const howToEnd: Part = {
+const unfreezeHint: Part = {
   kind: "small",
   text: ["To end a freeze early: ", code("/ops unfreeze NAME because REASON")],
 };
@@ -65,11 +65,13 @@ function formatTarget(target: Exclude<Target, { kind: "everything" }>): string {
 /** Shows the times in the reader's zone, then in a named zone that can be quoted to others. */
 function renderFreeze(freeze: FreezeTimes): readonly Part[] {
   const { zone, windows, begins, ends } = freeze;
-  const clock = (ms: number): string => momentText(ms, zone);
-  const until = ends === null ? "" : `until ${clock(ends)}`;
-  const span = begins === null ? until : `${clock(begins)} ${until}`;
+  const formatTime = (ms: number): string => momentText(ms, zone);
+  const until = ends === null ? "" : `until ${formatTime(ends)}`;
+  const span = begins === null ? until : `${formatTime(begins)} ${until}`;
   const spans =
-    windows.length === 0 ? span : windows.map(({ from, until }) => `${clock(from)} until ${clock(until)}`).join("; ");
+    windows.length === 0
+      ? span
+      : windows.map(({ from, until }) => `${formatTime(from)} until ${formatTime(until)}`).join("; ");
   return [renderTimes(freeze), ...(spans === "" ? [] : [{ kind: "small", text: [`${zone}: ${spans}`] } as const])];
 }
 

@@ -27,15 +27,15 @@ export const unfreeze = defineChange({
   params: { name: parsedWord({ usage: "NAME", summary: "the freeze's name, such as fz-4k7m" }, (text) => text) },
   needs: ["freezes", "clock"],
   observe: async ({ freezes, clock }, args): Promise<Facts | Refusal> => {
-    const set = await freezes.set();
-    if (isRefusal(set)) return set;
-    const found = set.find((freeze) => freeze.name === args.name) ?? null;
+    const storedFreezes = await freezes.set();
+    if (isRefusal(storedFreezes)) return storedFreezes;
+    const found = storedFreezes.find((freeze) => freeze.name === args.name) ?? null;
     const all = found === null ? await freezes.overview(clock.now()) : [];
     const configured = !isRefusal(all) && all.some((freeze) => freeze.name === args.name && freeze.by === null);
-    return { found, known: set.map((freeze) => freeze.name), configured };
+    return { found, known: storedFreezes.map((freeze) => freeze.name), configured };
   },
   decide: ({ found, known, configured }, args) => {
-    if (found === null) return noSuchFreeze(args.name, { known, configured });
+    if (found === null) return refuseUnknownFreeze(args.name, { known, configured });
     return draft({
       title: `End the freeze of ${formatFrozenScope(found)} (${found.name}, set by ${found.by.name}: ${found.reason})`,
       changes: [
@@ -58,31 +58,31 @@ export const unfreeze = defineChange({
   },
 });
 
-function noSuchFreeze(name: string, facts: Pick<Facts, "known" | "configured">): Refusal {
+function refuseUnknownFreeze(name: string, facts: Pick<Facts, "known" | "configured">): Refusal {
   if (facts.configured)
     return refuse(
       "no-such-freeze",
       `“${name}” is a freeze from the policy, so no command can end it.`,
       "Wait for its end (`/ops freezes`), or change the policy.",
     );
-  const near = nearest(name, facts.known);
+  const suggestions = nearest(name, facts.known);
   const hint =
-    near.length > 0
-      ? `Did you mean ${orCommands(near.map((candidate) => `unfreeze ${candidate}`))}?`
+    suggestions.length > 0
+      ? `Did you mean ${orCommands(suggestions.map((candidate) => `unfreeze ${candidate}`))}?`
       : "List them: `/ops freezes`";
   return refuse("no-such-freeze", `There is no freeze “${name}”. Maybe it has ended.`, hint);
 }
 
 /** Returns the command that would set the freeze again. */
 function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
-  const wide = [...scope.environments, ...scope.clusters];
-  const places = wide.length === 0 ? ["everything"] : wide;
-  const within =
+  const environmentsAndClusters = [...scope.environments, ...scope.clusters];
+  const places = environmentsAndClusters.length === 0 ? ["everything"] : environmentsAndClusters;
+  const scopeWords =
     scope.namespaces.length === 0 ? places : places.flatMap((place) => scope.namespaces.map((ns) => `${place}/${ns}`));
   return {
     verb: "freeze",
     args: {
-      scope: within.join(" "),
+      scope: scopeWords.join(" "),
       until: new Date(until).toISOString(),
       ...(scope.verbs.length === 0 ? {} : { verbs: scope.verbs.join(",") }),
       ...(scope.kinds.length === 0 ? {} : { kinds: scope.kinds.join(",") }),

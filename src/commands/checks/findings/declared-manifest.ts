@@ -38,31 +38,31 @@ export function createManifestFinder(
   const releases = new Map<string, Promise<Release>>();
   return async (live) => {
     const name = annotation(live, "meta.helm.sh/release-name");
-    if (name === "") return lastApplied(live) ?? appliedByBot(context, live);
+    if (name === "") return readLastApplied(live) ?? findManifestAppliedByBot(context, live);
     const namespace = annotation(live, "meta.helm.sh/release-namespace") || (live.ref.namespace ?? "");
     const source = `Helm release ${namespace}/${name}`;
-    const reading = releases.get(source) ?? readRelease(context, { namespace, name }, kinds);
-    releases.set(source, reading);
-    const release = await reading;
+    const pendingRelease = releases.get(source) ?? readRelease(context, { namespace, name }, kinds);
+    releases.set(source, pendingRelease);
+    const release = await pendingRelease;
     if (typeof release === "string") return `${source}: ${release}`;
     const manifest = release.get(formatTitle(live.ref));
     return manifest === undefined ? null : { manifest, source, isSecret: true };
   };
 }
 
-function lastApplied(live: Live): ManifestLookup {
+function readLastApplied(live: Live): ManifestLookup {
   const text = annotation(live, lastAppliedAnnotation);
   if (text === "") return null;
-  const read = readJson(text);
-  if (read.kind !== "json") return `${formatTitle(live.ref)}: its last-applied annotation ${read.problem}.`;
-  const manifest = read.value;
+  const parsed = readJson(text);
+  if (parsed.kind !== "json") return `${formatTitle(live.ref)}: its last-applied annotation ${parsed.problem}.`;
+  const manifest = parsed.value;
   // Operators copy their own resource's annotations to what they create.
   return isJsonObject(manifest) && manifest.kind === live.ref.kind.kind
     ? { manifest, source: "its last applied manifest" }
     : null;
 }
 
-async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<ManifestLookup> {
+async function findManifestAppliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<ManifestLookup> {
   const applied = listAt(live.object, "metadata", "managedFields").find(
     (entry) => textAt(entry, "manager") === applyManager && textAt(entry, "operation") === "Apply",
   );
@@ -72,8 +72,8 @@ async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise
   const request = requests.find(({ invocation, execution }) => invocation.verb === "apply" && execution !== null);
   // Somebody applied another manifest since, and the server keeps no copy of it.
   if (request === undefined || Date.parse(textAt(applied, "time")) > (request.endedAt ?? 0) + skewMs) return null;
-  const denied = ports.checks.denies("request", [], { id: request.id });
-  if (denied !== null) return `Manifests that the bot applied: ${denied}`;
+  const denial = ports.checks.denies("request", [], { id: request.id });
+  if (denial !== null) return `Manifests that the bot applied: ${denial}`;
   // The typed manifest is erased when a request ends. The result that its approvers saw stays.
   const change = objectChanges(request.plan.changes).find((entry) => fullName(entry.object) === object);
   const after = (change?.shown ?? change)?.after;
@@ -101,8 +101,8 @@ async function readRelease(
   const [newest] = deployed.rows.toSorted((a, b) => b.name.localeCompare(a.name, "en", { numeric: true }));
   if (newest === undefined) return "No Secret holds a deployed revision.";
   const secret = { ...place, kind, name: newest.name, uid: "" };
-  const denied = ports.checks.denies("describe", [{ kind: "object", object: secret }]);
-  if (denied !== null) return denied;
+  const denial = ports.checks.denies("describe", [{ kind: "object", object: secret }]);
+  if (denial !== null) return denial;
   const text = await cluster.helmManifestIn(secret, kinds);
   if (isRefusal(text)) return text.message;
   const documents = text === null ? null : await ports.manifests.read(text);

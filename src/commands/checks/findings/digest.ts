@@ -27,8 +27,11 @@ export interface Digest {
 export const shortHash = (text: string, length = 14): string => hash("sha256", text).slice(0, length);
 
 /** A finding is known if it was first reported before `at`. */
-export function buildDigest(results: readonly Result[], before: CheckMemory["findings"], at: number): Digest {
-  const perCheck = results.map(({ name, verdicts }) => ({ name, ...compare(verdicts, before[name] ?? [], at) }));
+export function buildDigest(results: readonly Result[], previous: CheckMemory["findings"], at: number): Digest {
+  const perCheck = results.map(({ name, verdicts }) => ({
+    name,
+    ...compareWithPrevious(verdicts, previous[name] ?? [], at),
+  }));
   const findings = perCheck
     .flatMap((result) => result.findings)
     .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true));
@@ -49,8 +52,8 @@ export function buildDigest(results: readonly Result[], before: CheckMemory["fin
   };
 }
 
-function compare(verdicts: readonly Verdict[], before: readonly RememberedFinding[], at: number) {
-  const unseen = new Map(before.map((entry) => [entry[0], entry]));
+function compareWithPrevious(verdicts: readonly Verdict[], previous: readonly RememberedFinding[], at: number) {
+  const unseen = new Map(previous.map((entry) => [entry[0], entry]));
   const reasons = [...new Set(verdicts.flatMap((verdict) => ("unchecked" in verdict ? [verdict.unchecked] : [])))];
   const byKey = Map.groupBy(
     verdicts.filter((verdict) => "key" in verdict),
@@ -59,17 +62,17 @@ function compare(verdicts: readonly Verdict[], before: readonly RememberedFindin
   const findings: Finding[] = [];
   const seen: RememberedFinding[] = [];
   for (const [key, group] of byKey) {
-    const [, previousState = "", first = at] = unseen.get(key) ?? [];
+    const [, previousState = "", firstSeenAt = at] = unseen.get(key) ?? [];
     unseen.delete(key);
     const problem = group.find((verdict) => verdict.problem !== null)?.problem;
     if (!problem) continue;
     const state = problem.how === undefined ? previousState : shortHash(problem.how, 6);
-    const since = state === previousState ? first : at;
+    const since = state === previousState ? firstSeenAt : at;
     findings.push({ ...problem, since });
     seen.push([key, state, since, at]);
   }
   // A finding may be missing only because its source could not be read.
-  const carried =
+  const carriedOver =
     reasons.length === 0 ? [] : [...unseen.values()].filter(([, , , seenAt]) => at - seenAt < checkMemoryTtlMs);
-  return { findings, reasons, fine: byKey.size - findings.length, kept: [...seen, ...carried] };
+  return { findings, reasons, fine: byKey.size - findings.length, kept: [...seen, ...carriedOver] };
 }

@@ -20,8 +20,11 @@ export const isSafeInCommand = (name: string): boolean => /^[a-z0-9]([a-z0-9.:-]
 
 export function describeFix(ref: Locator): SuggestedFix {
   if (isSafeInCommand(ref.name)) return { label: "Describe", command: `describe ${typedName(ref)}` };
-  const where = ref.namespace === null ? "" : ` -n ${ref.namespace}`;
-  return { label: "List them", command: `get ${ref.kind.resource}.${ref.kind.group}${where} --cluster ${ref.cluster}` };
+  const namespaceFlag = ref.namespace === null ? "" : ` -n ${ref.namespace}`;
+  return {
+    label: "List them",
+    command: `get ${ref.kind.resource}.${ref.kind.group}${namespaceFlag} --cluster ${ref.cluster}`,
+  };
 }
 
 /** Nobody would read a longer command before pasting it. */
@@ -40,6 +43,6 @@ export function byHand(message: string, paste: string | null): ManualFix {
 export function patchCommand(ref: Locator, type: "merge" | "strategic" | "json", patch: Json): string | null {
   const body = JSON.stringify(patch);
   if (!isSafeInCommand(ref.name) || body.includes("'")) return null;
-  const where = ref.namespace === null ? "" : ` -n ${ref.namespace}`;
-  return `kubectl patch ${ref.kind.singular} ${ref.name}${where} --type ${type} -p '${body}'`;
+  const namespaceFlag = ref.namespace === null ? "" : ` -n ${ref.namespace}`;
+  return `kubectl patch ${ref.kind.singular} ${ref.name}${namespaceFlag} --type ${type} -p '${body}'`;
 }

@@ -19,27 +19,27 @@ interface View {
 
 const pageSize = 10;
 /** The other findings of a page are folded away. */
-const maxOpen = 5;
+const maxUnfolded = 5;
 const maxLineLength = 300;
 
 export function render(digest: Digest, view: View): Message {
   const { set, place, id, show } = view;
   const summary = renderSummary(digest, view);
-  const all = digest[show];
-  const page = Math.min(view.page, Math.max(1, Math.ceil(all.length / pageSize)));
-  const remaining = all.length - page * pageSize;
+  const findings = digest[show];
+  const page = Math.min(view.page, Math.max(1, Math.ceil(findings.length / pageSize)));
+  const remaining = findings.length - page * pageSize;
   const showCommand = `${checksCommand(set, place)} --digest ${id} --show`;
   const more: SuggestedFix[] = [];
   if (remaining > 0)
     more.push({ label: `${remaining} more ${show}`, command: `${showCommand} ${show} --page ${page + 1}` });
   if (show === "new" && digest.known.length > 0)
     more.push({ label: `Show ${digest.known.length} known`, command: `${showCommand} known` });
-  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((finding) => renderRow(finding, show));
+  const rows = findings.slice((page - 1) * pageSize, page * pageSize).map((finding) => renderRow(finding, show));
   const isAllClear = digest.known.length === 0 && digest.unchecked.length === 0;
   return message(summary, [
     { kind: "heading", icon: digest.new.length > 0 ? "warn" : isAllClear ? "ok" : "info", text: summary },
-    ...rows.slice(0, maxOpen).flat(),
-    ...foldParts(counted(rows.length - maxOpen, "more finding"), rows.slice(maxOpen).flat()),
+    ...rows.slice(0, maxUnfolded).flat(),
+    ...foldParts(counted(rows.length - maxUnfolded, "more finding"), rows.slice(maxUnfolded).flat()),
     ...foldParts(notesTitle(digest), renderNotes(digest, view), rows.length > 0 && digest.unchecked.length > 0),
     ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(renderButton) } as const]),
   ]);
@@ -76,8 +76,8 @@ function renderNotes({ unchecked, forgotten }: Digest, { set, place }: View): re
       text: [`Not checked (${name}): ${oneLine(reason)}`, ...(reason === shown.at(-1) ? more : [])],
     }));
   });
-  const full = `A digest remembers ${maxRememberedFindings} findings, so ${forgotten} will be new again. Check one namespace at a time.`;
-  return forgotten === 0 ? notes : [...notes, { kind: "small", text: [full] }];
+  const overflowNote = `A digest remembers ${maxRememberedFindings} findings, so ${forgotten} will be new again. Check one namespace at a time.`;
+  return forgotten === 0 ? notes : [...notes, { kind: "small", text: [overflowNote] }];
 }
 
 const checksCommand = (set: string, place: string): string => `checks ${set} ${place}`.trim();

@@ -41,11 +41,11 @@ const minLimitBytes = 64 * 2 ** 20;
 
 const formatMebibytes = (bytes: number): string => `${Math.max(1, Math.ceil(bytes / 2 ** 20))}Mi`;
 const formatMillicores = (millicores: number): string => `${Math.max(10, Math.round(millicores))}m`;
-const amount = (container: Json | undefined, ...path: string[]): number | null =>
+const resourceAmount = (container: Json | undefined, ...path: string[]): number | null =>
   parseQuantity(textAt(container, "resources", ...path));
 
 /** Returns null for other owners: a ReplicaSet outside a Deployment has a controller that would restore its template. */
-function setResources(pod: Live, container: string, flags: string): string | null {
+function setResourcesCommand(pod: Live, container: string, flags: string): string | null {
   const owner = findOwner(pod);
   if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
   const target = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
@@ -56,24 +56,26 @@ function setResources(pod: Live, container: string, flags: string): string | nul
  * Suggests values from current usage. A guessed memory limit could kill the container, so without metrics the person
  * fills them in.
  */
-export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[]): ManualFix {
+export function fixForMissingResources(pod: Live, usages: readonly ContainerUsage[]): ManualFix {
   const commands = listAt(pod.object, "spec", "containers").flatMap((container) => {
     const name = textAt(container, "name");
-    const use = used.find((usage) => usage.container === name);
+    const use = usages.find((usage) => usage.container === name);
     const lacks = (...path: string[]) =>
-      amount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
+      resourceAmount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
     const requests = [
       ...(lacks("requests", "cpu") ? [`cpu=${use ? formatMillicores(use.cpuMillicores) : "CPU"}`] : []),
       ...(lacks("requests", "memory") ? [`memory=${use ? formatMebibytes(use.memoryBytes) : "SIZE"}`] : []),
     ];
     const limit =
       use &&
-      formatMebibytes(Math.max(2 * use.memoryBytes, minLimitBytes, amount(container, "requests", "memory") ?? 0));
+      formatMebibytes(
+        Math.max(2 * use.memoryBytes, minLimitBytes, resourceAmount(container, "requests", "memory") ?? 0),
+      );
     const flags = [
       ...(requests.length > 0 ? [`--requests ${requests.join()}`] : []),
       ...(lacks("limits", "memory") ? [`--limits memory=${limit ?? "SIZE"}`] : []),
     ];
-    return flags.length === 0 ? [] : [setResources(pod, name, flags.join(" "))];
+    return flags.length === 0 ? [] : [setResourcesCommand(pod, name, flags.join(" "))];
   });
   if (commands.includes(null)) return byHand("Set them in the manifest that the pod comes from", null);
   const paste = commands.join("\n");
@@ -83,17 +85,17 @@ export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[
 /** More replicas share the CPU load of a Deployment. They rarely lower the memory of each. */
 export function fixForNearLimit(pod: Live, spec: Json | undefined, usage: { resource: string; pods: number }): Fixes {
   const { resource, pods } = usage;
-  const raised = 1.5 * (amount(spec, "limits", resource) ?? 0);
+  const raised = 1.5 * (resourceAmount(spec, "limits", resource) ?? 0);
   const value = resource === "cpu" ? formatMillicores(raised * 1_000) : formatMebibytes(raised);
-  const paste = setResources(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
+  const paste = setResourcesCommand(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
   const owner = findOwner(pod);
   if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
     return { fix: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
   return {
-    fix: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentAt(pod.ref, owner)} ${pods + 1}` },
+    fix: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentTarget(pod.ref, owner)} ${pods + 1}` },
     byHand: byHand(`Add a replica, or raise the limit to ${value}`, paste),
   };
 }
 
-const deploymentAt = ({ cluster, namespace }: ObjectRef, { name }: Owner): string =>
+const deploymentTarget = ({ cluster, namespace }: ObjectRef, { name }: Owner): string =>
   `${cluster}:${namespace}/deployment/${name}`;

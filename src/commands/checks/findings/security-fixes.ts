@@ -8,15 +8,15 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { byHand, describeFix, isSafeInCommand, patchCommand } from "./fixes.ts";
 
-/** Returns the kinds of weakness that an object would have. */
+/** Returns the kinds of weakness that the given object has. */
 export type Weaknesses = (object: JsonObject) => readonly string[];
 
-export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "fix" | "byHand"> {
+export function securityFix(live: Live, findWeaknesses: Weaknesses): Pick<Problem, "fix" | "byHand"> {
   const { ref } = live;
   if (!ref.kind.kind.endsWith("Binding"))
     return {
       fix: describeFix(ref),
-      byHand: (ref.kind.kind.endsWith("Role") ? fixForRole : fixForWorkload)(live, weaknesses),
+      byHand: (ref.kind.kind.endsWith("Role") ? fixForRole : fixForWorkload)(live, findWeaknesses),
     };
   const advice = byHand("If somebody needs it, bind a narrower role first", null);
   const fix = isSafeInCommand(ref.name)
@@ -25,11 +25,11 @@ export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "
   return { fix, byHand: advice };
 }
 
-function fixForRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
-  const bare = { apiVersion: textAt(object, "apiVersion"), kind: ref.kind.kind, metadata: { name: ref.name } };
+function fixForRole({ ref, object }: Live, findWeaknesses: Weaknesses): ManualFix {
+  const emptyRole = { apiVersion: textAt(object, "apiVersion"), kind: ref.kind.kind, metadata: { name: ref.name } };
   const steps = listAt(object, "rules")
     .map((value, index) => ({ value, path: `/rules/${index}` }))
-    .filter(({ value }) => weaknesses({ ...bare, rules: [value] }).length > 0)
+    .filter(({ value }) => findWeaknesses({ ...emptyRole, rules: [value] }).length > 0)
     .reverse()
     // The `test` operation makes a second paste fail instead of removing the next rule.
     .flatMap(({ value, path }): Json[] => [
@@ -42,13 +42,14 @@ function fixForRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
   return byHand("Remove the rules that allow it, if nothing needs them", patchCommand(ref, "json", steps));
 }
 
-const nested = (path: readonly string[], value: Json): JsonObject =>
+const nestUnderPath = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight((inner: Json, key) => ({ [key]: inner }), value));
 
-function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
+function fixForWorkload({ ref, object }: Live, findWeaknesses: Weaknesses): ManualFix {
   const path = [...(ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : []), "spec", "template", "spec"];
   const spec = mapAt(object, ...path);
-  const weaknessesOf = (container: Json) => weaknesses({ ...object, ...nested(path, { containers: [container] }) });
+  const weaknessesOf = (container: Json) =>
+    findWeaknesses({ ...object, ...nestUnderPath(path, { containers: [container] }) });
   const lists = ["initContainers", "containers"].map((key) => {
     const patches = listAt(spec, key).flatMap((container) => containerPatch(mapAt(container), weaknessesOf));
     return [key, patches] as const;
@@ -64,9 +65,11 @@ function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFi
   if (Object.keys(patch).length > 0 && isRollout(ref))
     return byHand("Remove that access in its manifest, if it can work without", null);
   if (Object.keys(patch).length > 0)
-    return byHand("If it can work without that access", patchCommand(ref, "strategic", nested(path, patch)));
-  const latest = listAt(spec, "containers").find((container) => weaknessesOf(container).includes("mutable-tag"));
-  const image = `${textAt(latest, "name")}=${textAt(latest, "image").replace(/:latest$/, "")}`;
+    return byHand("If it can work without that access", patchCommand(ref, "strategic", nestUnderPath(path, patch)));
+  const mutableTagContainer = listAt(spec, "containers").find((container) =>
+    weaknessesOf(container).includes("mutable-tag"),
+  );
+  const image = `${textAt(mutableTagContainer, "name")}=${textAt(mutableTagContainer, "image").replace(/:latest$/, "")}`;
   if (ref.kind.kind === "CronJob" || !/^[a-z0-9-]+=\w[\w./:-]{0,300}$/.test(image))
     return byHand("Change that in its manifest", null);
   return { message: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
@@ -74,9 +77,9 @@ function fixForWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFi
 
 function containerPatch(container: JsonObject, weaknessesOf: (container: Json) => readonly string[]): readonly Json[] {
   const name = textAt(container, "name");
-  const weak = Object.entries(mapAt(container, "securityContext"))
+  const weakSettings = Object.entries(mapAt(container, "securityContext"))
     .filter(([key, value]) => weaknessesOf({ name, securityContext: { [key]: value } }).includes("pod-privileged"))
     // Remove only added capabilities: dropped ones must stay dropped.
     .map(([key]) => [key, key === "capabilities" ? { add: null } : null]);
-  return weak.length === 0 ? [] : [{ name, securityContext: Object.fromEntries(weak) }];
+  return weakSettings.length === 0 ? [] : [{ name, securityContext: Object.fromEntries(weakSettings) }];
 }

@@ -16,12 +16,12 @@ export const backups: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     return (await readClusterBackups(ports.clusters, cluster.info.name, scope)).flatMap(({ systems, gaps }) => [
       ...gaps.map((unchecked) => ({ unchecked })),
-      ...systems.map((system) => judgeBackup(backupStatus(system, now), now)),
+      ...systems.map((system) => backupVerdict(backupStatus(system, now), now)),
     ]);
   }),
 };
 
-function judgeBackup(status: BackupStatus, now: number): Verdict {
+function backupVerdict(status: BackupStatus, now: number): Verdict {
   const { system, state } = status;
   const { ref } = system.sources[0];
   const title = `Backup of ${ref.namespace}/${system.name}`;

@@ -21,8 +21,8 @@ import {
   fixForNode,
 } from "../findings/resource-fixes.ts";
 
-const fullFrom = 0.9;
-const overcommittedFrom = 1.5;
+const fullThreshold = 0.9;
+const overcommitThreshold = 1.5;
 
 export const capacity: Check = {
   name: "capacity",
@@ -33,19 +33,19 @@ export const capacity: Check = {
     // Jobs are skipped: their names differ on each run, so their findings would always be new.
     const longRunning = pods.filter((pod) => !podWorkload(pod).startsWith("Job "));
     const usage = await readUsage(context);
-    const usedBy = (pod: Live) => (typeof usage === "string" ? undefined : usage.get(shortName(pod.ref)));
+    const usageOfPod = (pod: Live) => (typeof usage === "string" ? undefined : usage.get(shortName(pod.ref)));
     const workloadVerdicts = [
       ...(typeof usage === "string"
         ? [{ unchecked: `CPU and memory use: ${usage}` }]
-        : await judgeUsage(longRunning, usedBy)),
-      ...(await mapWithYield(longRunning, (pod) => judgeSettings(pod, usedBy(pod) ?? []))),
+        : await usageVerdicts(longRunning, usageOfPod)),
+      ...(await mapWithYield(longRunning, (pod) => resourceSettingsVerdict(pod, usageOfPod(pod) ?? []))),
     ];
     if (context.namespace !== null) return workloadVerdicts;
     if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...workloadVerdicts];
     const byNode = Map.groupBy(pods, ({ object }) => textAt(object, "spec", "nodeName"));
     const nodes = await context.list("nodes");
     return [
-      ...(await mapWithYield(nodes.items, (node) => judgeNode(node, byNode.get(node.ref.name) ?? []))),
+      ...(await mapWithYield(nodes.items, (node) => nodeVerdict(node, byNode.get(node.ref.name) ?? []))),
       ...workloadVerdicts,
     ];
   }),
@@ -61,7 +61,7 @@ function podWorkload(pod: Live): string {
   return owner === null ? formatTitle(pod.ref) : `${owner.kind} ${pod.ref.namespace}/${owner.name}`;
 }
 
-function judgeNode(node: Live, pods: readonly Live[]): Verdict {
+function nodeVerdict(node: Live, pods: readonly Live[]): Verdict {
   const { ref, object } = node;
   const key = formatTitle(ref);
   const share = (resource: string, amounts: readonly number[]): number =>
@@ -74,19 +74,19 @@ function judgeNode(node: Live, pods: readonly Live[]): Verdict {
     );
   const limits = pods.flatMap(podContainers).map((container) => containerLimit(container, "memory"));
   const shares = [
-    { what: "CPU requests", is: requested("cpu"), max: fullFrom },
-    { what: "memory requests", is: requested("memory"), max: fullFrom },
-    { what: "memory limits", is: share("memory", limits), max: overcommittedFrom },
+    { what: "CPU requests", is: requested("cpu"), max: fullThreshold },
+    { what: "memory requests", is: requested("memory"), max: fullThreshold },
+    { what: "memory limits", is: share("memory", limits), max: overcommitThreshold },
   ];
   if (shares.some(({ is }) => !Number.isFinite(is))) return { unchecked: `${key} reports no capacity.` };
-  const over = shares.filter(({ is, max }) => is >= max);
-  const message = `${key}: ${over.map(({ what, is }) => `${what} are ${formatPercent(is)}`).join(" and ")} of its capacity`;
-  const how = over.map(({ what }) => what).join();
+  const exceeded = shares.filter(({ is, max }) => is >= max);
+  const message = `${key}: ${exceeded.map(({ what, is }) => `${what} are ${formatPercent(is)}`).join(" and ")} of its capacity`;
+  const how = exceeded.map(({ what }) => what).join();
   return { key, problem: how === "" ? null : { message, how, ...fixForNode(node, how.includes("limits")) } };
 }
 
 /** Checks the pod instead of its template, because a LimitRange may have filled in the values. */
-function judgeSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
+function resourceSettingsVerdict(pod: Live, usages: readonly ContainerUsage[]): Verdict {
   const lacks = (...path: string[]): boolean =>
     at(pod.object, "spec", "resources", ...path) === undefined &&
     podContainers(pod).some((container) => at(container, "resources", ...path) === undefined);
@@ -98,7 +98,7 @@ function judgeSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
   const key = podWorkload(pod);
   if (how === "") return { key, problem: null };
   const message = `${key} has a container with ${how}`;
-  return { key, problem: { message, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
+  return { key, problem: { message, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, usages) } };
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */
@@ -111,26 +111,26 @@ async function readUsage(
   return isRefusal(usage) ? usage.message : Map.groupBy(usage, ({ namespace, name }) => `${namespace}/${name}`);
 }
 
-async function judgeUsage(
+async function usageVerdicts(
   pods: readonly Live[],
-  usedBy: (pod: Live) => readonly ContainerUsage[] | undefined,
+  usageOfPod: (pod: Live) => readonly ContainerUsage[] | undefined,
 ): Promise<readonly Verdict[]> {
   const byWorkload = Map.groupBy(pods, podWorkload);
   const verdicts = await mapWithYield(pods, (pod): Verdict[] => {
-    const used = usedBy(pod);
+    const usages = usageOfPod(pod);
     const workload = podWorkload(pod);
-    if (used === undefined) return [{ unchecked: `A pod of ${workload} has no metrics.` }];
-    return used.map(({ container, cpuMillicores, memoryBytes }) => {
+    if (usages === undefined) return [{ unchecked: `A pod of ${workload} has no metrics.` }];
+    return usages.map(({ container, cpuMillicores, memoryBytes }) => {
       const spec = podContainers(pod).find((entry) => textAt(entry, "name") === container);
-      const near = [
+      const nearLimit = [
         { how: "memory", share: memoryBytes / containerLimit(spec, "memory") },
         { how: "CPU", share: cpuMillicores / 1_000 / containerLimit(spec, "cpu") },
-      ].find(({ share }) => Number.isFinite(share) && share >= fullFrom);
+      ].find(({ share }) => Number.isFinite(share) && share >= fullThreshold);
       const key = `${workload} use`;
-      if (near === undefined) return { key, problem: null };
-      const message = `${workload}: container ${container} uses ${formatPercent(near.share)} of its ${near.how} limit`;
-      const usage = { resource: near.how.toLowerCase(), pods: byWorkload.get(workload)?.length ?? 1 };
-      return { key, problem: { message, how: near.how, ...fixForNearLimit(pod, spec, usage) } };
+      if (nearLimit === undefined) return { key, problem: null };
+      const message = `${workload}: container ${container} uses ${formatPercent(nearLimit.share)} of its ${nearLimit.how} limit`;
+      const usage = { resource: nearLimit.how.toLowerCase(), pods: byWorkload.get(workload)?.length ?? 1 };
+      return { key, problem: { message, how: nearLimit.how, ...fixForNearLimit(pod, spec, usage) } };
     });
   });
   return verdicts.flat();

@@ -29,14 +29,14 @@ export const certificates: Check = {
     const uses = items.flatMap((ingress) =>
       listAt(ingress.object, "spec", "tls").map((tls) => ({ ingress, name: textAt(tls, "secretName") })),
     );
-    const { items: all, gaps } = await readCertificates(context);
-    const bySecret = new Map(all.map((certificate) => [certificate.secret, certificate]));
+    const { items: clusterCertificates, gaps } = await readCertificates(context);
+    const bySecret = new Map(clusterCertificates.map((certificate) => [certificate.secret, certificate]));
     const reported = new Set<ClusterCertificate>();
     const ingressVerdicts = await mapConcurrently(
       uses.filter(({ name }) => name !== ""),
       concurrency,
       async ({ ingress, name }) => {
-        const verdict = await judgeCertificate(context, ingress, name);
+        const verdict = await certificateVerdict(context, ingress, name);
         const certificate = bySecret.get(`${ingress.ref.namespace}/${name}`);
         if (certificate === undefined || !("key" in verdict)) return verdict;
         reported.add(certificate);
@@ -45,7 +45,7 @@ export const certificates: Check = {
     );
     return [
       ...ingressVerdicts,
-      ...all
+      ...clusterCertificates
         .filter((certificate) => !reported.has(certificate))
         .map((certificate) => ({ key: formatTitle(certificate.ref), problem: findProblem(certificate, context.now) })),
       ...gaps.map((unchecked) => ({ unchecked })),
@@ -61,7 +61,7 @@ function joinProblems(ingressProblem: Problem | null, certificate: ClusterCertif
     : { ...ingressProblem, fix: certificateFix(certificate) };
 }
 
-async function judgeCertificate(
+async function certificateVerdict(
   { ports, cluster, now }: ClusterCheckContext,
   { ref, object }: Live,
   name: string,

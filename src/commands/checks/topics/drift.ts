@@ -9,7 +9,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { createManifestFinder, type DeclaredManifest } from "../findings/declared-manifest.ts";
 import { describeFix, formatTitle } from "../findings/fixes.ts";
 
-const replicas = "spec.replicas";
+const replicasField = "spec.replicas";
 
 export const drift: Check = {
   name: "drift",
@@ -17,7 +17,7 @@ export const drift: Check = {
   run: inClusters(async (context) => {
     const { items } = await context.list(...workloadKinds, "services", "configmaps", "ingresses.networking.k8s.io");
     const autoscalers = await context.list("horizontalpodautoscalers.autoscaling");
-    const scaled = new Set(autoscalers.items.map(scaleTargetKey));
+    const autoscaledKeys = new Set(autoscalers.items.map(scaleTargetKey));
     const findManifest = createManifestFinder(context, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
     const undeclared: string[] = [];
     const verdicts = await mapWithYield(items.filter(isDeclarable), async (live): Promise<Verdict[]> => {
@@ -29,17 +29,17 @@ export const drift: Check = {
         return [];
       }
       const fields = driftedFields(declared.manifest, live.object).filter(
-        (field) => field !== replicas || !scaled.has(key),
+        (field) => field !== replicasField || !autoscaledKeys.has(key),
       );
       if (fields.length === 0) return [{ key, problem: null }];
-      if (fields.includes(replicas) && !autoscalers.isWhole)
+      if (fields.includes(replicasField) && !autoscalers.isWhole)
         return [{ unchecked: `${key} differs, but an autoscaler may have scaled it.` }];
-      const message = `${key} differs from ${declared.source} in ${formatSome(fields.map((field) => field.replace("spec.template.spec.", "")))}`;
-      return [{ key, problem: { message, how: fields.toSorted().join(), fix: fixFor(live, declared, fields) } }];
+      const message = `${key} differs from ${declared.source} in ${formatFirstNames(fields.map((field) => field.replace("spec.template.spec.", "")))}`;
+      return [{ key, problem: { message, how: fields.toSorted().join(), fix: suggestFix(live, declared, fields) } }];
     });
     return [
       ...verdicts.flat(),
-      ...(undeclared.length === 0 ? [] : [{ unchecked: `No manifest is known for ${formatSome(undeclared)}.` }]),
+      ...(undeclared.length === 0 ? [] : [{ unchecked: `No manifest is known for ${formatFirstNames(undeclared)}.` }]),
     ];
   }),
 };
@@ -53,10 +53,10 @@ const isDeclarable = ({ ref, object }: Live): boolean =>
 const scaleTargetKey = ({ ref, object }: Live): string =>
   `${textAt(object, "spec", "scaleTargetRef", "kind")} ${ref.namespace}/${textAt(object, "spec", "scaleTargetRef", "name")}`;
 
-const formatSome = (names: readonly string[]): string =>
+const formatFirstNames = (names: readonly string[]): string =>
   `${names.slice(0, 3).join(", ")}${names.length > 3 ? ` and ${names.length - 3} more` : ""}`;
 
-function fixFor({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields: readonly string[]): SuggestedFix {
+function suggestFix({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields: readonly string[]): SuggestedFix {
   if (isSecret) return describeFix(ref);
   const image = listAt(manifest, "spec", "template", "spec", "containers")
     .filter((container) => fields.includes(`spec.template.spec.containers[${textAt(container, "name")}].image`))
@@ -65,6 +65,6 @@ function fixFor({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields:
     .find((assignment) => /^[a-z0-9-]+=\w[\w./:@-]{0,300}$/.test(assignment));
   if (image !== undefined) return { label: "Restore the image", command: `set image ${typedName(ref)} ${image}` };
   const count = String(numberAt(manifest, -1, "spec", "replicas"));
-  if (!fields.includes(replicas) || !/^\d{1,4}$/.test(count)) return describeFix(ref);
+  if (!fields.includes(replicasField) || !/^\d{1,4}$/.test(count)) return describeFix(ref);
   return { label: `Scale to ${count}`, command: `scale ${typedName(ref)} ${count}` };
 }

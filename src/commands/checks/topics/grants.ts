@@ -17,7 +17,7 @@ export const grants: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const all = await ports.grants.list({ states: ["active", "ending"], limit: maxGrants });
     const byHolder = Map.groupBy(
-      all.filter((grant) => isIn(grant, target)),
+      all.filter((grant) => appliesInTarget(grant, target)),
       ({ beneficiary }) => beneficiary.human,
     );
     return [
@@ -30,7 +30,7 @@ export const grants: Check = {
 };
 
 /** Tests whether a grant applies in the target. It applies where its binding is, and the binding is its last object. */
-function isIn({ objects }: Grant, target: CheckContext["target"]): boolean {
+function appliesInTarget({ objects }: Grant, target: CheckContext["target"]): boolean {
   if (target.kind === "everything") return true;
   const binding = objects.at(-1);
   if (binding?.cluster !== target.cluster) return false;

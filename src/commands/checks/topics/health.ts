@@ -32,8 +32,8 @@ export const health: Check = {
     return [
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
       ...unread.filter((reason) => !stopped.includes(reason)).map((unchecked) => ({ unchecked })),
-      ...causes.map((cause) => failingVerdict(cause.on, cause.message, fixFor(cause, name))),
-      ...fromOverview(
+      ...causes.map((cause) => failingVerdict(cause.on, cause.message, suggestFix(cause, name))),
+      ...overviewVerdicts(
         { ...overview, troubled: overview.troubled.filter((pod) => !belongsToFailedCron(pod, causes)) },
         name,
       ),
@@ -48,15 +48,18 @@ const belongsToFailedCron = ({ namespace, workload }: UnhealthyPod, causes: read
       on.kind === "CronJob" && on.namespace === namespace && workload.replace(/-\d+$/, "") === `Job/${on.name}`,
   );
 
-function fromOverview({ workloads, troubled }: Overview, cluster: string): readonly Verdict[] {
-  const withTrouble = new Set(troubled.map(({ namespace, workload }) => `${namespace} ${workload}`));
+function overviewVerdicts({ workloads, troubled }: Overview, cluster: string): readonly Verdict[] {
+  const troubledWorkloads = new Set(troubled.map(({ namespace, workload }) => `${namespace} ${workload}`));
   const workloadVerdicts = workloads.map(({ object, health: state, statusText }) => {
-    const on = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
-    if (state === "progressing" && !withTrouble.has(`${on.namespace} ${on.kind}/${on.name}`))
-      return { unchecked: `${on.kind} ${shortName(on)} is still rolling out.` };
+    const objectName = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
+    if (
+      state === "progressing" &&
+      !troubledWorkloads.has(`${objectName.namespace} ${objectName.kind}/${objectName.name}`)
+    )
+      return { unchecked: `${objectName.kind} ${shortName(objectName)} is still rolling out.` };
     return state === "degraded" || state === "stuck"
-      ? failingVerdict(on, statusText, diagnoseFix(on, cluster))
-      : { key: objectKey(on), problem: null };
+      ? failingVerdict(objectName, statusText, diagnoseFix(objectName, cluster))
+      : { key: objectKey(objectName), problem: null };
   });
   const podVerdicts = troubled.map(({ namespace, name: pod, workload, reason }) => {
     const [kind = "Pod", name = pod] = workload === "" ? [] : workload.split("/");
@@ -79,7 +82,7 @@ const diagnoseFix = (on: ObjectName, cluster: string): SuggestedFix => ({
   command: `diagnose ${formatTarget(on, cluster)}`,
 });
 
-function fixFor({ next, on }: RankedFinding, cluster: string): SuggestedFix {
+function suggestFix({ next, on }: RankedFinding, cluster: string): SuggestedFix {
   const step = next.find((candidate) => candidate.kind === "run");
   return step === undefined ? diagnoseFix(on, cluster) : { label: step.label, command: formatCommand(step, cluster) };
 }

@@ -15,11 +15,11 @@ export const quality: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const found = await findDatasets(ports, scope);
     if (isRefusal(found)) return [{ unchecked: found.message }];
-    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.statuses.map(judgeDataset)];
+    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.statuses.map(datasetVerdict)];
   }),
 };
 
-function judgeDataset({ dataset: { ref }, gate: { state, message } }: DatasetStatus): Verdict {
+function datasetVerdict({ dataset: { ref }, gate: { state, message } }: DatasetStatus): Verdict {
   const key = fullName(ref);
   if (state === "passed") return { key, problem: null };
   if (state === "unknown" || state === "running") return { unchecked: `Dataset ${shortName(ref)}: ${message}` };

@@ -7,7 +7,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { fullestResource } from "../../diagnose/unaffected.ts";
 import { byHand, describeFix, patchCommand, shortName } from "../findings/fixes.ts";
 
-const fullFrom = 0.9;
+const fullThreshold = 0.9;
 
 export const quotas: Check = {
   name: "quotas",
@@ -20,7 +20,7 @@ export const quotas: Check = {
 
 function findProblem({ ref, object }: Live): Problem | null {
   const { name, share } = fullestResource(object);
-  if (share < fullFrom) return null;
+  if (share < fullThreshold) return null;
   const state = share >= 1 ? "used up" : "nearly used up";
   const amounts = `${textAt(object, "status", "used", name)} of ${textAt(object, "status", "hard", name)}`;
   // Raises the number and keeps the unit as it was written.

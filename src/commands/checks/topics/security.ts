@@ -12,14 +12,19 @@ export const security: Check = {
   name: "security",
   set: "monthly",
   run: inClusters(async ({ ports, list, namespace }) => {
-    const rights = ["rolebindings", "roles", ...(namespace === null ? ["clusterrolebindings", "clusterroles"] : [])];
-    const { items } = await list(...workloadKinds, ...rights.map((name) => `${name}.rbac.authorization.k8s.io`));
+    const rbacResources = [
+      "rolebindings",
+      "roles",
+      ...(namespace === null ? ["clusterrolebindings", "clusterroles"] : []),
+    ];
+    const { items } = await list(...workloadKinds, ...rbacResources.map((name) => `${name}.rbac.authorization.k8s.io`));
     // Default roles are skipped: the API server creates them and restores them at each start.
-    const own = items.filter(
+    const nonDefault = items.filter(
       ({ ref, object }) =>
-        !rights.includes(ref.kind.resource) || labelsOf(object)["kubernetes.io/bootstrapping"] !== "rbac-defaults",
+        !rbacResources.includes(ref.kind.resource) ||
+        labelsOf(object)["kubernetes.io/bootstrapping"] !== "rbac-defaults",
     );
-    return mapWithYield(own, ({ ref, object }) => {
+    return mapWithYield(nonDefault, ({ ref, object }) => {
       const key = formatTitle(ref);
       const facts = ports.checks.risksOf(ref, object).filter(isWeakness);
       const [first] = facts;
@@ -31,12 +36,12 @@ export const security: Check = {
         facts.map((fact) => (fact.kind === "mutable-tag" ? fact.kind : fact.says)),
         object.subjects,
       ]);
-      const weaknesses: Weaknesses = (part) =>
+      const findWeaknesses: Weaknesses = (part) =>
         ports.checks
           .risksOf(ref, part)
           .filter(isWeakness)
           .map(({ kind }) => kind);
-      return { key, problem: { message: message.slice(0, -1), how, ...securityFix({ ref, object }, weaknesses) } };
+      return { key, problem: { message: message.slice(0, -1), how, ...securityFix({ ref, object }, findWeaknesses) } };
     });
   }),
 };

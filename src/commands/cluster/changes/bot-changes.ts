@@ -25,7 +25,7 @@ export interface BotChange {
   readonly objects: readonly ObjectRef[];
 }
 
-const mayHaveWritten: readonly RequestState[] = [
+const statesThatMayWrite: readonly RequestState[] = [
   "executing",
   "verifying",
   "done",
@@ -41,7 +41,7 @@ export async function listBotChanges(
   query: ChangesQuery,
   caller: Caller,
 ): Promise<BotChanges> {
-  const listed = await requests.list({ states: mayHaveWritten, limit: maxRequests });
+  const listed = await requests.list({ states: statesThatMayWrite, limit: maxRequests });
   const oldest = listed.at(-1)?.createdAt ?? 0;
   const known = new Map<string, Promise<boolean>>();
   const found = listed.flatMap((request) => {
@@ -51,11 +51,11 @@ export async function listBotChanges(
     return at < query.since || !hasWritten || objects.length === 0 ? [] : [{ request, at, objects }];
   });
   const shown = await Promise.all(
-    found.map(async (own) => {
+    found.map(async (change) => {
       const visible = await Promise.all(
-        own.objects.map((object) => maySee(cluster, caller, { ...own, object, known })),
+        change.objects.map((object) => maySee(cluster, caller, { ...change, object, known })),
       );
-      return visible.every(Boolean) ? [own] : [];
+      return visible.every(Boolean) ? [change] : [];
     }),
   );
   return {

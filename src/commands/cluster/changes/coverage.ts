@@ -17,20 +17,20 @@ export function coverageGaps(facts: Facts, { isForProgram }: { readonly isForPro
   const command = ["audit", ...(auditFilter === "" ? [] : [auditFilter]), "--since", formatDuration(periodMs)].join(
     " ",
   );
-  const more = isForProgram ? [] : [`All requests: \`/ops ${command}\``];
-  const requests =
+  const auditHint = isForProgram ? [] : [`All requests: \`/ops ${command}\``];
+  const requestNotes =
     own.lookedBackTo === null
       ? []
       : [`The bot's own requests are listed for ${onlyTheLast(until - own.lookedBackTo, periodMs)}.`];
-  if (from <= since) return requests.length === 0 ? [] : [...requests, ...more];
+  if (from <= since) return requestNotes.length === 0 ? [] : [...requestNotes, ...auditHint];
   // A person who names no period wants the newest changes, but an empty answer would still suggest that nothing
   // happened.
-  const isListed = seen.changes.length + own.requests.length > 0;
-  if (!facts.isTyped && isListed && from === seen.gaplessSince) return [];
-  const earlier = hasRevisions
+  const hasChanges = seen.changes.length + own.requests.length > 0;
+  if (!facts.isTyped && hasChanges && from === seen.gaplessSince) return [];
+  const earlierNote = hasRevisions
     ? "Before that it has releases and the bot's own requests, and may miss other changes."
     : "Before that it has the bot's own requests, and may miss other changes. For earlier releases, name a workload.";
-  return [`${describeLimit(facts, from)}.`, earlier, ...requests, ...more];
+  return [`${describeLimit(facts, from)}.`, earlierNote, ...requestNotes, ...auditHint];
 }
 
 function describeLimit({ since, until, seen: { gaplessSince, droppedUntil } }: Facts, from: number): string {

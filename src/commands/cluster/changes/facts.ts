@@ -5,10 +5,10 @@ import type { BotChanges } from "./bot-changes.ts";
 
 export interface Facts {
   readonly where: string;
-  /** In ms. */
+  /** The start of the period, in ms. */
   readonly since: number;
   readonly until: number;
-  /** The person named the period. */
+  /** Whether the person gave the period with --since. */
   readonly isTyped: boolean;
   readonly seen: SeenChanges;
   readonly own: BotChanges;

@@ -8,8 +8,8 @@ import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 
 /** Each lookup takes two calls. */
-const maxLookedUp = 10;
-const kinds = ["Deployment", "StatefulSet", "DaemonSet"];
+const maxLookups = 10;
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** A change whose revisions the person may not read stays as it is. */
 export function withPastImages(
@@ -18,8 +18,8 @@ export function withPastImages(
   changes: readonly RecentChange[],
 ): Promise<readonly RecentChange[]> {
   const unexplained = changes
-    .filter(({ what, kind }) => what === "changed" && kinds.includes(kind))
-    .slice(0, maxLookedUp);
+    .filter(({ what, kind }) => what === "changed" && workloadKinds.includes(kind))
+    .slice(0, maxLookups);
   return Promise.all(
     changes.map((change) => (unexplained.includes(change) ? withImages(clusters, cluster, change) : change)),
   );
@@ -36,7 +36,7 @@ async function withImages(clusters: Clusters, cluster: Cluster, change: RecentCh
   const index = revisions.findLastIndex(({ createdAt }) => createdAt >= at - 2_000 && createdAt <= at + minuteMs);
   const [before, after] = [revisions[index - 1], revisions[index]];
   if (before === undefined || after === undefined) return change;
-  // A rollback gives the revision before it a new number, so what this one replaced is no longer known.
+  // A rollback renumbers the revision that it restores, so after a gap in the numbers the replaced images are unknown.
   if (before.revision + 1 !== after.revision) return { ...change, what: "deployed", to: String(after.revision) };
   const from = before.images.filter((image) => !after.images.includes(image)).map(shortImage);
   const to = after.images.filter((image) => !before.images.includes(image)).map(shortImage);

@@ -21,7 +21,7 @@ interface ReleaseQuery {
   readonly own: readonly BotChange[];
 }
 
-const kinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
 const templateChanges: readonly RecentChange["what"][] = [
   "created",
   "changed",
@@ -38,12 +38,12 @@ export async function pastReleases(
   { since, until, seen, own }: ReleaseQuery,
 ): Promise<readonly RecentChange[] | null> {
   const { kind } = object.kind;
-  if (!kinds.includes(kind)) return null;
+  if (!workloadKinds.includes(kind)) return null;
   const live = await readLive(clusters, object);
   const revisions = isRefusal(live) ? live : await listRevisions(clusters, live);
   if (isRefusal(revisions)) return null;
   const listed = [
-    ...seen.filter((change) => kinds.includes(change.kind) && templateChanges.includes(change.what)),
+    ...seen.filter((change) => workloadKinds.includes(change.kind) && templateChanges.includes(change.what)),
     ...own.filter(({ request }) => request.plan.goals.some((goal) => goal.kind !== "replicas")),
   ];
   // The controller makes the revision right after the write.

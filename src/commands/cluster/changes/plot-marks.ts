@@ -15,9 +15,9 @@ import { listBotChanges } from "./bot-changes.ts";
 
 const needs = ["clusters", "requests", "policy", "clock"] as const;
 type NeededPorts = Pick<Ports, (typeof needs)[number]>;
-type Moments = Picture["moments"];
+type Markers = Picture["moments"];
 
-export type Marks = (ports: NeededPorts, object: ObjectRef, person: Person) => Promise<Moments>;
+export type Marks = (ports: NeededPorts, object: ObjectRef, person: Person) => Promise<Markers>;
 
 /** How long the answer waits for the markers. */
 const timeoutMs = 500;
@@ -38,12 +38,12 @@ export const requestMarks: Marks = async ({ clusters, requests }, object, person
   if (cluster === null) return [];
   const { kind, namespace, name } = object;
   const query = { since: 0, namespace, about: [{ kind: kind.kind, namespace: namespace ?? "", name }] };
-  const own = await listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null });
-  return own.requests.map(({ at, request }) => ({ atMs: at, says: `${request.plan.verb} ${request.id}` }));
+  const botChanges = await listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null });
+  return botChanges.requests.map(({ at, request }) => ({ atMs: at, says: `${request.plan.verb} ${request.id}` }));
 };
 
 /** Wraps a read verb that has a `target` parameter. Markers are fetched only if its answer has a plot. */
-export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
+export function withMarks(verb: AnyAction, readers: readonly Marks[]): AnyAction {
   return {
     ...verb,
     needs: [...new Set([...verb.needs, ...needs])],
@@ -52,7 +52,7 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
       const answer = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
       if (answer === undefined || isRefusal(answer) || args.target?.kind !== "object") return answer;
       if (answer.attachments.every(({ picture }) => picture === undefined)) return answer;
-      const moments = await readMarkers(ports, marks, { object: args.target.object, person: commandContext.person });
+      const moments = await readMarkers(ports, readers, { object: args.target.object, person: commandContext.person });
       return { ...answer, attachments: answer.attachments.map((attachment) => withMarkers(attachment, moments)) };
     },
     answer: (message: Message) => message,
@@ -65,9 +65,9 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
  */
 async function readMarkers(
   ports: NeededPorts,
-  marks: readonly Marks[],
+  readers: readonly Marks[],
   { object, person }: { readonly object: ObjectRef; readonly person: Person },
-): Promise<Moments> {
+): Promise<Markers> {
   const target = { kind: "object", object } as const;
   const question = await ports.policy.simulate({ verb: "changes", target, args: {}, gains: null }, person);
   const decision = isRefusal(question) ? question : await ports.policy.decide(question);
@@ -75,15 +75,15 @@ async function readMarkers(
   const controller = new AbortController();
   const timeout = ports.clock.wait(timeoutMs, controller.signal).then(() => []);
   const found = await Promise.all(
-    marks.map((readMarks) => Promise.race([readMarks(ports, object, person).catch(() => []), timeout])),
+    readers.map((readMarks) => Promise.race([readMarks(ports, object, person).catch(() => []), timeout])),
   );
   controller.abort();
   return found.flat();
 }
 
-function withMarkers(attachment: Attachment, moments: Moments): Attachment {
+function withMarkers(attachment: Attachment, moments: Markers): Attachment {
   const { picture } = attachment;
   if (picture === undefined) return attachment;
-  const within = moments.filter(({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs);
-  return { ...attachment, picture: { ...picture, moments: [...picture.moments, ...within] } };
+  const inRange = moments.filter(({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs);
+  return { ...attachment, picture: { ...picture, moments: [...picture.moments, ...inRange] } };
 }

@@ -31,9 +31,9 @@ interface Line {
   readonly rank: number;
 }
 
-/** Up to `maxUnfolded` lines fit a phone's screen. If there are more, `shownOfMany` are shown and the rest are folded. */
+/** Up to `maxUnfolded` lines fit a phone's screen. If there are more, `unfoldedWhenLong` are shown and the rest are folded. */
 const maxUnfolded = 8;
-const shownOfMany = 5;
+const unfoldedWhenLong = 5;
 const maxFolded = 50;
 const toSee = "To see fewer, name a workload, or add a shorter --since.";
 
@@ -62,14 +62,21 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
     lines.length > 0,
   );
   if (lines.length === 0) {
-    const watched = `in the last ${formatDurationArg(Math.min(until - since, recentChangesRetentionMs))}`;
-    const none: Part = { kind: "text", icon: "info", text: [`No changes to ${where} were seen ${watched}.`] };
-    return withGapsFirst(message(`No changes to ${where} ${watched}.`, [...stale, none, ...notes]), gaps);
+    const watchedPeriod = `in the last ${formatDurationArg(Math.min(until - since, recentChangesRetentionMs))}`;
+    const noChangesPart: Part = {
+      kind: "text",
+      icon: "info",
+      text: [`No changes to ${where} were seen ${watchedPeriod}.`],
+    };
+    return withGapsFirst(
+      message(`No changes to ${where} ${watchedPeriod}.`, [...stale, noChangesPart, ...notes]),
+      gaps,
+    );
   }
   const unfolded =
     isForProgram || lines.length <= maxUnfolded
       ? lines
-      : lines.toSorted((a, b) => a.rank - b.rank).slice(0, shownOfMany);
+      : lines.toSorted((a, b) => a.rank - b.rank).slice(0, unfoldedWhenLong);
   const rest = lines.filter((line) => !unfolded.includes(line));
   const renderLine = ({ at, text }: Line): Piece => ({ kind: "text", text: [time(at), " · ", ...text] });
   const omittedNotes =
@@ -79,13 +86,13 @@ export function render(facts: Facts, isForProgram = false): Message | Refusal {
   const period =
     until - since > recentChangesRetentionMs ? formatDuration(until - since) : formatDurationArg(until - since);
   const count = counted(lines.length, "change");
-  const listed = message(`${count} to ${where} in the last ${period}`, [
+  const listMessage = message(`${count} to ${where} in the last ${period}`, [
     ...stale,
     { kind: "list", rows: lines.filter((line) => unfolded.includes(line)).map((line) => [renderLine(line)]), toSee },
     ...foldParts(counted(rest.length, "more change"), rest.slice(0, maxFolded).map(renderLine)),
     ...notes,
   ]);
-  return withGapsFirst(listed, [...gaps, ...omittedNotes]);
+  return withGapsFirst(listMessage, [...gaps, ...omittedNotes]);
 }
 
 /** A write begins a moment after its request does, and clocks differ. */
@@ -114,9 +121,9 @@ function findRequest(change: RecentChange, own: readonly BotChange[]): string | 
 function changeText(change: RecentChange, { isWide }: Facts): Text {
   const { kind, namespace, name, times, firstAt, by, request } = change;
   const place = isWide && namespace !== "" ? `${namespace}/` : "";
-  const word = kind === "HelmRelease" ? "Helm release" : kind;
+  const kindLabel = kind === "HelmRelease" ? "Helm release" : kind;
   return [
-    `${word} `,
+    `${kindLabel} `,
     bold(`${place}${name}`),
     ` ${formatRecentChange(change)}`,
     ...(times === 1 ? [] : [`, ${times} times since `, time(firstAt)]),
@@ -138,10 +145,10 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
 }
 
 /** A shorter delay needs no warning, because a reopened watch delivers what was missed. */
-const lateMs = 60_000;
+const staleAfterMs = 60_000;
 
 function staleWarning({ until, seen: { asOf } }: Facts): readonly Part[] {
-  if (asOf === null || until - asOf <= lateMs) return [];
+  if (asOf === null || until - asOf <= staleAfterMs) return [];
   return [
     { kind: "text", icon: "warn", text: ["The cluster does not answer: changes since ", time(asOf), " are missing."] },
   ];

@@ -51,11 +51,11 @@ async function listRelatedObjects(
   const namespace = object.namespace ?? "";
   const release = textAt(live, "metadata", "annotations", "meta.helm.sh/release-name");
   const referred = await readReferred(clusters, { ref: object, object: live });
-  const holder = isRefusal(referred) ? null : referred;
-  const related = [...(holder === null ? [] : [holder]), ...(await rolloutsRunning(cluster, object))];
+  const templateHolder = isRefusal(referred) ? null : referred;
+  const related = [...(templateHolder === null ? [] : [templateHolder]), ...(await rolloutsRunning(cluster, object))];
   return [
     ...[object, ...related.map(({ ref }) => ref)].map(({ kind, name }) => ({ kind: kind.kind, namespace, name })),
-    ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(holder?.object ?? live) }),
+    ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(templateHolder?.object ?? live) }),
     ...(release === "" ? [] : [{ kind: "HelmRelease", namespace, name: release }]),
   ];
 }

@@ -21,7 +21,7 @@ export function changeForEdits(live: Live, edits: readonly Edit[]): ObjectChange
   }
   if (isBuiltInGroup(ref.kind.group)) return patchChange(live, applyEdits({}, edits));
   // Custom kinds take no strategic merge patch.
-  const body = edits.flatMap((edit) => operations(object, edit));
+  const body = edits.flatMap((edit) => patchOperations(object, edit));
   const change = patchChange(live, {});
   return { ...change, call: { ...change.call, contentType: jsonPatch, body, guard: "json-patch-test" } };
 }
@@ -36,18 +36,18 @@ function replacesValue(object: JsonObject, { path, after }: Edit): boolean {
   return isMerged && isScalar(after) && isScalar(valueAt(object, path));
 }
 
-/** Tests the name of each item on the way, because the patch reaches it by its index. */
-function operations(object: JsonObject, { path, after = null }: Edit): readonly Json[] {
+/** Builds the JSON Patch for an edit. It first tests the name of each list item in the path, since it addresses them by index. */
+function patchOperations(object: JsonObject, { path, after = null }: Edit): readonly Json[] {
   const tests = path.flatMap((step, index) =>
     typeof step === "object"
-      ? [{ op: "test", path: `${pointer(object, path.slice(0, index + 1))}/name`, value: step.name }]
+      ? [{ op: "test", path: `${jsonPointer(object, path.slice(0, index + 1))}/name`, value: step.name }]
       : [],
   );
-  return [...tests, { op: "add", path: pointer(object, path), value: after }];
+  return [...tests, { op: "add", path: jsonPointer(object, path), value: after }];
 }
 
-/** RFC 6901. */
-function pointer(object: JsonObject, path: FieldPath): string {
+/** Formats a path as a JSON Pointer (RFC 6901). */
+function jsonPointer(object: JsonObject, path: FieldPath): string {
   const tokens = path.map((step, depth) =>
     typeof step === "string"
       ? step.replaceAll("~", "~0").replaceAll("/", "~1")

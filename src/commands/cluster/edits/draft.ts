@@ -43,11 +43,11 @@ export function editDraft(parts: EditParts, { declared }: CommandContext): Draft
     // The owner may lack the innermost item, such as a variable that a hot fix has added.
     (declared && checkParents(declared.object, paths.map(pathToItem), `In Git or Helm, ${name}`));
   if (missing) return missing;
-  const present = declared?.object ?? holder.object;
-  const fields = wanted.map(({ path, after }) => ({ path, before: valueAt(present, path), after }));
+  const currentObject = declared?.object ?? holder.object;
+  const fields = wanted.map(({ path, after }) => ({ path, before: valueAt(currentObject, path), after }));
   const edits = { object: holder.ref, fields };
-  const inCluster = fields.filter((edit) => !isApplied(holder.object, edit));
-  const changed = fields.filter((edit) => inCluster.includes(edit) || !isApplied(present, edit));
+  const pendingInCluster = fields.filter((edit) => !isApplied(holder.object, edit));
+  const changed = fields.filter((edit) => pendingInCluster.includes(edit) || !isApplied(currentObject, edit));
   const workload =
     "rollouts" in live && wanted.some(({ path }) => startsWith(path, ["spec", "template"])) ? live : null;
   if (changed.length === 0) {
@@ -57,7 +57,7 @@ export function editDraft(parts: EditParts, { declared }: CommandContext): Draft
   const effects = workload === null ? effectsOnObject(holder) : effectsOnPods(workload, holder);
   return draft({
     title: parts.title(changed),
-    changes: [changeForEdits(holder, declared === undefined ? inCluster : changed)],
+    changes: [changeForEdits(holder, declared === undefined ? pendingInCluster : changed)],
     edits,
     undo: { kind: "command", ...parts.undo(invertEdits(changed)) },
     ...effects,

@@ -11,7 +11,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { isRolledBack } from "../workloads/bad-revisions.ts";
 
-const podSpecIn = (template: JsonObject) => at(normalizeObject({ template }), "template", "spec");
+const normalizedPodSpec = (template: JsonObject) => at(normalizeObject({ template }), "template", "spec");
 
 /**
  * Leaves out the template's labels and annotations, which hold restarts, checksums and copies of the version.
@@ -25,43 +25,47 @@ export function editsToRevision(
   const running = { spec: { template: revisions.at(-1)?.template ?? {} } };
   const stored = valueAt(normalizeObject(live.object), podSpecPath);
   // A ReplicaSet has defaults that a Rollout's own template lacks. Skip those that the running revision has too.
-  const fields = editsBetween(stored, podSpecIn(template), podSpecPath).filter(
+  const fields = editsBetween(stored, normalizedPodSpec(template), podSpecPath).filter(
     (edit) => edit.before !== undefined || !isApplied(running, edit),
   );
   if (declared === undefined) return { object: live.ref, fields };
   if (fields.length === 0) {
-    const changed = invertEdits(differences(template, declared));
-    return { object: live.ref, fields: [...changed, ...findRemoved(revisions, declared)] };
+    const changed = invertEdits(editsToDeclared(template, declared));
+    return { object: live.ref, fields: [...changed, ...editsRestoringRemoved(revisions, declared)] };
   }
   return { object: live.ref, fields: fields.map((edit) => ({ ...edit, before: valueAt(declared.object, edit.path) })) };
 }
 
-const differences = (template: JsonObject, { object }: Declared): readonly Edit[] =>
-  editsByManifest(podSpecIn(template), valueAt(object, podSpecPath), podSpecPath);
+const editsToDeclared = (template: JsonObject, { object }: Declared): readonly Edit[] =>
+  editsByManifest(normalizedPodSpec(template), valueAt(object, podSpecPath), podSpecPath);
 
-const findMatching = (revisions: readonly Revision[], declared: Declared): Revision | undefined =>
-  revisions.findLast(({ template }) => differences(template, declared).length === 0);
+const findMatchingRevision = (revisions: readonly Revision[], declared: Declared): Revision | undefined =>
+  revisions.findLast(({ template }) => editsToDeclared(template, declared).length === 0);
 
 /**
  * The edits that restore running fields which the owner has removed. In a manifest they look like defaults or injected
  * fields, so this compares with the owner's own revision, or the one that the cluster was rolled back from.
  */
-function findRemoved(revisions: readonly Revision[], declared: Declared): readonly Edit[] {
+function editsRestoringRemoved(revisions: readonly Revision[], declared: Declared): readonly Edit[] {
   const [running, previous] = [revisions.at(-1), revisions.at(-2)];
   if (running === undefined || previous === undefined) return [];
-  const matching = findMatching(revisions, declared);
-  const owned = matching === running ? undefined : matching;
-  if (owned === undefined && !isRolledBack(previous, revisions)) return [];
-  return editsBetween(podSpecIn((owned ?? previous).template), podSpecIn(running.template), podSpecPath)
+  const matching = findMatchingRevision(revisions, declared);
+  const ownerRevision = matching === running ? undefined : matching;
+  if (ownerRevision === undefined && !isRolledBack(previous, revisions)) return [];
+  return editsBetween(
+    normalizedPodSpec((ownerRevision ?? previous).template),
+    normalizedPodSpec(running.template),
+    podSpecPath,
+  )
     .filter(({ path, after }) => after !== undefined && valueAt(declared.object, path) === undefined)
-    .filter(({ before }) => owned !== undefined || before === undefined)
+    .filter(({ before }) => ownerRevision !== undefined || before === undefined)
     .map((edit) => ({ ...edit, before: undefined }));
 }
 
 /** The newest revision with the pods that the owner declares. */
 export function findDeclared(revisions: readonly Revision[], declared: Declared): Revision | undefined {
-  const isRunningRuledOut = findRemoved(revisions, declared).length > 0;
-  return findMatching(isRunningRuledOut ? revisions.slice(0, -1) : revisions, declared);
+  const isRunningRuledOut = editsRestoringRemoved(revisions, declared).length > 0;
+  return findMatchingRevision(isRunningRuledOut ? revisions.slice(0, -1) : revisions, declared);
 }
 
 /**
@@ -71,8 +75,11 @@ export function findDeclared(revisions: readonly Revision[], declared: Declared)
 export function findRunningBefore(revisions: readonly Revision[], declared: Declared): Revision | undefined {
   const [running, previous] = [revisions.at(-1), revisions.at(-2)];
   if (running === undefined || running.problem !== undefined || running.readyPods === 0) return undefined;
-  const owned = findDeclared(revisions, declared);
-  const isBefore = owned === undefined ? declared.isAhead : owned === previous && isRolledBack(owned, revisions);
+  const ownerRevision = findDeclared(revisions, declared);
+  const isBefore =
+    ownerRevision === undefined
+      ? declared.isAhead
+      : ownerRevision === previous && isRolledBack(ownerRevision, revisions);
   return isBefore ? running : undefined;
 }
 
@@ -80,24 +87,24 @@ export function findRunningBefore(revisions: readonly Revision[], declared: Decl
 export function formatReturnToRunning(
   { verb, live, name }: { readonly verb: string; readonly live: Live; readonly name: string },
   running: Revision,
-  left: Revision | undefined,
+  ownerRevision: Revision | undefined,
 ): Pick<Draft, "title" | "undo" | "highlights"> {
-  const from = left === undefined ? "" : ` from revision ${left.revision}`;
+  const from = ownerRevision === undefined ? "" : ` from revision ${ownerRevision.revision}`;
   const images = running.images.map(shortImage).join(", ");
-  const pods =
-    left === undefined
+  const podsNote =
+    ownerRevision === undefined
       ? "The pods stay as they are, unless the release also removes fields: those may stay removed."
       : "The pods stay as they are.";
   return {
     title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${running.revision} (${images})`,
     undo:
-      left === undefined
+      ownerRevision === undefined
         ? { kind: "none", because: "not possible, what it takes back has never run." }
         : {
             kind: "command",
-            invocation: { verb, args: { target: name, to: String(left.revision) } },
-            says: `Go forward to revision ${left.revision} again`,
+            invocation: { verb, args: { target: name, to: String(ownerRevision.revision) } },
+            says: `Go forward to revision ${ownerRevision.revision} again`,
           },
-    highlights: [`${pods} To go further back, name a revision with --to.`],
+    highlights: [`${podsNote} To go further back, name a revision with --to.`],
   };
 }

@@ -13,7 +13,7 @@ import { selectorText } from "../../../kubernetes/selectors/text.ts";
 /** The number of lines read by default. */
 export const defaultTail = 200;
 /** More lines are read from a program that failed, because stack traces and shutdown notices may follow its error. */
-const tailOfFailure = 1_000;
+const tailAfterFailure = 1_000;
 /** The most bytes that one answer reads. The answer says when there is more. */
 const limitBytes = 1_000_000;
 
@@ -69,7 +69,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
     pod: textAt(pod, "metadata", "name"),
     container,
     previous: args.previous,
-    tailLines: args.grep === undefined ? (args.tail ?? (hasFailed ? tailOfFailure : defaultTail)) : 5000,
+    tailLines: args.grep === undefined ? (args.tail ?? (hasFailed ? tailAfterFailure : defaultTail)) : 5000,
     limitBytes,
     ...(args.since === undefined ? {} : { sinceSeconds: Math.max(1, Math.ceil(args.since / 1000)) }),
   });
@@ -113,8 +113,8 @@ async function listPods(
 
 /** Checks the pod's owner, because a Rollout's selector also matches the pods of its Deployment and of Experiments. */
 function belongsToRollout(pod: KubeObject, { name }: ObjectRef): boolean {
-  const set = `${name}-${textAt(pod, "metadata", "labels", rolloutHash)}`;
-  return listAt(pod, "metadata", "ownerReferences").some((owner) => textAt(owner, "name") === set);
+  const replicaSetName = `${name}-${textAt(pod, "metadata", "labels", rolloutHash)}`;
+  return listAt(pod, "metadata", "ownerReferences").some((owner) => textAt(owner, "name") === replicaSetName);
 }
 
 function containerNames(pod: KubeObject): readonly string[] {

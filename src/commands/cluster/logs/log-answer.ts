@@ -35,10 +35,10 @@ function linesMessage(found: FoundLogs): Message {
     ...found.notes.map((message): Part => ({ kind: "small", text: [message] })),
   ];
   // If a part could not be searched, the answer must not claim that there are no lines.
-  const none = found.warnings.length + gaps.length === 0 ? "has no lines" : "found no lines";
+  const emptyPhrase = found.warnings.length + gaps.length === 0 ? "has no lines" : "found no lines";
   if (lines.length === 0)
     return message(`No lines found in ${where}`, [
-      { kind: "text", icon: "info", text: [`${server} ${none}`, ...filter, ` ${period}.`] },
+      { kind: "text", icon: "info", text: [`${server} ${emptyPhrase}`, ...filter, ` ${period}.`] },
       ...warningParts,
       { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(query)}.`] },
     ]);
@@ -57,8 +57,9 @@ function linesMessage(found: FoundLogs): Message {
 
 /** A person who types “error” usually means the level, not the word. */
 function formatSearchHint({ text, level }: LogSearchQuery): string {
-  const meant = level === null ? logLevels.find((name) => name === text.toLowerCase().replace(/s$/, "")) : undefined;
-  if (meant !== undefined) return `search by level with --level ${meant}`;
+  const intendedLevel =
+    level === null ? logLevels.find((name) => name === text.toLowerCase().replace(/s$/, "")) : undefined;
+  if (intendedLevel !== undefined) return `search by level with --level ${intendedLevel}`;
   return text === "" ? "leave --level out" : "give fewer words, as they stand in the line";
 }
 
@@ -84,12 +85,12 @@ function patternParts({ patterns, patternSampleSize }: FoundLogs): readonly Part
 
 function renderNewest({ lines, query }: FoundLogs, total: number): readonly Piece[] {
   const isLong = query.untilMs - query.fromMs >= dayMs;
-  const at = (ms: number): string =>
+  const formatTime = (ms: number): string =>
     new Date(ms)
       .toISOString()
       .slice(isLong ? 5 : 11, 19)
       .replace("T", " ");
-  const rows = lines.map(({ atMs, pod, text }) => `${at(atMs)} ${pod}  ${plainLine(text)}`);
+  const rows = lines.map(({ atMs, pod, text }) => `${formatTime(atMs)} ${pod}  ${plainLine(text)}`);
   const more = total > lines.length ? " To see others, add words, --level or a shorter --since." : "";
   return [
     { kind: "small", text: [`Newest first, times in UTC.${more}`] },
@@ -107,8 +108,9 @@ export function burstPlot({ perMinute, query, where, zone }: FoundLogs): readonl
   const { fromMs, untilMs, text, level } = query;
   const title = `Lines a minute${level === null ? "" : ` of level ${level}`}${text === "" ? "" : ` with “${text}”`}, ${where}`;
   // The last minute is not over: with fewer lines so far, it would look like the end of the burst.
-  const isShort = fromMs + perMinute.length * minuteMs > untilMs && (perMinute.at(-1) ?? 0) < (perMinute.at(-2) ?? 0);
-  const counts = isShort ? perMinute.slice(0, -1) : perMinute;
+  const isLastMinutePartial =
+    fromMs + perMinute.length * minuteMs > untilMs && (perMinute.at(-1) ?? 0) < (perMinute.at(-2) ?? 0);
+  const counts = isLastMinutePartial ? perMinute.slice(0, -1) : perMinute;
   const points = counts.map((count, minute) => [fromMs + minute * minuteMs, count] as const);
   const moments = [{ atMs: fromMs + rise.minute * minuteMs, says: "they rise" }];
   const series = [{ name: where, points }];

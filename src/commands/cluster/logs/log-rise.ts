@@ -16,19 +16,22 @@ const maxQuietMinutes = 2;
 export function findRise(minutes: readonly number[]): Rise | null {
   const usual = quantileOf(minutes, 1 / 5);
   const high = Math.max(usual * 3, usual + 3);
-  let [began, quiet] = [0, Number.POSITIVE_INFINITY];
+  let [riseStart, quietMinutes] = [0, Number.POSITIVE_INFINITY];
   for (const [minute, count] of minutes.entries()) {
-    if (count < high) quiet += 1;
+    if (count < high) quietMinutes += 1;
     else {
-      if (quiet > maxQuietMinutes) began = minute;
-      quiet = 0;
+      if (quietMinutes > maxQuietMinutes) riseStart = minute;
+      quietMinutes = 0;
     }
   }
-  if (began === 0) return null;
-  return { minute: began, before: quantileOf(minutes.slice(0, began), 1 / 2), max: Math.max(...minutes.slice(began)) };
+  if (riseStart === 0) return null;
+  return {
+    minute: riseStart,
+    before: quantileOf(minutes.slice(0, riseStart), 1 / 2),
+    max: Math.max(...minutes.slice(riseStart)),
+  };
 }
 
-/** Returns the quantile `part` of the counts. */
-function quantileOf(counts: readonly number[], part: number): number {
-  return counts.toSorted((a, b) => a - b)[Math.floor(counts.length * part)] ?? 0;
+function quantileOf(counts: readonly number[], fraction: number): number {
+  return counts.toSorted((a, b) => a - b)[Math.floor(counts.length * fraction)] ?? 0;
 }

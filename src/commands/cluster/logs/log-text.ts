@@ -20,7 +20,7 @@ function clean(text: string): string {
 }
 
 /** The parts that vary between lines of the same pattern. The first match wins. */
-const varying: readonly (readonly [RegExp, string])[] = [
+const variableParts: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "<UUID>"],
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?/g, "<TIME>"],
   [/\b\d{1,3}(?:\.\d{1,3}){3}\b/g, "<IP>"],
@@ -32,7 +32,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
 export async function findPatterns(texts: readonly string[], max: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
   for (const text of await mapInSlices(texts, plainLine)) {
-    const pattern = varying.reduce((line, [regex, name]) => line.replaceAll(regex, name), text);
+    const pattern = variableParts.reduce((line, [regex, name]) => line.replaceAll(regex, name), text);
     counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
   }
   const found = [...counts].map(([text, count]) => ({ text, count }));

@@ -9,16 +9,16 @@ interface Range {
 }
 
 /** Every system keeps this much, and a shorter period is not worth another query. */
-const alwaysKeptMs = 6 * hourMs;
+const minRetentionMs = 6 * hourMs;
 
 /** Returns the first tenth of the period, in whole minutes, or null if it is certainly retained. */
 export function firstTenth({ fromMs, untilMs }: Range): Range | null {
-  if (untilMs - fromMs <= alwaysKeptMs + minuteMs) return null;
+  if (untilMs - fromMs <= minRetentionMs + minuteMs) return null;
   return { fromMs, untilMs: fromMs + Math.ceil((untilMs - fromMs) / 10 / minuteMs) * minuteMs };
 }
 
-/** `nothing` says what is missing, such as "Loki has no line of shop/checkout". */
-export function emptyStartGap(nothing: string, start: Range, askedMs: number): string {
+/** Formats the warning for a period whose start has no data, such as "Loki has no line of shop/checkout". */
+export function emptyStartGap(missingText: string, start: Range, askedMs: number): string {
   const first = formatCovered(start.untilMs - start.fromMs);
-  return `This may not cover the ${formatDuration(askedMs)} asked for: ${nothing} from the first ${first} of it, and may not keep that much.`;
+  return `This may not cover the ${formatDuration(askedMs)} asked for: ${missingText} from the first ${first} of it, and may not keep that much.`;
 }

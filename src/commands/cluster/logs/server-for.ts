@@ -16,24 +16,28 @@ interface SystemType {
 
 /** Returns the named server, else the cluster's, else the only one. */
 export function serverFor<Server extends SystemInstance & { readonly system: string }>(
-  all: readonly Server[],
+  servers: readonly Server[],
   { cluster, named }: ServerQuery,
   { title, known }: SystemType,
 ): Server | Refusal {
-  if (all.length === 0)
+  if (servers.length === 0)
     return refuse(
       "no-such-system",
       `No ${title} is configured.`,
       `The admin of the bot adds it to the configuration: ${known}, with its url.`,
     );
   const isNamed = (server: Server): boolean => [server.name, server.system, server.key].includes(named ?? server.name);
-  const ofCluster = all.filter(({ clusters }) => cluster !== null && clusters.some((name) => name === cluster));
-  const others = all.filter(({ clusters }) => cluster === null || clusters.length === 0);
-  const matching = (named !== undefined ? all : ofCluster.length > 0 ? ofCluster : others).filter(isNamed);
+  const clusterServers = servers.filter(
+    ({ clusters }) => cluster !== null && clusters.some((name) => name === cluster),
+  );
+  const fallbackServers = servers.filter(({ clusters }) => cluster === null || clusters.length === 0);
+  const matching = (
+    named !== undefined ? servers : clusterServers.length > 0 ? clusterServers : fallbackServers
+  ).filter(isNamed);
   const [first] = matching;
   if (matching.length === 1 && first !== undefined) return first;
-  const choices = `Add ${(matching.length > 0 ? matching : all).map(({ key }) => `--system ${key}`).join(" or ")}.`;
-  const fixes = (matching.length > 0 ? matching : all).map(({ key }) => ({ system: key }));
+  const choices = `Add ${(matching.length > 0 ? matching : servers).map(({ key }) => `--system ${key}`).join(" or ")}.`;
+  const fixes = (matching.length > 0 ? matching : servers).map(({ key }) => ({ system: key }));
   if (first !== undefined)
     return withFixes(fixes, refuse("ambiguous-target", `${matching.length} ${title}s could be meant.`, choices));
   const message =

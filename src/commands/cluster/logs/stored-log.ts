@@ -60,14 +60,14 @@ export async function readStoredLog(
   const { found: lines, warnings } = found;
   const [newest] = lines;
   if (newest === undefined) return null;
-  const own = lines.filter(({ pod }) => pod === newest.pod);
+  const podLines = lines.filter(({ pod }) => pod === newest.pod);
   return {
     warnings,
     pod: newest.pod,
     others: new Set(lines.map(({ pod }) => pod)).size - 1,
     server: server.title,
 
-    text: own
+    text: podLines
       .toReversed()
       .map(({ text }) => text)
       .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)

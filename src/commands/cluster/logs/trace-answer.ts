@@ -21,21 +21,21 @@ interface TraceResult extends FoundTraces {
   readonly server: string;
 }
 
-export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...more }: TraceResult): Message {
+export function tracesMessage({ failed, failedCount, slow, query, server, warnings, ...flags }: TraceResult): Message {
   const { service, operation, namespace } = query;
   const period = `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const subject: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
   const warningParts = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));
-  const has = more.hasMoreFailed ? "gave" : "has";
+  const verb = flags.hasMoreFailed ? "gave" : "has";
   if (failed.length + slow.length === 0)
-    return message(`${server} ${has} no traces of ${service}${where} ${period}.`, [
-      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...subject, ` ${period}.`] },
+    return message(`${server} ${verb} no traces of ${service}${where} ${period}.`, [
+      { kind: "text", icon: "info", text: [`${server} ${verb} no traces of `, ...subject, ` ${period}.`] },
       ...warningParts,
-      { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(query)}.`] },
+      { kind: "small", text: [`Look further back with --since, or check ${formatCheckHint(query)}.`] },
     ]);
-  const none = more.hasMoreFailed ? "none failed of the newest traces" : "no failed trace";
-  const count = failedCount === 0 ? none : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
+  const noFailuresText = flags.hasMoreFailed ? "none failed of the newest traces" : "no failed trace";
+  const count = failedCount === 0 ? noFailuresText : `${flags.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
   const toSee = "To see others, add --operation NAME or a shorter --since.";
   return message(`${service}${where}: ${count} ${period}`, [
     { kind: "text", text: [...subject, ": ", bold(count), ` ${period}, ${server}`] },
@@ -47,11 +47,11 @@ export function tracesMessage({ failed, failedCount, slow, query, server, warnin
       toSee,
     },
     ...foldParts("The slowest that did not fail", failed.length > 0 ? slow.flatMap(renderRow) : []),
-    ...(more.hasSlower ? [{ kind: "small", text: [`There may be slower ones. ${toSee}`] } as const] : []),
+    ...(flags.hasSlower ? [{ kind: "small", text: [`There may be slower ones. ${toSee}`] } as const] : []),
   ]);
 }
 
-function whatToCheck({ namespace, operation }: TraceSearchQuery): string {
+function formatCheckHint({ namespace, operation }: TraceSearchQuery): string {
   if (namespace !== null) return "the service's name, and that its traces have the attribute k8s.namespace.name";
   return operation === null ? "the service's name" : "the operation's name";
 }

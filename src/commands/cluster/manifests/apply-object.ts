@@ -63,8 +63,8 @@ export async function locate(
 
 function chooseNamespace(kind: Kind, content: JsonObject, fallback: string | null): string | null {
   if (!kind.namespaced) return null;
-  const own = textAt(content, "metadata", "namespace");
-  return own === "" ? (fallback ?? "default") : own;
+  const documentNamespace = textAt(content, "metadata", "namespace");
+  return documentNamespace === "" ? (fallback ?? "default") : documentNamespace;
 }
 
 /**
@@ -117,15 +117,17 @@ async function preview(
   // Nothing is forced if a conflict names no owner, because the owner could be anybody.
   if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
   // This apply replaces one that the bot made under its other field manager name.
-  const others = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
+  const foreignConflicts = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
   if (mode === "ask") {
     // Do not ask the person to choose if the cluster would refuse either way.
-    const taken = await preview(cluster, sent, "take");
+    const forcedResult = await preview(cluster, sent, "take");
     const { ref, live, body } = sent;
-    return isRefusal(taken) ? taken : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: others };
+    return isRefusal(forcedResult)
+      ? forcedResult
+      : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: foreignConflicts };
   }
-  if (mode === "take") return preview(cluster, { ...sent, force: true, takes: others }, mode);
-  const fields = others.map(({ field }) => field);
+  if (mode === "take") return preview(cluster, { ...sent, force: true, takes: foreignConflicts }, mode);
+  const fields = foreignConflicts.map(({ field }) => field);
   const reduced = withoutFields(sent.body, fields);
   return canonicalJson(reduced) === canonicalJson(sent.body)
     ? after
@@ -142,8 +144,8 @@ async function toPreparedDocument(
   const { live, ref } = sent;
   const unchanged = live !== null && after !== null && isSameNormalized(live, after);
   const replicas = (object: KubeObject | null) => at(object ?? undefined, "spec", "replicas");
-  const scales = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
-  const neighbours = scales ? await readNeighbours(cluster, ref.namespace) : noNeighbours;
+  const changesReplicas = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
+  const neighbours = changesReplicas ? await readNeighbours(cluster, ref.namespace) : noNeighbours;
   return isRefusal(neighbours) ? neighbours : { ...sent, after, unchanged, neighbours };
 }
 

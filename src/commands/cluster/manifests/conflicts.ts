@@ -12,9 +12,9 @@ import type { ConflictingDocument } from "./apply-object.ts";
 const maxValueLength = 100;
 
 /** Takes all documents at once, so that every value that must be hidden is known. */
-export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocument[]): Refusal {
-  const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
-  const described = all.map((document, index) =>
+export function conflictRefusal(cluster: Cluster, documents: readonly ConflictingDocument[]): Refusal {
+  const shown = cluster.hide(documents.flatMap(({ live, body }) => [live, body]));
+  const described = documents.map((document, index) =>
     withValues(document, redactSide(fullName(document.ref), shown.slice(2 * index, 2 * index + 2))),
   );
   const objects = described.map(
@@ -44,8 +44,10 @@ function withValues(
 
 /** Example: `.spec.replicas is managed by kubectl-edit, which set 9; the manifest has 3`. */
 function formatConflict({ field, owner, values }: FieldConflict): string {
-  const whose = `${field} is managed by ${formatFieldManager(owner)}`;
-  return values === undefined ? whose : `${whose}, which set ${values.there}; the manifest has ${values.wanted}`;
+  const ownerText = `${field} is managed by ${formatFieldManager(owner)}`;
+  return values === undefined
+    ? ownerText
+    : `${ownerText}, which set ${values.there}; the manifest has ${values.wanted}`;
 }
 
 function formatValueAt(object: unknown, field: string): string {

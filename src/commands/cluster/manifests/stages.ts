@@ -33,8 +33,9 @@ export async function splitStages(
       later.push(document);
       continue;
     }
-    const waits = place.namespace !== null && !existing.includes(place.namespace) && newNamespaces.has(place.namespace);
-    (waits ? later : now).push(document);
+    const mustWait =
+      place.namespace !== null && !existing.includes(place.namespace) && newNamespaces.has(place.namespace);
+    (mustWait ? later : now).push(document);
   }
   const laterText =
     later.length === 0 ? null : later.map((document) => JSON.stringify(document.content)).join("\n---\n");

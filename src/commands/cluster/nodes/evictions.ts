@@ -52,10 +52,12 @@ export function evictionRisks(evictions: readonly ObjectChange[], node: string):
   const count = counted(evictions.length, "pod is", "pods are");
   const risks = evictions.flatMap(({ before }): readonly RiskFact[] => {
     const name = `Pod ${namespacedName(before ?? {})}`;
-    const lost = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
+    const lostVolumes = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
     const isUnmanaged = at(before ?? {}, "metadata", "ownerReferences") === undefined;
     return [
-      ...(lost.length === 0 ? [] : [highRisk("data-loss", `${name} loses its emptyDir data: ${lost.join(", ")}.`)]),
+      ...(lostVolumes.length === 0
+        ? []
+        : [highRisk("data-loss", `${name} loses its emptyDir data: ${lostVolumes.join(", ")}.`)]),
       ...(isUnmanaged ? [highRisk("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
     ];
   });
@@ -71,11 +73,13 @@ const highRisk = (kind: RiskFact["kind"], message: string): RiskFact => ({
 });
 
 /** Returns a risk for each budget that currently allows no disruption, and names the pods that it blocks. */
-export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly RiskFact[] {
+export function blockedRisks(toEvict: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly RiskFact[] {
   return budgets
     .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
     .flatMap((budget) => {
-      const pods = leaving.filter(({ pod }) => guards(budget, pod)).map(({ pod }) => textAt(pod, "metadata", "name"));
+      const pods = toEvict
+        .filter(({ pod }) => budgetCovers(budget, pod))
+        .map(({ pod }) => textAt(pod, "metadata", "name"));
       const message = `PodDisruptionBudget ${namespacedName(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
       return pods.length === 0
         ? []
@@ -84,18 +88,18 @@ export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly K
 }
 
 /** Pods that a budget may hold back come last, so that the others do not wait for them. */
-export function sortGuardedLast(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
-  const isGuarded = ({ pod }: PodToEvict): boolean => budgets.some((budget) => guards(budget, pod));
-  return [...leaving.filter((entry) => !isGuarded(entry)), ...leaving.filter(isGuarded)];
+export function sortGuardedLast(toEvict: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
+  const isGuarded = ({ pod }: PodToEvict): boolean => budgets.some((budget) => budgetCovers(budget, pod));
+  return [...toEvict.filter((entry) => !isGuarded(entry)), ...toEvict.filter(isGuarded)];
 }
 
 /** Refuses if several budgets cover one pod, because the API server never evicts such a pod. */
 export function checkOverlappingBudgets(
-  leaving: readonly PodToEvict[],
+  toEvict: readonly PodToEvict[],
   budgets: readonly KubeObject[],
 ): Refusal | null {
-  for (const { pod } of leaving) {
-    const covering = budgets.filter((budget) => guards(budget, pod));
+  for (const { pod } of toEvict) {
+    const covering = budgets.filter((budget) => budgetCovers(budget, pod));
     if (covering.length < 2) continue;
     const names = covering.map((budget) => textAt(budget, "metadata", "name")).join(" and ");
     const count = covering.length === 2 ? "two" : covering.length;
@@ -111,7 +115,7 @@ export function checkOverlappingBudgets(
 }
 
 /** Evicting a finished or pending pod disrupts nothing (kubernetes pkg/registry/core/pod/storage/eviction.go, canIgnorePDB). */
-function guards(budget: KubeObject, pod: KubeObject): boolean {
+function budgetCovers(budget: KubeObject, pod: KubeObject): boolean {
   return (
     !isFinished(pod) &&
     textAt(pod, "status", "phase") !== "Pending" &&

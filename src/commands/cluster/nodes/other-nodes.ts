@@ -14,11 +14,13 @@ export async function countOtherSchedulableNodes(cluster: Cluster, { ref }: Live
   return nodes.items.filter((node) => textAt(node, "metadata", "name") !== ref.name).filter(takesPods).length;
 }
 
-export function otherNodesNotes(others: number): readonly string[] {
-  return others === 0 ? [] : [`${counted(others, "other node accepts", "other nodes accept")} new pods.`];
+export function otherNodesNotes(otherNodeCount: number): readonly string[] {
+  return otherNodeCount === 0
+    ? []
+    : [`${counted(otherNodeCount, "other node accepts", "other nodes accept")} new pods.`];
 }
 
-export function noNodesLeftRisks(others: number, object: string): readonly RiskFact[] {
+export function noNodesLeftRisks(otherNodeCount: number, object: string): readonly RiskFact[] {
   const message = "No other node accepts new pods, so restarted pods will stay pending.";
-  return others > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says: message, object }];
+  return otherNodeCount > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says: message, object }];
 }

@@ -44,6 +44,8 @@ function backendCells(backend: Json | undefined, slices: RelatedObjects): readon
   const service = textAt(backend, "service", "name");
   if (service === "") return [`${textAt(backend, "resource", "kind")} ${textAt(backend, "resource", "name")}`, ""];
   const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name") ?? "";
-  const own = slices?.filter((slice) => textAt(slice, "metadata", "labels", "kubernetes.io/service-name") === service);
-  return [`${service}:${String(port)}`, formatReadyEndpoints(own ?? null)];
+  const serviceSlices = slices?.filter(
+    (slice) => textAt(slice, "metadata", "labels", "kubernetes.io/service-name") === service,
+  );
+  return [`${service}:${String(port)}`, formatReadyEndpoints(serviceSlices ?? null)];
 }

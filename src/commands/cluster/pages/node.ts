@@ -72,20 +72,20 @@ function renderAllocation(node: KubeObject, pods: RelatedObjects): readonly Part
   const running = pods.filter((pod) => !isFinished(pod));
   const allocatable = (resource: string): string => textAt(node, "status", "allocatable", resource);
   const row = (name: string, requested: number, resource: "cpu" | "memory"): readonly string[] => {
-    const all = parseQuantity(allocatable(resource)) ?? 0;
-    const show = units[resource];
-    return [name, show(String(requested)), show(allocatable(resource)), formatPercent(requested, all)];
+    const total = parseQuantity(allocatable(resource)) ?? 0;
+    const format = units[resource];
+    return [name, format(String(requested)), format(allocatable(resource)), formatPercent(requested, total)];
   };
   const sum = (resource: string) => running.reduce((total, pod) => total + podRequestTotal(pod, resource), 0);
-  const max = allocatable("pods");
+  const maxPods = allocatable("pods");
   const rows = [
     row("CPU", sum("cpu"), "cpu"),
     row("Memory", sum("memory"), "memory"),
-    ["Pods", String(running.length), max, formatPercent(running.length, Number(max))],
+    ["Pods", String(running.length), maxPods, formatPercent(running.length, Number(maxPods))],
   ];
   return [phoneTable({ columns: ["", "REQUESTED", "ALLOCATABLE", "%"], rows }, { verdict: ["%"] })];
 }
 
-export function formatPercent(part: number, all: number): string {
-  return all > 0 ? `${Math.round((100 * part) / all)}%` : "";
+export function formatPercent(part: number, total: number): string {
+  return total > 0 ? `${Math.round((100 * part) / total)}%` : "";
 }

@@ -35,6 +35,6 @@ export const nameOf = (object: KubeObject): string => textAt(object, "metadata",
 
 /** Example: `app=db (3 pods)`. */
 export function podsText(selector: string, pods: RelatedObjects): string {
-  const all = selector === "" ? "all pods" : selector;
-  return pods === null ? `${all} (you can't list pods there)` : `${all} (${counted(pods.length, "pod")})`;
+  const selection = selector === "" ? "all pods" : selector;
+  return pods === null ? `${selection} (you can't list pods there)` : `${selection} (${counted(pods.length, "pod")})`;
 }

@@ -51,10 +51,10 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
 /** Formats a port as `http 80 → 8080/TCP`, with the node port if there is one. */
 function portText(port: Json): string {
   const name = textAt(port, "name");
-  const to = at(port, "targetPort") ?? numberAt(port, 0, "port");
+  const targetPort = at(port, "targetPort") ?? numberAt(port, 0, "port");
   const nodePort = numberAt(port, 0, "nodePort");
-  const [before, after] = [name === "" ? "" : `${name} `, nodePort === 0 ? "" : `, ${nodePort} on nodes`];
-  return `${before}${numberAt(port, 0, "port")} → ${String(to)}/${textAt(port, "protocol") || "TCP"}${after}`;
+  const [namePrefix, nodePortSuffix] = [name === "" ? "" : `${name} `, nodePort === 0 ? "" : `, ${nodePort} on nodes`];
+  return `${namePrefix}${numberAt(port, 0, "port")} → ${String(targetPort)}/${textAt(port, "protocol") || "TCP"}${nodePortSuffix}`;
 }
 
 export function externalAddress(object: KubeObject): string {

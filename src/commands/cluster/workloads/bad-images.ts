@@ -13,14 +13,14 @@ const hasImage = (workload: KubeObject | null, image: string): boolean =>
 /** `past` is newest first, so an image that has worked since gets no warning. */
 export function badImageRisks(workload: ObjectRef, images: readonly string[], past: readonly PastChange[]): RiskFact[] {
   return [...new Set(images)].flatMap((image): RiskFact[] => {
-    const last = past.find(({ plan }) =>
+    const lastChange = past.find(({ plan }) =>
       ownObjectChanges(plan.changes).some(
         ({ object, before, after }) =>
           object.uid === workload.uid && hasImage(after, image) && !hasImage(before, image),
       ),
     );
-    if (last?.isUndone !== true && last?.isWorse !== true) return [];
-    const message = `${image} made things worse when it was rolled out${last.credit}${last.isUndone === true ? ", and was undone" : ""}.`;
+    if (lastChange?.isUndone !== true && lastChange?.isWorse !== true) return [];
+    const message = `${image} made things worse when it was rolled out${lastChange.credit}${lastChange.isUndone === true ? ", and was undone" : ""}.`;
     // Rules that allow `bad-revision` were written for rollbacks, and must not allow this.
     return [{ kind: "bad-revision", level: "high", says: message, object: fullName(workload), catalogued: true }];
   });

@@ -34,8 +34,8 @@ export async function listMarkedRevisions(
   const failedAnalyses = isRollout(live.ref) ? await revisionsWithFailedAnalysis(clusters, live) : [];
   return revisions.map((revision) => {
     const problem =
-      rolledBackByBot(revision, past) ??
-      failedByBot(revision, past) ??
+      describeBotRollback(revision, past) ??
+      describeBotFailure(revision, past) ??
       (failedAnalyses.includes(revision.revision) ? "failed its analysis" : null) ??
       (isRolledBack(revision, revisions) ? "was rolled back" : null) ??
       (isRollout(live.ref) && isNeverPromoted(revision, revisions, live) ? "was never fully promoted" : null);
@@ -49,7 +49,7 @@ export function checkRevisionNotBad({ ref }: Live, revisions: readonly Revision[
   return current?.problem === undefined ? null : knownBadUndo(ref, `Revision ${current.revision} ${current.problem}.`);
 }
 
-function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): string | null {
+function describeBotRollback({ revision }: Revision, past: readonly PastChange[]): string | null {
   for (const { invocation, plan, credit } of past) {
     const [change] = ownObjectChanges(plan.changes);
     const rolloutNumber = textAt(change?.before, "metadata", "annotations", rolloutRevision);
@@ -64,25 +64,25 @@ function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): s
 }
 
 /** Judges by the last request that rolled out exactly this template. If it had several goals, another one may have failed. */
-function failedByBot({ template }: Revision, past: readonly PastChange[]): string | null {
-  const last = past.find(({ plan }) =>
+function describeBotFailure({ template }: Revision, past: readonly PastChange[]): string | null {
+  const lastChange = past.find(({ plan }) =>
     ownObjectChanges(plan.changes).some(({ before, after }) => {
-      const [was, is] = [before, after].map((side) =>
+      const [matchedBefore, matchesAfter] = [before, after].map((side) =>
         isSameNormalized(withoutHash(mapAt(side, "spec", "template")), template),
       );
-      return is === true && was === false;
+      return matchesAfter === true && matchedBefore === false;
     }),
   );
-  if (last?.isWorse === true && last.plan.goals.length === 1)
-    return `made things worse when it was rolled out${last.credit}`;
-  return last?.state === "failed" && last.plan.goals.length === 1
-    ? `failed when it was rolled out${last.credit}`
+  if (lastChange?.isWorse === true && lastChange.plan.goals.length === 1)
+    return `made things worse when it was rolled out${lastChange.credit}`;
+  return lastChange?.state === "failed" && lastChange.plan.goals.length === 1
+    ? `failed when it was rolled out${lastChange.credit}`
     : null;
 }
 
 /** Tests whether anybody rolled the revision back: the next revision restored an older template. */
-export function isRolledBack(revision: Revision, all: readonly Revision[]): boolean {
-  const next = all.find((other) => revisionNumbers(other).includes(revision.revision + 1));
+export function isRolledBack(revision: Revision, revisions: readonly Revision[]): boolean {
+  const next = revisions.find((other) => revisionNumbers(other).includes(revision.revision + 1));
   if (next === undefined) return false;
   // A ControllerRevision does not record its earlier revision numbers.
   return revision.data === null
@@ -90,9 +90,9 @@ export function isRolledBack(revision: Revision, all: readonly Revision[]): bool
     : next.createdAt < revision.createdAt;
 }
 
-function isNeverPromoted({ revision }: Revision, all: readonly Revision[], { object }: Live): boolean {
+function isNeverPromoted({ revision }: Revision, revisions: readonly Revision[], { object }: Live): boolean {
   const stableHash = textAt(object, "status", "stableRS");
-  const stable = all.find(({ template }) => at(template, "metadata", "labels", rolloutHash) === stableHash);
+  const stable = revisions.find(({ template }) => at(template, "metadata", "labels", rolloutHash) === stableHash);
   return stable !== undefined && revision > stable.revision && revision < rolloutState(object).revision;
 }
 

@@ -13,12 +13,12 @@ export const isCronJob = ({ ref }: Live): boolean => ref.kind.kind === "CronJob"
 
 /** A rule that allows pausing a rollout says nothing about stopping backups, so the rules for `apply` must allow it too. */
 function commonDraftFields({ ref, object }: Live): Pick<Draft, "goals" | "risks" | "alsoDecidedAs"> {
-  const where = { cluster: ref.cluster, ...(ref.namespace === null ? {} : { namespace: ref.namespace }) };
-  const owners = ownershipFacts(object, fullName(ref), { autoscalers: [], disruptionBudgets: [] });
+  const applyArgs = { cluster: ref.cluster, ...(ref.namespace === null ? {} : { namespace: ref.namespace }) };
+  const ownershipRisks = ownershipFacts(object, fullName(ref), { autoscalers: [], disruptionBudgets: [] });
   return {
     goals: [{ kind: "present", object: ref }],
-    risks: owners.filter(({ kind }) => kind === "gitops-owns"),
-    alsoDecidedAs: { verb: "apply", args: where },
+    risks: ownershipRisks.filter(({ kind }) => kind === "gitops-owns"),
+    alsoDecidedAs: { verb: "apply", args: applyArgs },
   };
 }
 

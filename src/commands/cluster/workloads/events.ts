@@ -46,19 +46,25 @@ const maxPages = 20;
 export async function listEvents(cluster: Cluster, query: EventQuery): Promise<Events | Refusal> {
   const kind = await cluster.kindOf("events");
   if (isRefusal(kind)) return kind;
-  const core = kind.group === "" ? kind : await cluster.kindOfManifest("v1", "Event");
-  if (isRefusal(core)) return core;
+  const coreKind = kind.group === "" ? kind : await cluster.kindOfManifest("v1", "Event");
+  if (isRefusal(coreKind)) return coreKind;
   const { involved, namespace } = query;
-  const owned = involved === undefined || query.withOwned !== true ? null : await ownedWithRollouts(cluster, involved);
+  const isOwned =
+    involved === undefined || query.withOwned !== true ? null : await ownershipTestWithRollouts(cluster, involved);
   const selector = [
-    ...(involved === undefined || owned !== null ? [] : [eventSelector(involved)]),
+    ...(involved === undefined || isOwned !== null ? [] : [eventSelector(involved)]),
     ...(query.warningsOnly === true ? ["type=Warning"] : []),
   ].join(",");
-  const listQuery = { kind: core, namespace, limit: pageSize, ...(selector === "" ? {} : { fieldSelector: selector }) };
+  const listQuery = {
+    kind: coreKind,
+    namespace,
+    limit: pageSize,
+    ...(selector === "" ? {} : { fieldSelector: selector }),
+  };
   const lines: EventLine[] = [];
   let page = await cluster.list(listQuery);
   for (let pages = 1; !isRefusal(page); pages += 1) {
-    const matching = owned === null ? page.items : page.items.filter((event) => owned(at(event, "involvedObject")));
+    const matching = isOwned === null ? page.items : page.items.filter((event) => isOwned(at(event, "involvedObject")));
     lines.push(...matching.map(toEventLine));
     if (page.next === undefined || pages === maxPages)
       return { lines: lines.toSorted((a, b) => b.at - a.at), remaining: page.remaining };
@@ -67,7 +73,7 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   return page;
 }
 
-async function ownedWithRollouts(cluster: Cluster, object: ObjectRef): Promise<ReturnType<typeof ownedBy>> {
+async function ownershipTestWithRollouts(cluster: Cluster, object: ObjectRef): Promise<ReturnType<typeof ownedBy>> {
   const owners = [object, ...(await rolloutsRunning(cluster, object)).map(({ ref }) => ref)];
   const tests = owners.flatMap((owner) => ownedBy(owner) ?? []);
   return tests.length === 0 ? null : (involved) => tests.some((isOwned) => isOwned(involved));
@@ -82,7 +88,7 @@ function eventSelector({ kind, name, uid }: ObjectRef): string {
 }
 
 function toEventLine(event: KubeObject): EventLine {
-  const lastSeenAt = firstTime(
+  const lastSeenAt = firstValidTime(
     at(event, "series", "lastObservedTime"),
     at(event, "lastTimestamp"),
     at(event, "eventTime"),
@@ -100,7 +106,7 @@ function toEventLine(event: KubeObject): EventLine {
   };
 }
 
-function firstTime(...values: readonly (Json | undefined)[]): number {
+function firstValidTime(...values: readonly (Json | undefined)[]): number {
   for (const value of values) {
     const time = typeof value === "string" ? Date.parse(value) : Number.NaN;
     if (!Number.isNaN(time)) return time;
@@ -137,7 +143,7 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
   const moreWarnings = Math.max(0, warnings.length - shown.length);
   const title = `${counted(rest.length, "more event")}${moreWarnings === 0 ? "" : `, with ${counted(moreWarnings, "warning")}`}`;
   const columns = ["REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : []), "LAST SEEN"];
-  const rows = rest.map((event) => [markedReason(event), event.text, ...objectCells(event), lastSeen(event)]);
+  const rows = rest.map((event) => [markedReason(event), event.text, ...objectCells(event), formatLastSeen(event)]);
   return [...lines, ...foldParts(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
 }
 
@@ -145,7 +151,7 @@ export function eventParts(events: readonly EventLine[], withObjects: boolean): 
 export function eventTable(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
   const columns = ["LAST SEEN", "REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : [])];
   const rows = events.map((event) => [
-    lastSeen(event),
+    formatLastSeen(event),
     markedReason(event),
     event.text,
     ...(withObjects ? [formatObject(event)] : []),
@@ -157,7 +163,7 @@ const formatObject = ({ namespace, object }: EventLine): string =>
   namespace === "" ? object : `${namespace}/${object}`;
 const markedReason = (event: EventLine): string => `${event.type === "Warning" ? "⚠️ " : ""}${formatReason(event)}`;
 const formatReason = ({ reason, count }: EventLine): string => (count > 1 ? `${reason} ×${count}` : reason || "Event");
-const lastSeen = ({ at: ms }: EventLine): string => formatClock(ms).slice(ms === 0 ? 0 : "2026-".length);
+const formatLastSeen = ({ at: ms }: EventLine): string => formatClock(ms).slice(ms === 0 ? 0 : "2026-".length);
 
 /** Formats a time in UTC, to the second. */
 export function formatClock(ms: number): string {
@@ -165,20 +171,20 @@ export function formatClock(ms: number): string {
 }
 
 // The alphabet of generated names has no vowels and no characters that look like them (k8s.io/apimachinery pkg/util/rand).
-const letter = "[bcdfghjklmnpqrstvwxz2456789]";
-const pod = `-${letter}{5}`;
+const nameLetter = "[bcdfghjklmnpqrstvwxz2456789]";
+const podSuffix = `-${nameLetter}{5}`;
 /** Matches a 32-bit hash, which Kubernetes writes in decimal and then maps to the alphabet above. */
-const hash = `-${letter}{6,10}`;
+const hashSuffix = `-${nameLetter}{6,10}`;
 
 /** Maps a workload kind to the kinds that it owns, each with the suffix that follows the workload's name. */
 const owned: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  Deployment: { ReplicaSet: hash, Pod: `${hash}${pod}` },
-  Rollout: { ReplicaSet: hash, Pod: `${hash}${pod}` },
-  ReplicaSet: { Pod: pod },
-  DaemonSet: { Pod: pod },
+  Deployment: { ReplicaSet: hashSuffix, Pod: `${hashSuffix}${podSuffix}` },
+  Rollout: { ReplicaSet: hashSuffix, Pod: `${hashSuffix}${podSuffix}` },
+  ReplicaSet: { Pod: podSuffix },
+  DaemonSet: { Pod: podSuffix },
   StatefulSet: { Pod: "-\\d+" },
-  Job: { Pod: `(-\\d+)?${pod}` },
-  CronJob: { Job: "-\\d+", Pod: `-\\d+${pod}` },
+  Job: { Pod: `(-\\d+)?${podSuffix}` },
+  CronJob: { Job: "-\\d+", Pod: `-\\d+${podSuffix}` },
 };
 
 /**

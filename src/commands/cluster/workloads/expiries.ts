@@ -23,23 +23,23 @@ export function expiriesToShow(statuses: Statuses, checks: Checks): readonly Exp
 /** Returns the same message object if nothing expires soon. */
 export function withExpiries(answer: Message, statuses: Statuses, shown: readonly Expiry[]): Message {
   if (shown.length === 0) return answer;
-  const last = cache.get(answer);
-  if (last?.of.length === shown.length && last.of.every((expiry, index) => expiry === shown[index]))
-    return last.message;
+  const cached = cache.get(answer);
+  if (cached?.of.length === shown.length && cached.of.every((expiry, index) => expiry === shown[index]))
+    return cached.message;
   const now = Math.max(...statuses.map(({ overview }) => overview?.asOf ?? 0));
   const summary = `${answer.summary.replace(/\.$/, "")}. ${shown.length === 1 ? "A certificate needs" : "Certificates need"} renewal.`;
   // They are problems, so they precede the healthy workloads.
-  const healthy = answer.parts.findIndex(({ kind }) => kind === "table" || kind === "details");
-  const place = healthy < 0 ? answer.parts.length : healthy;
+  const healthyIndex = answer.parts.findIndex(({ kind }) => kind === "table" || kind === "details");
+  const insertAt = healthyIndex < 0 ? answer.parts.length : healthyIndex;
   const parts: Message["parts"] = [
-    ...answer.parts.slice(0, place),
+    ...answer.parts.slice(0, insertAt),
     ...shown.map((expiry) => renderLine(expiry, now)),
     { kind: "small", text: ["To see all, and to renew: ", code("/ops certificates")] },
-    ...answer.parts.slice(place),
+    ...answer.parts.slice(insertAt),
   ];
-  const whole = { ...answer, summary, parts };
-  cache.set(answer, { of: shown, message: whole });
-  return whole;
+  const extended = { ...answer, summary, parts };
+  cache.set(answer, { of: shown, message: extended });
+  return extended;
 }
 
 /** Rules that hide these objects from `get` or `describe` hide them here too. */

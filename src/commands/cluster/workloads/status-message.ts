@@ -32,12 +32,12 @@ const maxHealthyRows = 15;
 const columns = ["WORKLOAD", "READY", "HEALTH", "IMAGES"];
 
 /** Caches the rendered message by overview identity, because many people ask for the same status within a second. */
-const rendered = new WeakMap<Overview, { readonly of: readonly ClusterStatus[]; readonly message: Message }>();
+const messageCache = new WeakMap<Overview, { readonly of: readonly ClusterStatus[]; readonly message: Message }>();
 
 export function render(statuses: readonly ClusterStatus[], isForProgram = false): Message {
   const first = statuses[0]?.overview ?? null;
   if (first === null || isForProgram) return renderUncached(statuses, isForProgram);
-  const cached = rendered.get(first);
+  const cached = messageCache.get(first);
   if (
     cached !== undefined &&
     cached.of.length === statuses.length &&
@@ -45,7 +45,7 @@ export function render(statuses: readonly ClusterStatus[], isForProgram = false)
   )
     return cached.message;
   const fresh = renderUncached(statuses, false);
-  rendered.set(first, { of: statuses, message: fresh });
+  messageCache.set(first, { of: statuses, message: fresh });
   return fresh;
 }
 
@@ -163,38 +163,44 @@ function renderKnown(status: ClusterStatus, overview: Overview, isForProgram: bo
   const bad = unhealthyWorkloads(overview);
   const isUnwell = hasProblems(status, overview, bad);
   const isGreen = overview.live && !overview.isPartial && unread.length === 0 && !isUnwell;
-  const [only] = scope.kind === "workload" ? overview.workloads : [];
-  const small = (text: Text): Piece => ({ kind: "small", text });
+  const [singleWorkload] = scope.kind === "workload" ? overview.workloads : [];
+  const smallText = (text: Text): Piece => ({ kind: "small", text });
   const { total } = overview.pods;
   return [
     { kind: "heading", icon: isGreen ? "ok" : "warn", text: `${formatTitle(status)}${formatEnvironment(status)}` },
     ...staleWarningParts(status, overview),
-    { kind: "text", text: renderCounts(scope, overview, only) },
+    { kind: "text", text: renderCounts(scope, overview, singleWorkload) },
     ...(isForProgram ? programTable(scope, overview, bad) : []),
     ...(isUnwell || overview.troubled.length > 0
       ? problemParts({ cluster, scope, bad, failed, pods: overview.troubled, isUnwell })
       : []),
-    ...(only === undefined && !isForProgram ? otherWorkloads(status, overview.workloads, { bad, isUnwell }) : []),
-    ...(only === undefined || total === 0 || total === only.desired
+    ...(singleWorkload === undefined && !isForProgram
+      ? otherWorkloadParts(status, overview.workloads, { bad, isUnwell })
+      : []),
+    ...(singleWorkload === undefined || total === 0 || total === singleWorkload.desired
       ? []
-      : [small([`${counted(total, "pod exists", "pods exist")} now.`])]),
-    ...(unread.length > 0 ? [small([`Not read, or not all of them: ${unread.join(", ")}.`])] : []),
-    ...notes.slice(0, maxExplained).map((note) => small([note])),
-    ...(overview.isPartial ? [small(["Shown and counted: only what you may list on this cluster."])] : []),
-    ...(overview.live ? [small(["As of ", time(overview.asOf)])] : []),
+      : [smallText([`${counted(total, "pod exists", "pods exist")} now.`])]),
+    ...(unread.length > 0 ? [smallText([`Not read, or not all of them: ${unread.join(", ")}.`])] : []),
+    ...notes.slice(0, maxExplained).map((note) => smallText([note])),
+    ...(overview.isPartial ? [smallText(["Shown and counted: only what you may list on this cluster."])] : []),
+    ...(overview.live ? [smallText(["As of ", time(overview.asOf)])] : []),
   ];
 }
 
 /** Counts a workload's ready pods against its desired replicas, as kubectl does. */
-function renderCounts(scope: OverviewScope, { pods, nodes, isPartial }: Overview, only: WorkloadRow | undefined): Text {
-  const wanted = only?.desired ?? pods.total;
+function renderCounts(
+  scope: OverviewScope,
+  { pods, nodes, isPartial }: Overview,
+  singleWorkload: WorkloadRow | undefined,
+): Text {
+  const desiredCount = singleWorkload?.desired ?? pods.total;
   const ready =
-    pods.ready > wanted
-      ? `${counted(pods.ready, "pod")} ready, ${wanted} wanted`
-      : `${pods.ready} of ${counted(wanted, "pod")} ready`;
-  const unlisted = only === undefined ? "" : `${only.ready} of ${wanted} ready. `;
+    pods.ready > desiredCount
+      ? `${counted(pods.ready, "pod")} ready, ${desiredCount} wanted`
+      : `${pods.ready} of ${counted(desiredCount, "pod")} ready`;
+  const unlisted = singleWorkload === undefined ? "" : `${singleWorkload.ready} of ${desiredCount} ready. `;
   return [
-    ...(only === undefined ? [] : [bold(only.health), ` · ${formatImages(only)} · `]),
+    ...(singleWorkload === undefined ? [] : [bold(singleWorkload.health), ` · ${formatImages(singleWorkload)} · `]),
     isPartial && pods.total === 0 ? `${unlisted}No pods that you may list` : ready,
     pods.pending > 0 ? `, ${pods.pending} pending` : "",
     pods.failed > 0 ? `, ${pods.failed} failed` : "",
@@ -203,27 +209,27 @@ function renderCounts(scope: OverviewScope, { pods, nodes, isPartial }: Overview
 }
 
 /** Renders the workloads that have no line of their own. If there is a problem, the healthy ones are folded. */
-function otherWorkloads(
+function otherWorkloadParts(
   status: ClusterStatus,
   all: readonly WorkloadRow[],
   { bad, isUnwell }: { readonly bad: readonly WorkloadRow[]; readonly isUnwell: boolean },
 ): readonly Piece[] {
   const { kind } = status.scope;
-  const moreBad = bad.slice(maxExplained);
+  const moreUnhealthy = bad.slice(maxExplained);
   const healthy = bad.length === 0 ? all : all.filter(isHealthy);
-  const listed = healthy.slice(0, Math.max(0, maxHealthyRows - moreBad.length));
-  const rows = [...moreBad, ...listed].map((row) => renderRow(row, kind));
+  const listed = healthy.slice(0, Math.max(0, maxHealthyRows - moreUnhealthy.length));
+  const rows = [...moreUnhealthy, ...listed].map((row) => renderRow(row, kind));
   // Only unhealthy workloads make the table long enough for pages.
   const caption = rows.length > maxHealthyRows ? { caption: `Workloads of ${formatTitle(status)}` } : {};
   const parts: Piece[] = [];
-  if (moreBad.length > 0)
+  if (moreUnhealthy.length > 0)
     parts.push({
       kind: "small",
-      text: [`and ${counted(moreBad.length, "more unhealthy workload")}. To see why, name one.`],
+      text: [`and ${counted(moreUnhealthy.length, "more unhealthy workload")}. To see why, name one.`],
     });
   if (rows.length > 0) parts.push(phoneTable({ ...caption, columns, rows }, { verdict: ["HEALTH"] }));
-  parts.push(...moreHealthy(healthy.length - listed.length, kind));
-  if (!isUnwell || moreBad.length > 0) return parts;
+  parts.push(...moreHealthyNote(healthy.length - listed.length, kind));
+  if (!isUnwell || moreUnhealthy.length > 0) return parts;
   const isAllHealthy = healthy.every((row) => row.health === "healthy");
   return foldParts(counted(healthy.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
 }
@@ -234,10 +240,10 @@ function programTable({ kind }: OverviewScope, overview: Overview, bad: readonly
   const listed = [...bad, ...overview.workloads.filter(isHealthy).slice(0, Math.max(0, maxHealthyRows - bad.length))];
   if (listed.length === 0) return [];
   const rows = listed.map((row) => renderRow(row, kind));
-  return [{ kind: "table", columns, rows }, ...moreHealthy(overview.workloads.length - listed.length, kind)];
+  return [{ kind: "table", columns, rows }, ...moreHealthyNote(overview.workloads.length - listed.length, kind)];
 }
 
-function moreHealthy(count: number, scope: OverviewScope["kind"]): readonly Piece[] {
+function moreHealthyNote(count: number, scope: OverviewScope["kind"]): readonly Piece[] {
   const toSee = scope === "cluster" ? "To see them, name a namespace." : "To see one, name it.";
   return count === 0 ? [] : [{ kind: "small", text: [`and ${counted(count, "more healthy workload")}. ${toSee}`] }];
 }

@@ -20,7 +20,7 @@ interface Problems {
 
 /** How many workloads and runs get a line, and how many pods are listed. The rest are counted. */
 export const maxExplained = 5;
-const listedPods = 10;
+const maxListedPods = 10;
 /** The capacity of one overflow menu. */
 const maxInMenu = 5;
 
@@ -54,11 +54,11 @@ function belongsTo(pod: UnhealthyPod, { kind, namespace, name }: ObjectRef): boo
   return pod.workload === `${kind.kind}/${name}`;
 }
 
-/** `isNamed` means that the heading already shows the workload's name, health, images and count. */
-function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: boolean): readonly Piece[] {
+/** `isInHeading` means that the heading already shows the workload's name, health, images and count. */
+function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isInHeading: boolean): readonly Piece[] {
   const { object, statusText } = row;
-  const own = pods.filter((pod) => belongsTo(pod, object));
-  const reasons = [...Map.groupBy(own, (pod) => pod.reason)].map(
+  const workloadPods = pods.filter((pod) => belongsTo(pod, object));
+  const reasons = [...Map.groupBy(workloadPods, (pod) => pod.reason)].map(
     ([reason, { length }]) => `${counted(length, "pod")}: ${reason}`,
   );
   const ready = `${row.ready} of ${row.desired} ready`;
@@ -66,7 +66,7 @@ function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: 
     ...(reasons.length === 0 ? [] : [reasons.join(", ")]),
     ...(statusText === ready ? [] : [statusText]),
   ].join(" · ");
-  if (isNamed) return why === "" ? [] : [warning([why])];
+  if (isInHeading) return why === "" ? [] : [warning([why])];
   const kind = object.kind.shortNames[0] ?? object.kind.singular;
   const facts = [...(why.includes(ready) ? [] : [ready]), formatImages(row)].filter((fact) => fact !== "");
   return [
@@ -81,7 +81,7 @@ function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: 
 }
 
 function podLines(pods: readonly UnhealthyPod[]): readonly Piece[] {
-  const lines = pods.slice(0, listedPods).map(
+  const lines = pods.slice(0, maxListedPods).map(
     (pod): Piece => ({
       kind: "text",
       text: [
@@ -96,7 +96,7 @@ function podLines(pods: readonly UnhealthyPod[]): readonly Piece[] {
 
 export function podTable(pods: readonly UnhealthyPod[]): readonly Piece[] {
   const rows = pods
-    .slice(0, listedPods)
+    .slice(0, maxListedPods)
     .map((pod) => [pod.name, pod.reason, String(pod.restarts), formatKubectlAge(pod.sinceMs)]);
   return rows.length === 0 ? [] : [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
 }
@@ -108,10 +108,13 @@ function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
   const objects = [...bad, ...failed].map(({ object }) => object);
   const [first] = objects;
   const isSingle = first !== undefined && objects.length === 1 && pods.every((pod) => belongsTo(pod, first));
-  const only = scope.kind === "workload" ? scope.object : isSingle ? first : null;
+  const singleObject = scope.kind === "workload" ? scope.object : isSingle ? first : null;
   const place = `${cluster}:${scope.kind === "namespace" ? `${scope.namespace}/` : ""}`;
-  const why: Button = { ...button("Why?", `diagnose ${only === null ? place : fullName(only)}`), style: "primary" };
-  if (only === null) {
+  const why: Button = {
+    ...button("Why?", `diagnose ${singleObject === null ? place : fullName(singleObject)}`),
+    style: "primary",
+  };
+  if (singleObject === null) {
     const more = objects
       .slice(0, maxInMenu)
       .map((object) => button(`Diagnose ${object.name}`, `diagnose ${fullName(object)}`));
@@ -119,13 +122,16 @@ function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
   }
   const isFailing = bad.some(({ health }) => health === "stuck" || health === "degraded" || pods.length > 0);
   if (!isFailing) return { kind: "buttons", buttons: [why] };
-  const name = only.kind.kind === "Rollout" ? fullName(only) : `${cluster}:${only.namespace}/${only.name}`;
+  const name =
+    singleObject.kind.kind === "Rollout"
+      ? fullName(singleObject)
+      : `${cluster}:${singleObject.namespace}/${singleObject.name}`;
   return {
     kind: "buttons",
-    buttons: [why, button(`Log of ${only.name}`, `logs ${name}`)],
+    buttons: [why, button(`Log of ${singleObject.name}`, `logs ${name}`)],
     more: [
-      button(`History of ${only.name}`, `history ${name}`),
-      button(`Plan a rollback of ${only.name}`, `rollback ${name} --dry-run`),
+      button(`History of ${singleObject.name}`, `history ${name}`),
+      button(`Plan a rollback of ${singleObject.name}`, `rollback ${name} --dry-run`),
     ],
   };
 }

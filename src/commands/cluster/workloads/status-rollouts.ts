@@ -31,27 +31,28 @@ export interface WithRollouts {
 
 export async function withRollouts(cluster: Cluster, overview: Overview, scope: OverviewScope): Promise<WithRollouts> {
   const byNamespace = Map.groupBy(rowsToCheck(overview, scope), ({ object }) => object.namespace);
-  const found = new Map<WorkloadRow, readonly Live[]>();
+  const rolloutsByRow = new Map<WorkloadRow, readonly Live[]>();
   const notes = await mapConcurrently([...byNamespace], 4, async ([namespace, rows]) => {
     const all = await listReferringRollouts(cluster, namespace, cluster.shared);
     if (isRefusal(all)) return [`Rollouts in ${namespace} were not read. They may run pods that are not counted here.`];
     return rows.flatMap((row) => {
       const rollouts = all.filter((rollout) => refersTo(rollout, row.object));
-      if (rollouts.length > 0) found.set(row, rollouts);
+      if (rollouts.length > 0) rolloutsByRow.set(row, rollouts);
       return rollouts.map(({ ref }) => `${typedName(ref)} runs the pods of Deployment ${row.object.name}.`);
     });
   });
-  const counted = new Set([...found.values()].flat().map(({ ref }) => ref.uid));
-  if (found.size === 0) return { overview, counted, notes: notes.flat() };
-  const workloads = overview.workloads.map((row) => (found.get(row) ?? []).reduce(addRollout, row));
-  const pods = scope.kind === "workload" ? await withRolloutPods(cluster, overview, [...found.values()].flat()) : {};
+  const counted = new Set([...rolloutsByRow.values()].flat().map(({ ref }) => ref.uid));
+  if (rolloutsByRow.size === 0) return { overview, counted, notes: notes.flat() };
+  const workloads = overview.workloads.map((row) => (rolloutsByRow.get(row) ?? []).reduce(addRollout, row));
+  const pods =
+    scope.kind === "workload" ? await withRolloutPods(cluster, overview, [...rolloutsByRow.values()].flat()) : {};
   return { overview: { ...overview, workloads, ...pods }, counted, notes: notes.flat() };
 }
 
 const replicaCount = ({ object }: Live, field: string): number => numberAt(object, 0, "status", field);
 
 export function rolloutRow(rollout: Live): WorkloadRow {
-  const none = {
+  const emptyRow = {
     desired: 0,
     ready: 0,
     updated: 0,
@@ -61,7 +62,7 @@ export function rolloutRow(rollout: Live): WorkloadRow {
   } as const;
   const images = templateImages(at(rollout.object, "spec", "template"));
   return addRollout(
-    { ...none, images, object: rollout.ref, paused: rolloutState(rollout.object).isPausedByHand },
+    { ...emptyRow, images, object: rollout.ref, paused: rolloutState(rollout.object).isPausedByHand },
     rollout,
   );
 }

@@ -15,7 +15,7 @@ const createdAt = ({ object }: Live): string => textAt(object, "metadata", "crea
 const formatPlace = ({ ref }: Live, name: string): string => `${ref.namespace}/${name}`;
 
 /** Keeps only the newest ended run of each schedule. */
-function lastEnded(ended: readonly Live[], scheduleOf: (run: Live) => string): readonly Live[] {
+function newestRunPerSchedule(ended: readonly Live[], scheduleOf: (run: Live) => string): readonly Live[] {
   const series = Map.groupBy(ended, (run) =>
     scheduleOf(run) === "" ? run.ref.uid : formatPlace(run, scheduleOf(run)),
   );
@@ -34,7 +34,7 @@ const owningCronJob = ({ object }: Live): string =>
 export function failedJobs(jobs: readonly Live[], crons: readonly Live[]): readonly FailedRun[] {
   const byPlace = new Map(crons.map((cron) => [formatPlace(cron, cron.ref.name), cron]));
   const ended = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
-  return lastEnded(ended, owningCronJob).flatMap((job) => {
+  return newestRunPerSchedule(ended, owningCronJob).flatMap((job) => {
     const cron = byPlace.get(formatPlace(job, owningCronJob(job)));
     // The CronJob's status is checked, because its history may keep no successful Job.
     const hasSucceededSince = textAt(cron?.object, "status", "lastSuccessfulTime") > createdAt(job);
@@ -49,7 +49,7 @@ export function failedJobs(jobs: readonly Live[], crons: readonly Live[]): reado
 
 export function failedSparkRuns(apps: readonly Live[]): readonly FailedRun[] {
   const ended = apps.filter(({ object }) => hasFailed(object) || appState(object) === "COMPLETED");
-  return lastEnded(ended, ({ object }) => scheduleName(object))
+  return newestRunPerSchedule(ended, ({ object }) => scheduleName(object))
     .filter(({ object }) => hasFailed(object))
     .map(({ ref }) => ({ object: ref, statusText: "failed" }));
 }

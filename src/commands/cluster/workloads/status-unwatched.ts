@@ -42,8 +42,8 @@ const readerKey = ({ person, stepOf }: CommandContext): string => JSON.stringify
 /** Returns null if completing the status needs a call to the cluster. */
 export function completeFromCache({ scope, overview, context }: StatusQuery): CompletedStatus | null {
   const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
-  const isWhole = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
-  return isWhole
+  const isComplete = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
+  return isComplete
     ? { overview, notes: [], failed: [], unread: [] }
     : (cache.get(overview)?.get(readerKey(context)) ?? null);
 }
@@ -57,28 +57,30 @@ export async function completeStatus(
   if (cached !== null) return cached;
   const controller = new AbortController();
   const timeout = ports.clock.wait(timeoutMs, controller.signal).then(() => null);
-  const found = await Promise.race([read(ports, statusQuery), timeout]).finally(() => controller.abort("over"));
+  const found = await Promise.race([readUnwatchedKinds(ports, statusQuery), timeout]).finally(() =>
+    controller.abort("over"),
+  );
   if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
   cache.set(overview, (cache.get(overview) ?? new Map()).set(readerKey(context), found));
   return found;
 }
 
-async function read(
+async function readUnwatchedKinds(
   { checks }: Pick<Ports, "checks">,
   { cluster, scope, overview }: StatusQuery,
 ): Promise<CompletedStatus | null> {
-  const only = scope.kind === "workload" ? scope.object : null;
-  if (only !== null && only.kind.kind !== "Rollout")
+  const singleWorkload = scope.kind === "workload" ? scope.object : null;
+  if (singleWorkload !== null && singleWorkload.kind.kind !== "Rollout")
     return { ...(await withRollouts(cluster, overview, scope)), failed: [], unread: [] };
-  const namespace = scope.kind === "namespace" ? scope.namespace : (only?.namespace ?? null);
+  const namespace = scope.kind === "namespace" ? scope.namespace : (singleWorkload?.namespace ?? null);
   const list = await createLister({ ...cluster, list: cluster.shared.list }, namespace);
   if (isRefusal(list)) return null;
   const unread: string[] = [];
   const listKind = async (label: keyof typeof kinds) => {
-    if (only !== null && label !== "Rollouts") return [];
+    if (singleWorkload !== null && label !== "Rollouts") return [];
     const { items, gaps } = await list(
       kinds[label],
-      only === null ? {} : { fieldSelector: `metadata.name=${only.name}` },
+      singleWorkload === null ? {} : { fieldSelector: `metadata.name=${singleWorkload.name}` },
     );
     if (gaps.length > 0) unread.push(label);
     return items;

@@ -4,12 +4,12 @@ import type { TableLayout } from "../../../core/messages/phone-table.ts";
 import { counted } from "../../../core/text/plural.ts";
 
 /** Column names that Kubernetes and the common operators use, the most informative first. */
-const verdicts = ["HEALTH STATUS", "STATUS", "PHASE", "STATE", "READY", "SYNC STATUS", "COMPLETIONS"];
-const fine = /^(?:running|ready|active|bound|available|healthy|synced|true|approved,issued|)$/i;
-const ended = /^(?:completed?|succeeded)$/i;
+const healthColumns = ["HEALTH STATUS", "STATUS", "PHASE", "STATE", "READY", "SYNC STATUS", "COMPLETIONS"];
+const healthyPattern = /^(?:running|ready|active|bound|available|healthy|synced|true|approved,issued|)$/i;
+const completedPattern = /^(?:completed?|succeeded)$/i;
 
 export function tableLayout(columns: readonly string[]): TableLayout {
-  const verdict = verdicts.filter((column) => columns.includes(column));
+  const verdict = healthColumns.filter((column) => columns.includes(column));
   const indexes = verdict.map((column) => columns.indexOf(column));
   return {
     name: "NAME",
@@ -17,7 +17,7 @@ export function tableLayout(columns: readonly string[]): TableLayout {
     ...(isPodTable(columns) ? { shortName: "POD" } : {}),
     isProblem(row) {
       const cells = indexes.map((index) => row[index] ?? "");
-      return !cells.some((cell) => ended.test(cell)) && !cells.every(isFine);
+      return !cells.some((cell) => completedPattern.test(cell)) && !cells.every(isFine);
     },
   };
 }
@@ -52,6 +52,6 @@ export function podLines(columns: readonly string[], rows: readonly (readonly st
 }
 
 function isFine(cell: string): boolean {
-  const [, ready, wanted] = /^(\d+)\/(\d+)$/.exec(cell) ?? [];
-  return ready === undefined ? fine.test(cell) : Number(ready) >= Number(wanted);
+  const [, ready, desired] = /^(\d+)\/(\d+)$/.exec(cell) ?? [];
+  return ready === undefined ? healthyPattern.test(cell) : Number(ready) >= Number(desired);
 }

@@ -24,7 +24,7 @@ export const apiUnavailable: Cause = {
       if (available?.isFalse !== true) return [];
       const group = textAt(api, "spec", "group");
       const service = backingService(api);
-      const harmed = harmedBy(snapshot, group);
+      const harmed = affectedObjects(snapshot, group);
       const isLeftOver = available.reason === "ServiceNotFound" || harmed.some(({ kind }) => kind === "Namespace");
       const next: readonly Next[] =
         service === null
@@ -82,8 +82,8 @@ function backingService(api: KubeObject): ObjectName | null {
 }
 
 /** Returns the workloads whose autoscaler needs this API, and the namespaces that can't be deleted without it. */
-function harmedBy(snapshot: Snapshot, group: string): readonly ObjectName[] {
-  const scaled = snapshot
+function affectedObjects(snapshot: Snapshot, group: string): readonly ObjectName[] {
+  const scaleTargets = snapshot
     .all("HorizontalPodAutoscaler")
     .filter((autoscaler) => conditionIn(autoscaler, "ScalingActive")?.message.includes(group) === true)
     .map(scaleTarget);
@@ -93,5 +93,5 @@ function harmedBy(snapshot: Snapshot, group: string): readonly ObjectName[] {
       (namespace) => conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true,
     )
     .map(nameOf);
-  return [...scaled, ...terminating];
+  return [...scaleTargets, ...terminating];
 }

@@ -21,13 +21,13 @@ export const scaleTarget = (autoscaler: KubeObject): ObjectName => ({
 });
 
 /** Source: k8s.io/kubernetes pkg/controller/podautoscaler. */
-const lacksRequest = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
+const missingRequestPattern = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
 
 /** Returns the condition that says why the autoscaler can't compute the replica count; null if it can, or need not. */
 function metricsFailure(snapshot: Snapshot, autoscaler: KubeObject) {
-  const active = conditionIn(autoscaler, "ScalingActive");
-  if (active?.isFalse !== true || active.reason === "ScalingDisabled") return null;
-  return active.since !== null && snapshot.at - active.since < settlingMs ? null : active;
+  const scalingActive = conditionIn(autoscaler, "ScalingActive");
+  if (scalingActive?.isFalse !== true || scalingActive.reason === "ScalingDisabled") return null;
+  return scalingActive.since !== null && snapshot.at - scalingActive.since < settlingMs ? null : scalingActive;
 }
 
 const findingFields = (autoscaler: KubeObject, since: number | null) => ({
@@ -44,14 +44,19 @@ const lacksMetrics: Cause = {
   fix: "Mend what serves the metrics, or scale by hand until then.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const active = metricsFailure(snapshot, autoscaler);
-      if (active === null || lacksRequest.test(active.message)) return [];
+      const scalingActive = metricsFailure(snapshot, autoscaler);
+      if (scalingActive === null || missingRequestPattern.test(scalingActive.message)) return [];
       return [
         {
-          ...findingFields(autoscaler, active.since),
-          message: `${active.reason === "AmbiguousSelector" ? "Several autoscalers control its pods" : "Its autoscaler gets no metrics"}, so the number of pods stays as it is`,
+          ...findingFields(autoscaler, scalingActive.since),
+          message: `${scalingActive.reason === "AmbiguousSelector" ? "Several autoscalers control its pods" : "Its autoscaler gets no metrics"}, so the number of pods stays as it is`,
           // Pods that are not ready have no metrics, and their own cause matters more.
-          evidence: [{ message: active.message, weight: /unready|no metrics returned/.test(active.message) ? 55 : 70 }],
+          evidence: [
+            {
+              message: scalingActive.message,
+              weight: /unready|no metrics returned/.test(scalingActive.message) ? 55 : 70,
+            },
+          ],
           next: [{ kind: "run", label: "Usage", verb: "top", on: scaleTarget(autoscaler) }],
         },
       ];
@@ -66,20 +71,20 @@ const needsRequests: Cause = {
   fix: "Declare resources.requests for that container.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const active = metricsFailure(snapshot, autoscaler);
-      const [, resource = "", container = ""] = lacksRequest.exec(active?.message ?? "") ?? [];
-      if (active === null || resource === "") return [];
-      const usual = resource === "memory" ? "256Mi" : "100m";
+      const scalingActive = metricsFailure(snapshot, autoscaler);
+      const [, resource = "", container = ""] = missingRequestPattern.exec(scalingActive?.message ?? "") ?? [];
+      if (scalingActive === null || resource === "") return [];
+      const exampleRequest = resource === "memory" ? "256Mi" : "100m";
       return [
         {
-          ...findingFields(autoscaler, active.since),
+          ...findingFields(autoscaler, scalingActive.since),
           message: `Its autoscaler can't work: ${container === "" ? "the pod" : `container ${container}`} requests no ${resource}`,
-          evidence: [{ message: active.message, weight: 70 }],
+          evidence: [{ message: scalingActive.message, weight: 70 }],
           next: [
             {
               kind: "edit",
               message: "Request what it usually uses, for example:",
-              paste: `resources:\n  requests:\n    ${resource}: ${usual}`,
+              paste: `resources:\n  requests:\n    ${resource}: ${exampleRequest}`,
             },
           ],
         },
@@ -96,15 +101,15 @@ const atMaximum: Cause = {
   fix: "Raise maxReplicas, or find out why the load is higher than usual.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const limited = conditionIn(autoscaler, "ScalingLimited");
+      const scalingLimited = conditionIn(autoscaler, "ScalingLimited");
       const load = autoscalerLoad(autoscaler);
-      if (limited?.isTrue !== true || limited.reason !== "TooManyReplicas" || load === null) return [];
+      if (scalingLimited?.isTrue !== true || scalingLimited.reason !== "TooManyReplicas" || load === null) return [];
       const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
       const neededPods = Math.max(max + 1, Math.ceil(max * load.ratio));
       const { namespace, name } = nameOf(autoscaler);
       return [
         {
-          ...findingFields(autoscaler, limited.since),
+          ...findingFields(autoscaler, scalingLimited.since),
           message: `Its pods are too busy, and its autoscaler may not go beyond ${max}`,
           evidence: [{ message: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
           next: [
@@ -128,17 +133,17 @@ const targetMissing: Cause = {
   fix: "Correct its scaleTargetRef, or delete it.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const able = conditionIn(autoscaler, "AbleToScale");
-      if (able?.isFalse !== true || !isLeftOver(snapshot, autoscaler, able.message)) return [];
+      const ableToScale = conditionIn(autoscaler, "AbleToScale");
+      if (ableToScale?.isFalse !== true || !isLeftOver(snapshot, autoscaler, ableToScale.message)) return [];
       const { kind, name } = scaleTarget(autoscaler);
       return [
         {
           object: nameOf(autoscaler),
-          since: able.since,
+          since: ableToScale.since,
           harmed: [nameOf(autoscaler)],
           next: [],
           message: `The autoscaler ${nameOf(autoscaler).name} is for the ${kind} ${name}, which does not exist`,
-          evidence: [{ message: able.message, weight: 40 }],
+          evidence: [{ message: ableToScale.message, weight: 40 }],
         },
       ];
     }),
@@ -177,12 +182,12 @@ const cannotScale: Cause = {
   fix: "Correct its scaleTargetRef.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const able = conditionIn(autoscaler, "AbleToScale");
+      const ableToScale = conditionIn(autoscaler, "AbleToScale");
       // A conflict with another write clears on the next attempt.
       if (
-        able?.isFalse !== true ||
-        isLeftOver(snapshot, autoscaler, able.message) ||
-        /has been modified/.test(able.message)
+        ableToScale?.isFalse !== true ||
+        isLeftOver(snapshot, autoscaler, ableToScale.message) ||
+        /has been modified/.test(ableToScale.message)
       )
         return [];
       const [on, target] = [nameOf(autoscaler), scaleTarget(autoscaler)];
@@ -190,10 +195,10 @@ const cannotScale: Cause = {
       return [
         {
           object: on,
-          since: able.since,
+          since: ableToScale.since,
           harmed: [intended ?? target],
           message: `The autoscaler ${on.name} can't scale the ${target.kind} ${target.name}`,
-          evidence: [{ message: able.message, weight: 70 }],
+          evidence: [{ message: ableToScale.message, weight: 70 }],
           next: [
             {
               kind: "edit",
@@ -211,18 +216,25 @@ export const autoscalerCauses: readonly Cause[] = [lacksMetrics, needsRequests, 
 function autoscalerLoad(autoscaler: KubeObject) {
   const loads = listAt(autoscaler, "spec", "metrics").flatMap((metric, index) => {
     const type = textAt(metric, "type");
-    const part = `${type.charAt(0).toLowerCase()}${type.slice(1)}`;
-    const target = mapAt(metric, part, "target");
-    const current = mapAt(autoscaler, "status", "currentMetrics", index, part, "current");
+    const sourceKey = `${type.charAt(0).toLowerCase()}${type.slice(1)}`;
+    const target = mapAt(metric, sourceKey, "target");
+    const current = mapAt(autoscaler, "status", "currentMetrics", index, sourceKey, "current");
     const field = ["averageUtilization", "averageValue", "value"].find((key) => key in target && key in current);
     if (field === undefined) return [];
-    const [now, wanted] = [amount(current[field]), amount(target[field])];
-    const name = textAt(metric, part, "name") || textAt(metric, part, "metric", "name") || part;
+    const [currentValue, targetValue] = [toNumber(current[field]), toNumber(target[field])];
+    const name = textAt(metric, sourceKey, "name") || textAt(metric, sourceKey, "metric", "name") || sourceKey;
     const unit = field === "averageUtilization" ? " %" : "";
-    if (wanted <= 0 || now / wanted <= 1.1) return [];
-    return [{ name, ratio: now / wanted, current: `${current[field]}${unit}`, target: `${target[field]}${unit}` }];
+    if (targetValue <= 0 || currentValue / targetValue <= 1.1) return [];
+    return [
+      {
+        name,
+        ratio: currentValue / targetValue,
+        current: `${current[field]}${unit}`,
+        target: `${target[field]}${unit}`,
+      },
+    ];
   });
   return loads.toSorted((a, b) => b.ratio - a.ratio)[0] ?? null;
 }
 
-const amount = (value: unknown): number => (typeof value === "number" ? value : (parseQuantity(String(value)) ?? 0));
+const toNumber = (value: unknown): number => (typeof value === "number" ? value : (parseQuantity(String(value)) ?? 0));

@@ -11,7 +11,7 @@ import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { scaleUpSteps } from "./risks.ts";
 
-interface Obstacle {
+interface CallObstacle {
   readonly object: KubeObject;
   /** Continues “frontage calls stock, …”. */
   readonly message: string;
@@ -22,19 +22,20 @@ interface Obstacle {
 
 const editStep = (message: string): readonly Next[] => [{ kind: "edit", message }];
 
-function missingCallee(snapshot: Snapshot, call: Call): Obstacle | null {
+function missingCallee(snapshot: Snapshot, call: Call): CallObstacle | null {
   const { service, isQualified, harm, workload } = call;
-  const others = snapshot.all("Service").map(nameOf);
-  const localNames = others.filter(({ namespace }) => namespace === service.namespace).map(({ name }) => name);
-  const [near] = nearest(service.name, localNames);
-  const elsewhere = others.find(({ name }) => name === service.name);
-  const suggestion = near ?? (elsewhere === undefined ? "" : `${elsewhere.name}.${elsewhere.namespace}`);
+  const services = snapshot.all("Service").map(nameOf);
+  const localNames = services.filter(({ namespace }) => namespace === service.namespace).map(({ name }) => name);
+  const [similarName] = nearest(service.name, localNames);
+  const inOtherNamespace = services.find(({ name }) => name === service.name);
+  const suggestion =
+    similarName ?? (inOtherNamespace === undefined ? "" : `${inOtherNamespace.name}.${inOtherNamespace.namespace}`);
   // A short name may also be a host outside the cluster, and a setting may be unused.
-  if (harm !== "proven" && near === undefined && !isQualified) return null;
+  if (harm !== "proven" && similarName === undefined && !isQualified) return null;
   return {
     object: workload,
     message: `but ${service.namespace} has no service ${service.name}`,
-    weights: { proven: 90, likely: near === undefined ? 45 : 75, none: 0 },
+    weights: { proven: 90, likely: similarName === undefined ? 45 : 75, none: 0 },
     next: editStep(
       suggestion === ""
         ? "Correct the address, or create the service."
@@ -43,7 +44,7 @@ function missingCallee(snapshot: Snapshot, call: Call): Obstacle | null {
   };
 }
 
-function findObstacle(snapshot: Snapshot, call: Call): Obstacle | null {
+function findObstacle(snapshot: Snapshot, call: Call): CallObstacle | null {
   const { callee, port, pods, workload } = call;
   if (callee === undefined) return missingCallee(snapshot, call);
   if (textAt(callee, "spec", "type") === "ExternalName") return null;

@@ -60,9 +60,9 @@ const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause
 };
 
 const hookSymptom: SymptomMatcher = (snapshot, pod, container) => {
-  const [failed] = eventsOfContainer(snapshot, pod, container, "FailedPostStartHook");
+  const [failureEvent] = eventsOfContainer(snapshot, pod, container, "FailedPostStartHook");
   return {
-    reported: textAt(failed, "message") || container.waitsBecause || container.waits,
+    reported: textAt(failureEvent, "message") || container.waitsBecause || container.waits,
     what: "its postStart hook fails",
   };
 };

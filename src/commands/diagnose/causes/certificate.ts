@@ -10,7 +10,7 @@ import { nameOf, type ObjectName } from "../object-names.ts";
 import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
 
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
-const soonMs = 14 * dayMs;
+const expiryWarningMs = 14 * dayMs;
 
 interface CertificateUse {
   readonly ingress: KubeObject;
@@ -29,7 +29,7 @@ const certificateUses = (snapshot: Snapshot): readonly CertificateUse[] =>
   );
 
 /** Returns the services that the hosts of one certificate route to. */
-const servicesFor = (ingress: KubeObject, hosts: readonly string[]): readonly string[] =>
+const servicesOfHosts = (ingress: KubeObject, hosts: readonly string[]): readonly string[] =>
   hosts.length === 0
     ? ingressServiceNames(ingress)
     : listAt(ingress, "spec", "rules")
@@ -44,30 +44,30 @@ const buildFinding = (
   weight: number,
 ) => ({
   object: secret,
-  harmed: reachedBy(snapshot, ingress, servicesFor(ingress, hosts)),
+  harmed: reachedBy(snapshot, ingress, servicesOfHosts(ingress, hosts)),
   message,
   evidence: [{ message: evidence, weight }],
 });
 
 type CertificateFinding = Omit<Finding, "cause" | "next" | "since">;
-const judgeCertificates = (
+const certificateFindings = (
   snapshot: Snapshot,
-  judge: (
+  toFinding: (
     use: CertificateUse,
     certificate: Certificate,
   ) => (CertificateFinding & { readonly since: number | null }) | null,
 ) =>
   certificateUses(snapshot).flatMap((use) => {
     const certificate = snapshot.certificate(use.secret);
-    const verdict = certificate === undefined ? null : judge(use, certificate);
+    const finding = certificate === undefined ? null : toFinding(use, certificate);
     const { namespace, name } = use.secret;
     const paste = `kubectl describe secret ${name} --namespace ${namespace}`;
-    return verdict === null
+    return finding === null
       ? []
-      : [{ ...verdict, next: [{ kind: "edit" as const, message: "Its annotations tell who renews it:", paste }] }];
+      : [{ ...finding, next: [{ kind: "edit" as const, message: "Its annotations tell who renews it:", paste }] }];
   });
 
-const missing: Cause = {
+const secretMissing: Cause = {
   slug: "tls-secret-missing",
   layer: "network",
   comesFrom: ["delivery"],
@@ -97,7 +97,7 @@ const expired: Cause = {
   shownBy: "The dates in the certificate.",
   fix: "Renew it, and see why it was not renewed by itself.",
   find: (snapshot) =>
-    judgeCertificates(snapshot, (use, { notBefore, notAfter }) => {
+    certificateFindings(snapshot, (use, { notBefore, notAfter }) => {
       if (notAfter > snapshot.at && notBefore <= snapshot.at) return null;
       const isExpired = notAfter <= snapshot.at;
       const message = isExpired ? "its certificate has expired" : "its certificate is not valid yet";
@@ -115,7 +115,7 @@ const wrongHost: Cause = {
   shownBy: "The names in the certificate.",
   fix: "Renew it with the missing name, or name the right Secret.",
   find: (snapshot) =>
-    judgeCertificates(snapshot, (use, { names }) => {
+    certificateFindings(snapshot, (use, { names }) => {
       const uncovered = use.hosts.filter((host) => !names.some((name) => coversHost(name, host)));
       if (uncovered.length === 0 || names.length === 0) return null;
       const message = `Browsers refuse ${uncovered.join(", ")}: the certificate in ${use.secret.name} is for other hosts`;
@@ -131,17 +131,17 @@ const expiresSoon: Cause = {
   shownBy: "The dates in the certificate.",
   fix: "Renew it.",
   find: (snapshot) =>
-    judgeCertificates(snapshot, (use, { notAfter }) => {
-      const left = notAfter - snapshot.at;
-      if (left <= 0 || left > soonMs) return null;
-      const days = Math.floor(left / dayMs);
+    certificateFindings(snapshot, (use, { notAfter }) => {
+      const remainingMs = notAfter - snapshot.at;
+      if (remainingMs <= 0 || remainingMs > expiryWarningMs) return null;
+      const days = Math.floor(remainingMs / dayMs);
       const when = days === 0 ? "today" : days === 1 ? "tomorrow" : `in ${days} days`;
       const message = `The certificate of ${formatHosts(use)} ends ${when}`;
       return { ...buildFinding(snapshot, use, message, `It is valid until ${formatDay(notAfter)}.`, 60), since: null };
     }),
 };
 
-export const certificateCauses: readonly Cause[] = [missing, expired, wrongHost, expiresSoon];
+export const certificateCauses: readonly Cause[] = [secretMissing, expired, wrongHost, expiresSoon];
 
 const formatHosts = ({ hosts, ingress }: CertificateUse): string =>
   hosts.length === 0 ? nameOf(ingress).name : hosts.join(", ");

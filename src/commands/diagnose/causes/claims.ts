@@ -21,7 +21,7 @@ const provisioningMs = 2 * minuteMs;
 const maxRetryIntervalMs = 10 * minuteMs;
 
 /** The pods of a deleted claim have usually ended by then. */
-const deletingMs = 5 * minuteMs;
+const deletionGraceMs = 5 * minuteMs;
 
 const podClaimNames = (pod: KubeObject): readonly string[] =>
   listAt(pod, "spec", "volumes")
@@ -29,16 +29,16 @@ const podClaimNames = (pod: KubeObject): readonly string[] =>
     .filter((name) => name !== "");
 
 /** Returns the pods that use the claim and are not ready. */
-const claimUsers = (snapshot: Snapshot, claim: ObjectName): readonly ObjectName[] =>
+const unreadyClaimUsers = (snapshot: Snapshot, claim: ObjectName): readonly ObjectName[] =>
   snapshot
     .all("Pod")
     .filter((pod) => isWanted(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)
     .filter((pod) => podClaimNames(pod).includes(claim.name))
     .map(nameOf);
 
-const noClass = /storageclass\S* "[^"]*" not found/;
+const missingClassPattern = /storageclass\S* "[^"]*" not found/;
 
-interface Unbound {
+interface UnboundReason {
   readonly why: "class" | "provisioner" | "lost" | "fit" | "deleted";
   readonly reported: string;
   readonly weight: number;
@@ -46,7 +46,7 @@ interface Unbound {
 }
 
 /** Matches the messages of pkg/controller/volume/persistentvolume/pv_controller.go and of external provisioners. */
-function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
+function findUnboundReason(snapshot: Snapshot, claim: KubeObject): UnboundReason | null {
   const phase = textAt(claim, "status", "phase");
   const events = snapshot.events(nameOf(claim)).map((event) => ({
     reason: textAt(event, "reason"),
@@ -61,41 +61,43 @@ function findUnbound(snapshot: Snapshot, claim: KubeObject): Unbound | null {
       weight: 95,
       since: lost?.at ?? null,
     };
-  const deleted = momentAt(claim, "metadata", "deletionTimestamp");
-  if (deleted !== null) {
+  const deletedAt = momentAt(claim, "metadata", "deletionTimestamp");
+  if (deletedAt !== null) {
     const users = snapshot
       .dependents(nameOf(claim))
       .map(snapshot.get)
       .filter((pod) => pod !== undefined);
     const [holder] = users.filter((pod) => textAt(pod, "spec", "nodeName") !== "").map(nameOf);
     const isNeeded = users.some((pod) => isWanted(pod) && textAt(pod, "spec", "nodeName") === "");
-    if (!isNeeded && snapshot.at - deleted <= deletingMs) return null;
+    if (!isNeeded && snapshot.at - deletedAt <= deletionGraceMs) return null;
     const finalizers = listAt(claim, "metadata", "finalizers").join(", ");
     const reported =
       holder === undefined ? `Its finalizers: ${finalizers || "none"}.` : `It stays until ${holder.name} is gone.`;
-    return { why: "deleted", reported, weight: 95, since: deleted };
+    return { why: "deleted", reported, weight: 95, since: deletedAt };
   }
   if (phase !== "Pending") return null;
-  const unfit = checkVolumeFit(
+  const volumeMismatch = checkVolumeFit(
     snapshot,
     claim,
     events.find(({ reason }) => /^(FailedBinding|VolumeMismatch)$/.test(reason))?.message,
   );
-  if (unfit !== undefined) return unfit;
+  if (volumeMismatch !== undefined) return volumeMismatch;
   const name = textAt(claim, "spec", "storageClassName");
   const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name };
   if (name !== "" && snapshot.isAbsent(storageClass))
     return { why: "class", reported: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
   // The class may have been created after the claim, which makes events about a missing class outdated.
   const current =
-    snapshot.get(storageClass) === undefined ? events : events.filter(({ message }) => !noClass.test(message));
+    snapshot.get(storageClass) === undefined
+      ? events
+      : events.filter(({ message }) => !missingClassPattern.test(message));
   // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
   const last =
     current.find(
       ({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && snapshot.at - at < maxRetryIntervalMs,
     ) ?? current[0];
   if (last === undefined || !/^(ProvisioningFailed|FailedBinding|ExternalProvisioning)$/.test(last.reason)) return null;
-  if (noClass.test(last.message) || /no storage class is set/.test(last.message))
+  if (missingClassPattern.test(last.message) || /no storage class is set/.test(last.message))
     return { why: "class", reported: last.message, weight: 90 };
   const created = momentAt(claim, "metadata", "creationTimestamp") ?? 0;
   if (snapshot.at - created <= provisioningMs) return null;
@@ -107,23 +109,23 @@ function checkVolumeFit(
   snapshot: Snapshot,
   claim: KubeObject,
   eventMessage: string | undefined,
-): Unbound | null | undefined {
-  const [name, named] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
+): UnboundReason | null | undefined {
+  const [name, volumeName] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
   const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name: className(claim) };
   const volumes = candidatesFor(snapshot, claim);
   const isStatic =
     name === "" ||
-    named !== "" ||
+    volumeName !== "" ||
     snapshot.get(storageClass)?.provisioner === "kubernetes.io/no-provisioner" ||
     (snapshot.isAbsent(storageClass) && volumes.length > 0);
   if (!isStatic) return undefined;
-  const waitsForPod = snapshot.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && named === "";
+  const waitsForPod = snapshot.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === "";
   const isYoung = snapshot.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= settlingMs;
-  if (isYoung || (waitsForPod && claimUsers(snapshot, nameOf(claim)).length === 0)) return null;
+  if (isYoung || (waitsForPod && unreadyClaimUsers(snapshot, nameOf(claim)).length === 0)) return null;
   const misfits = volumes.map((volume) => [nameOf(volume).name, describeMisfit(volume, claim)]);
   if (misfits.some(([, why]) => why === "")) return null;
   const reasons = misfits.slice(0, 3).map((parts) => `PersistentVolume ${parts.join(" ")}.`);
-  const requested = named === "" ? `of the class "${storageClass.name}"` : `named ${named}`;
+  const requested = volumeName === "" ? `of the class "${storageClass.name}"` : `named ${volumeName}`;
   return {
     why: "fit",
     reported:
@@ -133,7 +135,7 @@ function checkVolumeFit(
 }
 
 const claimCause = (
-  why: Unbound["why"],
+  why: UnboundReason["why"],
   docs: Pick<Cause, "slug" | "means" | "fix">,
   describe: (claim: KubeObject) => string,
   next: (claim: KubeObject) => readonly Next[],
@@ -143,14 +145,14 @@ const claimCause = (
   shownBy: "The claim's phase, and Kubernetes' events about it.",
   find: (snapshot) =>
     snapshot.all("PersistentVolumeClaim").flatMap((claim) => {
-      const found = findUnbound(snapshot, claim);
+      const found = findUnboundReason(snapshot, claim);
       if (found?.why !== why) return [];
       const object = nameOf(claim);
       return [
         {
           object,
           since: found.since === undefined ? momentAt(claim, "metadata", "creationTimestamp") : found.since,
-          harmed: [...claimUsers(snapshot, object), object],
+          harmed: [...unreadyClaimUsers(snapshot, object), object],
           message: describe(claim),
           evidence: [{ message: found.reported, weight: found.weight }],
           next: next(claim),
@@ -165,7 +167,7 @@ const eventsStep = (claim: KubeObject): readonly Next[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(claim) },
 ];
 
-const missing: Cause = {
+const claimMissing: Cause = {
   slug: "volume-claim-missing",
   layer: "storage",
   means: "Pods name a PersistentVolumeClaim that does not exist.",
@@ -177,7 +179,7 @@ const missing: Cause = {
       .flatMap((pod) => podClaimNames(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
     return [...new Map(named.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()].flatMap(
       (object) => {
-        const harmed = claimUsers(snapshot, object);
+        const harmed = unreadyClaimUsers(snapshot, object);
         const first = harmed.map((pod) => snapshot.get(pod)).find((pod) => pod !== undefined);
         if (!snapshot.isAbsent(object) || first === undefined) return [];
         return [
@@ -201,7 +203,7 @@ const missing: Cause = {
 };
 
 export const claims: readonly Cause[] = [
-  missing,
+  claimMissing,
   claimCause(
     "class",
     {

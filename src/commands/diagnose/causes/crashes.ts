@@ -23,8 +23,9 @@ export const crashes: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "crash")).map((group) => {
       const { container, why, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
-      const which = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
-      const subject = release === null ? capitalize(containerText(container)) : `Release ${release.revision}${which}`;
+      const containerSuffix = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
+      const subject =
+        release === null ? capitalize(containerText(container)) : `Release ${release.revision}${containerSuffix}`;
       return {
         ...onWorkload(group),
         message: `${subject} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
@@ -53,7 +54,7 @@ export const exitsCleanly: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "clean-exit")).map((group) => {
       const { container, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
-      const last = lastLogLine(snapshot.log(pod, container.name));
+      const lastLine = lastLogLine(snapshot.log(pod, container.name));
       return {
         ...onWorkload(group),
         message: `${capitalize(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
@@ -62,7 +63,7 @@ export const exitsCleanly: Cause = {
             message: `${capitalize(formatPodCount(snapshot, group))} restarted, the last time with exit code 0.`,
             weight: 80,
           },
-          ...(last === "" ? [] : [{ message: `${logPreface}${last}`, weight: 0 }]),
+          ...(lastLine === "" ? [] : [{ message: `${logPreface}${lastLine}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [
@@ -93,7 +94,7 @@ export function logStep(pod: KubeObject, { name, restarts, state }: Container, w
 }
 
 /** An exit code above 128 is 128 plus the signal that ended the program. */
-const signals: Readonly<Record<number, string>> = {
+const signalDescriptions: Readonly<Record<number, string>> = {
   132: "SIGILL: the program uses an instruction that the node's processor lacks",
   134: "SIGABRT: the program aborted",
   137: "SIGKILL: something killed the program, such as the kernel when memory runs out",
@@ -103,7 +104,7 @@ const signals: Readonly<Record<number, string>> = {
 
 function crashEvidence({ restarts, end, waits }: Container, pods: string, why: string): readonly Evidence[] {
   const outcome = restarts > 0 ? "restarted, the last time" : "ended";
-  const signal = signals[end?.exitCode ?? 0];
+  const signal = signalDescriptions[end?.exitCode ?? 0];
   return [
     {
       message: `${capitalize(pods)} ${outcome} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,

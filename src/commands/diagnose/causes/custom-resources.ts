@@ -52,9 +52,14 @@ function recoverySteps(snapshot: Snapshot, rollout: KubeObject): readonly Next[]
   if (!isAborted) return [{ kind: "run", label: "Abort", verb: "abort", on }];
   const stable = snapshot
     .all("ReplicaSet")
-    .find((set) => snapshot.controller(set) === rollout && textAt(set, "metadata", "labels", rolloutHash) === hash);
-  const to = Number(textAt(stable, "metadata", "annotations", rolloutRevision));
-  return to > 0 ? [{ kind: "run", label: `Go back to ${to}`, verb: "undo", on, flags: `--to ${to}` }] : [];
+    .find(
+      (replicaSet) =>
+        snapshot.controller(replicaSet) === rollout && textAt(replicaSet, "metadata", "labels", rolloutHash) === hash,
+    );
+  const stableRevision = Number(textAt(stable, "metadata", "annotations", rolloutRevision));
+  return stableRevision > 0
+    ? [{ kind: "run", label: `Go back to ${stableRevision}`, verb: "undo", on, flags: `--to ${stableRevision}` }]
+    : [];
 }
 
 type Role = "steers" | "routes" | "other";
@@ -76,10 +81,10 @@ function warningEvidence(
   return [{ message: `Its last warning: ${brief(message, 300)}`, weight: 0 }];
 }
 
-const findings =
-  (isWanted: (failingResource: FailingResource) => boolean): Cause["find"] =>
+const createFinder =
+  (matches: (failingResource: FailingResource) => boolean): Cause["find"] =>
   (snapshot) => {
-    const matching = failingResources(snapshot).filter(isWanted);
+    const matching = failingResources(snapshot).filter(matches);
     const reportedKeys = new Set(
       (matching.length === 0 ? [] : deliveryCauses)
         .flatMap(({ find }) => find(snapshot))
@@ -89,7 +94,7 @@ const findings =
       .filter(({ object }) => !reportedKeys.has(objectKey(nameOf(object))))
       .map(({ object, failures, isLasting }) => {
         const [on, [first]] = [nameOf(object), failures];
-        const [steered] = steeredBy(object);
+        const [controlled] = steeredBy(object);
         const summary =
           first?.what === "Ready is False" ? `is not ready${isLasting ? "" : " yet"}` : `fails: ${first?.what}`;
         // A resource that is still Ready may be serving its last good state.
@@ -98,7 +103,7 @@ const findings =
           object: on,
           since: earliest(failures.map(({ since }) => since)),
           harmed: [on, ...ownedBy(snapshot, object), ...servedWith(snapshot, object)],
-          message: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${summary}`,
+          message: `${on.kind} ${on.name}${controlled === undefined ? "" : `, which controls ${controlled.name},`} ${summary}`,
           evidence: failures
             .slice(0, 3)
             .map(({ what: problem, reported }, index) => ({
@@ -120,7 +125,7 @@ const findings =
   };
 
 const findByRole = (role: Role) =>
-  findings(({ object, isLasting, isAsked }) => (isLasting || isAsked) && resourceRole(object) === role);
+  createFinder(({ object, isLasting, isAsked }) => (isLasting || isAsked) && resourceRole(object) === role);
 
 const shownBy =
   "A failing condition or phase in its status: an error for 2 minutes, any other for 10. A shorter time is a hint, if you ask about the object.";
@@ -134,7 +139,7 @@ const notReady: Cause = {
   find: findByRole("other"),
 };
 
-const steeringFails: Cause = {
+const controllerFails: Cause = {
   slug: "workload-controller-fails",
   layer: "rollout",
   comesFrom: ["control plane"],
@@ -163,7 +168,7 @@ const settling: Cause = {
   means: "An operator says that its object does not work yet. It may still be busy with it.",
   shownBy: "A failing condition or phase that is only some minutes old, or about an earlier spec.",
   fix: "Ask again in some minutes.",
-  find: findings(({ isLasting, isAsked }) => !isLasting && !isAsked),
+  find: createFinder(({ isLasting, isAsked }) => !isLasting && !isAsked),
 };
 
-export const customCauses: readonly Cause[] = [degraded, notReady, steeringFails, notServed, settling];
+export const customCauses: readonly Cause[] = [degraded, notReady, controllerFails, notServed, settling];

@@ -9,14 +9,14 @@ import type { Next } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-/** Issuing and fetching take some minutes. The time of the failure is useless as a start: each attempt resets it. */
-const usualMs = 5 * minuteMs;
+/** Issuing and fetching take some minutes. Findings give no start time, because each attempt resets the time of the failure. */
+const graceMs = 5 * minuteMs;
 
 const targetSecret = (object: KubeObject, name: string): ObjectName => ({ ...nameOf(object), kind: "Secret", name });
 
-function notReady(snapshot: Snapshot, object: KubeObject) {
+function findLastingNotReady(snapshot: Snapshot, object: KubeObject) {
   const ready = conditionIn(object, "Ready");
-  return ready?.isFalse !== true || (ready.since !== null && snapshot.at - ready.since < usualMs) ? null : ready;
+  return ready?.isFalse !== true || (ready.since !== null && snapshot.at - ready.since < graceMs) ? null : ready;
 }
 
 /** Returns the issuer or store that the object names, if it was looked for and does not exist. */
@@ -39,7 +39,7 @@ const notIssued: Cause = {
   fix: "Look at its CertificateRequest, Order and Challenge.",
   find: (snapshot) =>
     snapshot.all("Certificate").flatMap((certificate) => {
-      const ready = notReady(snapshot, certificate);
+      const ready = findLastingNotReady(snapshot, certificate);
       const secret = targetSecret(certificate, textAt(certificate, "spec", "secretName"));
       const current = snapshot.certificate(secret);
       // Nobody notices while the old certificate is valid.
@@ -84,19 +84,19 @@ const notSynced: Cause = {
   fix: "See whether the entry exists in the store, and whether the store lets the operator read it.",
   find: (snapshot) =>
     snapshot.all("ExternalSecret").flatMap((external) => {
-      const ready = notReady(snapshot, external);
+      const ready = findLastingNotReady(snapshot, external);
       const secret = targetSecret(external, textAt(external, "spec", "target", "name") || nameOf(external).name);
       if (ready === null || !snapshot.isAbsent(secret)) return [];
       const [warning] = snapshot.events(nameOf(external)).filter(({ type }) => type === "Warning");
       const store = textAt(external, "spec", "secretStoreRef", "name");
       const missing = findMissingIssuer(snapshot, external, /^(?:Cluster)?SecretStore$/);
-      const from = store === "" || missing !== undefined ? "" : ` from the store ${store}`;
+      const storeText = store === "" || missing !== undefined ? "" : ` from the store ${store}`;
       return [
         {
           object: nameOf(external),
           since: null,
           harmed: [secret],
-          message: `The Secret ${secret.name} can't be fetched${from}${formatReason(missing)}`,
+          message: `The Secret ${secret.name} can't be fetched${storeText}${formatReason(missing)}`,
           evidence: [
             { message: `${objectKey(nameOf(external))}: ${ready.message}`, weight: 90 },
             ...(warning === undefined ? [] : [{ message: textAt(warning, "message"), weight: 5 }]),

@@ -11,12 +11,12 @@ import { type Snapshot, templateLabels } from "../snapshot.ts";
 const covers = (budget: KubeObject, pod: KubeObject): boolean =>
   nameOf(budget).namespace === nameOf(pod).namespace && selectorMatches(at(budget, "spec", "selector"), labelsOf(pod));
 
-const allowsNone = (budget: KubeObject): boolean =>
+const allowsNoEviction = (budget: KubeObject): boolean =>
   numberAt(budget, 0, "status", "disruptionsAllowed") === 0 && numberAt(budget, 0, "status", "expectedPods") > 0;
 
 /** The budget requires every pod, so even a healthy workload allows no eviction. */
 const isTooStrict = (budget: KubeObject): boolean =>
-  allowsNone(budget) &&
+  allowsNoEviction(budget) &&
   numberAt(budget, 0, "status", "desiredHealthy") >= numberAt(budget, 0, "status", "expectedPods");
 
 const formatBudget = (budget: KubeObject): string =>
@@ -31,16 +31,18 @@ const drainBlocked: Cause = {
   find: (snapshot) =>
     snapshot.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      const isKnown = isTargetNode(snapshot, name) || snapshot.isListed("Pod", null, `spec.nodeName=${name}`);
-      if (at(node, "spec", "unschedulable") !== true || !isKnown) return [];
-      const remaining = snapshot.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
+      const arePodsListed = isTargetNode(snapshot, name) || snapshot.isListed("Pod", null, `spec.nodeName=${name}`);
+      if (at(node, "spec", "unschedulable") !== true || !arePodsListed) return [];
+      const remaining = snapshot
+        .all("Pod")
+        .filter((pod) => textAt(pod, "spec", "nodeName") === name && isEvictedByDrain(pod));
       const budgets = snapshot.all("PodDisruptionBudget");
       // If other pods remain too, nobody is draining the node: it is only cordoned.
       if (remaining.some((pod) => blockingBudgets(budgets, pod).length === 0)) return [];
       return budgets.flatMap((budget) => {
         const blocked = remaining.find((pod) => blockingBudgets(budgets, pod)[0] === budget);
         if (blocked === undefined) return [];
-        const all = blockingBudgets(budgets, blocked).map((blocker) => nameOf(blocker).name);
+        const budgetNames = blockingBudgets(budgets, blocked).map((blocker) => nameOf(blocker).name);
         const workload = nameOf(snapshot.workload(blocked));
         return [
           {
@@ -52,8 +54,8 @@ const drainBlocked: Cause = {
             evidence: [
               {
                 message:
-                  all.length > 1
-                    ? `Kubernetes evicts no pod that has several budgets: ${all.join(", ")}.`
+                  budgetNames.length > 1
+                    ? `Kubernetes evicts no pod that has several budgets: ${budgetNames.join(", ")}.`
                     : formatBudget(budget),
                 weight: 80,
               },
@@ -70,11 +72,11 @@ const isTargetNode = ({ target }: Snapshot, node: string): boolean => target?.ki
 /** Returns the budgets that keep a pod from being evicted. */
 export function blockingBudgets(budgets: readonly KubeObject[], pod: KubeObject): readonly KubeObject[] {
   const covering = budgets.filter((budget) => covers(budget, pod));
-  return covering.length > 1 ? covering : covering.filter(allowsNone);
+  return covering.length > 1 ? covering : covering.filter(allowsNoEviction);
 }
 
 /** A drain leaves the pods of DaemonSets and those that the kubelet runs by itself. */
-const isDrained = (pod: KubeObject): boolean =>
+const isEvictedByDrain = (pod: KubeObject): boolean =>
   isWanted(pod) && !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
 
 const tooStrict: Cause = {

@@ -12,10 +12,10 @@ import type { Snapshot } from "../snapshot.ts";
 
 /** CoreDNS keeps the label of its predecessor, kube-dns. */
 const dnsLabel = { "k8s-app": "kube-dns" } as const;
-const isDns = (pod: KubeObject): boolean =>
+const hasDnsLabel = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
 
-export const dnsPodsOf = memoizeWeak((snapshot: Snapshot) => snapshot.all("Pod").filter(isDns));
+export const dnsPodsOf = memoizeWeak((snapshot: Snapshot) => snapshot.all("Pod").filter(hasDnsLabel));
 
 export const dnsDown: Cause = {
   slug: "dns-down",
@@ -27,10 +27,12 @@ export const dnsDown: Cause = {
     const pods = dnsPodsOf(snapshot);
     const scaledDown = snapshot
       .all("Deployment")
-      .find((deployment) => isDns(deployment) && at(deployment, "spec", "replicas") === 0);
+      .find((deployment) => hasDnsLabel(deployment) && at(deployment, "spec", "replicas") === 0);
     const [first = scaledDown] = pods;
     if (first === undefined || pods.some(isReady)) return [];
-    const affected = snapshot.all("Pod").filter((pod) => !isDns(pod) && failedLookupLines(snapshot, pod).length > 0);
+    const affected = snapshot
+      .all("Pod")
+      .filter((pod) => !hasDnsLabel(pod) && failedLookupLines(snapshot, pod).length > 0);
     const workload = nameOf(snapshot.workload(first));
     return [
       {

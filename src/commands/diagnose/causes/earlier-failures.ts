@@ -14,7 +14,7 @@ import { isHarmlessLeftover, isLongOver } from "../past-failures.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { isRelevantRun } from "../spark/runs.ts";
 
-const oldJobs = (snapshot: Snapshot): readonly KubeObject[] =>
+const oldFailedJobs = (snapshot: Snapshot): readonly KubeObject[] =>
   snapshot
     .all("Job")
     .filter((job) => isTrue(job, "Failed") && isLongOver(snapshot, job, changedAt(job, "Failed") ?? 0));
@@ -22,7 +22,7 @@ const oldJobs = (snapshot: Snapshot): readonly KubeObject[] =>
 const createdAt = (job: KubeObject): number => momentAt(job, "metadata", "creationTimestamp") ?? 0;
 
 /** Returns the Job's CronJob, if it is not suspended and nothing has run since this Job. */
-function waitingCron(snapshot: Snapshot, job: KubeObject): KubeObject | undefined {
+function findCronWithoutLaterRun(snapshot: Snapshot, job: KubeObject): KubeObject | undefined {
   const cron = snapshot.controller(job);
   if (cron?.kind !== "CronJob" || at(cron, "spec", "suspend") === true) return undefined;
   if ((momentAt(cron, "status", "lastSuccessfulTime") ?? 0) > createdAt(job)) return undefined;
@@ -38,8 +38,8 @@ const lastRunFailed: Cause = {
   shownBy: "The condition Failed of its newest Job.",
   fix: "Diagnose the CronJob, fix the reason, then run it again.",
   find: (snapshot) =>
-    oldJobs(snapshot).flatMap((job) => {
-      const cron = waitingCron(snapshot, job);
+    oldFailedJobs(snapshot).flatMap((job) => {
+      const cron = findCronWithoutLaterRun(snapshot, job);
       if (cron === undefined) return [];
       const on = nameOf(cron);
       return [
@@ -55,12 +55,12 @@ const lastRunFailed: Cause = {
     }),
 };
 
-function leftoverJobs(snapshot: Snapshot): readonly KubeObject[] {
+function leftoverRuns(snapshot: Snapshot): readonly KubeObject[] {
   const current = new Set(failingResources(snapshot).map(({ object }) => object));
   const isFailedBarePod = (pod: KubeObject): boolean =>
     snapshot.controller(pod) === undefined && textAt(pod, "status", "phase") === "Failed";
   return [
-    ...oldJobs(snapshot).filter(
+    ...oldFailedJobs(snapshot).filter(
       (job) => snapshot.controller(job)?.kind !== "CronJob" || at(snapshot.controller(job), "spec", "suspend") === true,
     ),
     ...snapshot.all("Pod").filter((pod) => isFailedBarePod(pod) && isWanted(pod) && isHarmlessLeftover(snapshot, pod)),
@@ -80,13 +80,13 @@ const failedEarlier: Cause = {
   shownBy: "Its status.",
   fix: "Diagnose it by name, or delete it.",
   find: (snapshot) =>
-    (snapshot.target === null || snapshot.target.kind === "Namespace" ? leftoverJobs(snapshot) : []).map((run) => {
+    (snapshot.target === null || snapshot.target.kind === "Namespace" ? leftoverRuns(snapshot) : []).map((run) => {
       const on = nameOf(run);
-      const top = nameOf(snapshot.workload(run));
+      const topOwner = nameOf(snapshot.workload(run));
       return {
         object: on,
         since: null,
-        harmed: objectKey(top) === objectKey(on) ? [on] : [on, top],
+        harmed: objectKey(topOwner) === objectKey(on) ? [on] : [on, topOwner],
         message: `${on.kind} ${on.name} failed earlier`,
         evidence: [{ message: "It has ended, and is not counted as failing now.", weight: 15 }],
         next: [],

@@ -11,7 +11,7 @@ import { nameOf } from "../object-names.ts";
 import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-interface EndedPod {
+interface PodFailure {
   readonly key: string;
   readonly since: number | null;
   readonly reason: string;
@@ -22,7 +22,7 @@ interface EndedPod {
 const recentMs = 15 * minuteMs;
 const repeatWindowMs = hourMs;
 
-function findEnded(snapshot: Snapshot, pod: KubeObject): EndedPod | null {
+function findPodFailure(snapshot: Snapshot, pod: KubeObject): PodFailure | null {
   if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
   const disruption = isTrue(pod, "DisruptionTarget") ? conditionIn(pod, "DisruptionTarget") : null;
   const reason = textAt(pod, "status", "reason") || (disruption?.reason ?? "");
@@ -35,8 +35,8 @@ function findEnded(snapshot: Snapshot, pod: KubeObject): EndedPod | null {
  * Nothing replaces a bare pod, so it always matters. Other failures matter if they are recent and the workload lacks
  * pods, or if they repeat, because the replacements will then fail too.
  */
-function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<EndedPod>): boolean {
-  const ages = pods.map((pod) => snapshot.at - (findEnded(snapshot, pod)?.since ?? 0));
+function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<PodFailure>): boolean {
+  const ages = pods.map((pod) => snapshot.at - (findPodFailure(snapshot, pod)?.since ?? 0));
   const age = Math.min(...ages);
   const kind = textAt(workload, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
@@ -48,19 +48,19 @@ function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<EndedPod
   return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < repeatWindowMs));
 }
 
-const isOverDiskLimit = ({ reason, reported }: EndedPod): boolean => reason === "Evicted" && isOverOwnLimit(reported);
-const isShutdown = ({ reason }: EndedPod): boolean => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason);
+const isOverDiskLimit = ({ reason, reported }: PodFailure): boolean => reason === "Evicted" && isOverOwnLimit(reported);
+const isShutdown = ({ reason }: PodFailure): boolean => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason);
 
-const isRefused = ({ reason, reported }: EndedPod): boolean =>
+const isRefused = ({ reason, reported }: PodFailure): boolean =>
   reported.startsWith("Pod was rejected") ||
   /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
     reason,
   );
 
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
-  readonly matches: (ended: EndedPod) => boolean;
-  readonly describe: (ended: EndedPod, node: string) => string;
-  readonly next?: (group: Group<EndedPod>) => readonly Next[];
+  readonly matches: (failure: PodFailure) => boolean;
+  readonly describe: (failure: PodFailure, node: string) => string;
+  readonly next?: (group: Group<PodFailure>) => readonly Next[];
 };
 
 const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause => ({
@@ -69,7 +69,7 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
   shownBy: "The reason and the message in the status of failed pods.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const found = findEnded(snapshot, pod);
+      const found = findPodFailure(snapshot, pod);
       return found !== null && matches(found) ? { ...found, key: describe(found, "") } : null;
     })
       .filter((group) => isRelevant(snapshot, group))
@@ -104,7 +104,7 @@ export const failedPods: readonly Cause[] = [
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
     fix: "Set requests to what the pods use, so that they get nodes with room.",
-    matches: (ended) => ended.reason === "Evicted" && !isOverDiskLimit(ended),
+    matches: (failure) => failure.reason === "Evicted" && !isOverDiskLimit(failure),
     describe: ({ reported }, node) =>
       `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${lowOnResource.exec(reported)?.[1] ?? /\[(\w+)Pressure/.exec(reported)?.[1]?.toLowerCase() ?? "resources"}`,
     next: ({ sign }) => {
@@ -134,15 +134,15 @@ export const failedPods: readonly Cause[] = [
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
     fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
-    matches: (ended) => ended.reason !== "Evicted" && !isShutdown(ended) && isRefused(ended),
+    matches: (failure) => failure.reason !== "Evicted" && !isShutdown(failure) && isRefused(failure),
     describe: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
   }),
   defineCause({
     slug: "pod-failed",
     means: "Pods were ended for a reason that no other cause names, such as a preemption or a drain.",
     fix: "Correct what the message names, and start pods again that no controller looks after.",
-    matches: (ended) =>
-      !["Evicted", "DeadlineExceeded"].includes(ended.reason) && !isShutdown(ended) && !isRefused(ended),
+    matches: (failure) =>
+      !["Evicted", "DeadlineExceeded"].includes(failure.reason) && !isShutdown(failure) && !isRefused(failure),
     describe: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
   }),
 ];

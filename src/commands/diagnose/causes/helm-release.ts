@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
 
-const unfinished =
+const createFinder =
   (isPending: boolean): Cause["find"] =>
   (snapshot) =>
     snapshot.helmReleases
@@ -44,18 +44,18 @@ const failed: Cause = {
   means: "The last install or upgrade by Helm failed, so some of the release's objects may be of the revision before.",
   shownBy: "The status that Helm keeps on the release's newest Secret.",
   fix: "Roll the release back with Helm, or upgrade it again.",
-  find: unfinished(false),
+  find: createFinder(false),
 };
 
 const stuck: Cause = {
   slug: "helm-release-stuck",
-  // It explains no failure in the pods, and remains when those are fixed.
+  // It is in the last layer, because it explains no failure in the pods and remains when those are fixed.
   layer: "signal",
   comesFrom: [],
   means: "An install or upgrade by Helm was broken off. Helm refuses the next one: “another operation is in progress”.",
   shownBy: "A pending status, for 10 minutes or more, on the release's newest Secret.",
   fix: "Roll the release back with Helm.",
-  find: unfinished(true),
+  find: createFinder(true),
 };
 
 export const helmCauses: readonly Cause[] = [failed, stuck];

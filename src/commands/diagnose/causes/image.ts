@@ -65,13 +65,14 @@ function classifyPullError(text: string, image: string): PullError | null {
 const pullSettings =
   (image: string, why: PullFailure): DependsOn =>
   ({ spec }) => {
-    const source = (name: string): string => (["unreachable", "limited"].includes(why) ? imageRegistry(name) : name);
+    const imageSource = (name: string): string =>
+      ["unreachable", "limited"].includes(why) ? imageRegistry(name) : name;
     const containers = listContainers(spec, "init-first");
-    const sameSource = containers.filter((container) => source(textAt(container, "image")) === source(image));
-    const signsIn = ["denied", "no secret", "limited"].includes(why);
+    const sameSource = containers.filter((container) => imageSource(textAt(container, "image")) === imageSource(image));
+    const needsCredentials = ["denied", "no secret", "limited"].includes(why);
     return [
       sameSource.map((container) => (why === "other" ? textAt(container, "imagePullPolicy") : "")),
-      signsIn ? [at(spec, "imagePullSecrets") ?? null, textAt(spec, "serviceAccountName")] : null,
+      needsCredentials ? [at(spec, "imagePullSecrets") ?? null, textAt(spec, "serviceAccountName")] : null,
     ];
   };
 
@@ -93,8 +94,8 @@ const imageCause = ({ why, describe, ...docs }: ImageCause): Cause => ({
   shownBy: "The container runtime's own words in the pod's status and events.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const sign = findSymptom(snapshot, pod);
-      return sign?.why === why ? sign : null;
+      const symptom = findSymptom(snapshot, pod);
+      return symptom?.why === why ? symptom : null;
     }).map((group) => {
       const { image, said, secret, container } = group.sign;
       const release = releaseBehind(snapshot, group, pullSettings(image, why));
@@ -184,7 +185,7 @@ export const imageCauses: readonly Cause[] = [
 ];
 
 /** Matches the kubelet's event, which is visible even to people who may not read Secrets. */
-const notRetrieved = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
+const pullSecretWarningPattern = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
 
 interface MissingSecret {
   readonly object: ObjectName;
@@ -193,16 +194,16 @@ interface MissingSecret {
 
 /** Returns null if the pod names no pull secret or one of them exists: the registry then refuses for another reason. */
 function missingPullSecret(snapshot: Snapshot, pod: KubeObject): MissingSecret | null {
-  const named = listAt(pod, "spec", "imagePullSecrets").map((reference) =>
+  const pullSecrets = listAt(pod, "spec", "imagePullSecrets").map((reference) =>
     namedIn(pod, "Secret", textAt(reference, "name")),
   );
   const eventMessages = snapshot.events(nameOf(pod)).map((event) => textAt(event, "message"));
-  const warning = eventMessages.find((text) => notRetrieved.test(text)) ?? "";
-  const missed = notRetrieved.exec(warning)?.[1]?.split(/,\s*/) ?? [];
+  const warning = eventMessages.find((text) => pullSecretWarningPattern.test(text)) ?? "";
+  const unretrievedNames = pullSecretWarningPattern.exec(warning)?.[1]?.split(/,\s*/) ?? [];
   const isMissing = (name: ObjectName): boolean =>
-    snapshot.isAbsent(name) || (missed.includes(name.name) && snapshot.get(name) === undefined);
-  const [object] = named;
-  if (object === undefined || !named.every(isMissing)) return null;
+    snapshot.isAbsent(name) || (unretrievedNames.includes(name.name) && snapshot.get(name) === undefined);
+  const [object] = pullSecrets;
+  if (object === undefined || !pullSecrets.every(isMissing)) return null;
   const lookupEvidence = { message: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
   return {
     object,

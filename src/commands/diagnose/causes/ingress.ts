@@ -28,7 +28,7 @@ const missingService: Cause = {
         .map((service) => ({
           object: nameOf(ingress),
           since: null,
-          harmed: [nameOf(ingress), ...guessIntendedServices(snapshot, service)],
+          harmed: [nameOf(ingress), ...guessIntendedWorkloads(snapshot, service)],
           message: `The ingress ${name} leads to the service ${service.name}, which does not exist`,
           evidence: [{ message: `The service ${service.name} was looked for in ${namespace}.`, weight: 90 }],
           next: [{ kind: "edit", message: `Correct the service's name in the ingress ${name}, or create it.` }],
@@ -37,7 +37,7 @@ const missingService: Cause = {
 };
 
 /** Returns workloads with a similar name that no ingress routes to. Others are unrelated. */
-function guessIntendedServices(snapshot: Snapshot, service: ObjectName): readonly ObjectName[] {
+function guessIntendedWorkloads(snapshot: Snapshot, service: ObjectName): readonly ObjectName[] {
   const reached = new Set(snapshot.all("Ingress").flatMap((ingress) => reachedBy(snapshot, ingress).map(objectKey)));
   return ["Deployment", "StatefulSet"]
     .flatMap(snapshot.all)
@@ -127,15 +127,15 @@ const claimedTwice: Cause = {
   fix: "Take the path out of one of them.",
   find: (snapshot) =>
     snapshot.all("Ingress").flatMap((ingress) => {
-      const rival = claims(ingress).flatMap((claim) => {
-        const others = claimants(snapshot).get(claim.address) ?? [];
+      const conflict = claimedPaths(ingress).flatMap((claim) => {
+        const others = ingressesByAddress(snapshot).get(claim.address) ?? [];
         const older = others
           .map((entry) => entry.ingress)
-          .find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
+          .find((other) => isOlder(other, ingress) && hasConflictingClaim(other, claim, ingress));
         return older === undefined ? [] : [{ older, claim }];
       })[0];
-      if (rival === undefined) return [];
-      const { older, claim } = rival;
+      if (conflict === undefined) return [];
+      const { older, claim } = conflict;
       return [
         {
           object: nameOf(ingress),
@@ -157,12 +157,12 @@ const claimedTwice: Cause = {
 type Claim = ReturnType<typeof ingressPaths>[number];
 
 /** A canary shares its host and path on purpose. */
-const claims = (ingress: KubeObject): readonly Claim[] =>
+const claimedPaths = (ingress: KubeObject): readonly Claim[] =>
   at(ingress, "metadata", "annotations", "nginx.ingress.kubernetes.io/canary") === "true" ? [] : ingressPaths(ingress);
 
-const claimants = memoizeWeak((snapshot: Snapshot) =>
+const ingressesByAddress = memoizeWeak((snapshot: Snapshot) =>
   Map.groupBy(
-    snapshot.all("Ingress").flatMap((ingress) => claims(ingress).map(({ address }) => ({ address, ingress }))),
+    snapshot.all("Ingress").flatMap((ingress) => claimedPaths(ingress).map(({ address }) => ({ address, ingress }))),
     ({ address }) => address,
   ),
 );
@@ -170,9 +170,9 @@ const claimants = memoizeWeak((snapshot: Snapshot) =>
 const serviceForAddress = (ingress: KubeObject, address: string): string =>
   textAt(ingressPaths(ingress).find((entry) => entry.address === address)?.backend, "service", "name");
 
-const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
+const hasConflictingClaim = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
   textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
-  claims(other).some((entry) => entry.address === address && entry.type === type) &&
+  claimedPaths(other).some((entry) => entry.address === address && entry.type === type) &&
   (inSameNamespace(other, ingress)
     ? serviceForAddress(other, address) !== textAt(backend, "service", "name")
     : !address.startsWith("/"));
@@ -184,7 +184,7 @@ function isOlder(first: KubeObject, other: KubeObject): boolean {
 
 /** Controllers back off to one retry every 17 minutes. */
 const retryMs = 20 * minuteMs;
-const ownCauses = [missingService, missingPort, unknownClass, claimedTwice];
+const specificCauses = [missingService, missingPort, unknownClass, claimedTwice];
 
 const rejected: Cause = {
   slug: "ingress-rejected",
@@ -202,10 +202,11 @@ const rejected: Cause = {
         .find((event) => event.type === "Warning" && snapshot.at - lastSeen(event) < retryMs);
       if (warning === undefined) return [];
       const hasAddress = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
-      const isKnown = ownCauses.some(({ find }) =>
+      const hasSpecificCause = specificCauses.some(({ find }) =>
         find(snapshot).some(({ object }) => objectKey(object) === objectKey(on)),
       );
-      if (isKnown || (hasAddress && timesSeen(warning) < 3) || /deprecat/i.test(textAt(warning, "message"))) return [];
+      if (hasSpecificCause || (hasAddress && timesSeen(warning) < 3) || /deprecat/i.test(textAt(warning, "message")))
+        return [];
       return [
         {
           object: on,
@@ -219,4 +220,4 @@ const rejected: Cause = {
     }),
 };
 
-export const ingressCauses: readonly Cause[] = [...ownCauses, rejected];
+export const ingressCauses: readonly Cause[] = [...specificCauses, rejected];

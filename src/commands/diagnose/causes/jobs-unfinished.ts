@@ -12,26 +12,26 @@ import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A pod's spec does not mark its helper containers, so they are recognised by name and image. */
-const helpers =
+const sidecarPattern =
   /proxy|envoy|istio|linkerd|consul|sidecar|shipper|fluent|filebeat|promtail|vector|agent|exporter|collector|tunnel|pgbouncer/i;
-const isHelper = ({ name, spec }: Container): boolean =>
-  helpers.test(`${name} ${textAt(spec, "image").split("/").at(-1)}`);
+const looksLikeSidecar = ({ name, spec }: Container): boolean =>
+  sidecarPattern.test(`${name} ${textAt(spec, "image").split("/").at(-1)}`);
 
 /** A sidecar that ends by itself does so soon after the work. Any other container may have work of its own. */
-const helperGraceMs = 2 * minuteMs;
+const sidecarGraceMs = 2 * minuteMs;
 const otherGraceMs = 10 * minuteMs;
 
-function heldOpen(snapshot: Snapshot, pod: KubeObject) {
+function findSidecarHoldingJob(snapshot: Snapshot, pod: KubeObject) {
   if (!isWanted(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
-  const all = containersOf(pod).filter(({ isInit }) => !isInit);
-  const main = all.find((container) => !isHelper(container)) ?? all[0];
-  const running = all.filter(({ state }) => state === "running");
+  const containers = containersOf(pod).filter(({ isInit }) => !isInit);
+  const main = containers.find((container) => !looksLikeSidecar(container)) ?? containers[0];
+  const running = containers.filter(({ state }) => state === "running");
   const endedAt = main?.state === "terminated" ? (main.lastEnd?.finishedAt ?? null) : null;
   if (main === undefined || endedAt === null || running.length === 0) return null;
   // The kubelet will restart a main container that failed.
   if (main.end !== null && textAt(pod, "spec", "restartPolicy") === "OnFailure") return null;
-  const isSure = running.every(isHelper);
-  if (snapshot.at - endedAt <= (isSure ? helperGraceMs : otherGraceMs)) return null;
+  const isSure = running.every(looksLikeSidecar);
+  if (snapshot.at - endedAt <= (isSure ? sidecarGraceMs : otherGraceMs)) return null;
   const names = running.map(({ name }) => name).join(", ");
   const since = earliest([endedAt, changedAt(pod, "Ready")]);
   return { key: names, since, names, main, isSure, job: snapshot.controller(pod) };
@@ -45,7 +45,7 @@ const sidecarHolds: Cause = {
   shownBy: "A pod of a Job whose main container has ended while another one runs.",
   fix: "Make the other container a sidecar: an init container with restartPolicy Always.",
   find: (snapshot) =>
-    groupPodsBySymptom(snapshot, (pod) => heldOpen(snapshot, pod)).map((group) => {
+    groupPodsBySymptom(snapshot, (pod) => findSidecarHoldingJob(snapshot, pod)).map((group) => {
       const { names, main, isSure, job = group.workload } = group.sign;
       return {
         ...onWorkload(group),
@@ -83,9 +83,9 @@ const replaced: Cause = {
       const events = snapshot.events(nameOf(cron));
       // Finished Jobs are deleted too, when the history is full.
       const finished = events.filter(({ reason }) => reason === "SawCompletedJob").map(lastSeen);
-      const after = Math.max(lastSuccessTime(cron), ...finished) + minuteMs;
-      const deleted = events.filter((event) => event.reason === "SuccessfulDelete" && lastSeen(event) > after);
-      const count = deleted.reduce((sum, event) => sum + (firstSeen(event) > after ? timesSeen(event) : 1), 0);
+      const cutoff = Math.max(lastSuccessTime(cron), ...finished) + minuteMs;
+      const deleted = events.filter((event) => event.reason === "SuccessfulDelete" && lastSeen(event) > cutoff);
+      const count = deleted.reduce((sum, event) => sum + (firstSeen(event) > cutoff ? timesSeen(event) : 1), 0);
       if (count < 2) return [];
       const object = nameOf(cron);
       return [

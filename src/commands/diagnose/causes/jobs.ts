@@ -12,7 +12,7 @@ import { isLongOver } from "../past-failures.ts";
 import { runAgain } from "../run-again.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-const ACTIVE = "JobAlreadyActive";
+const alreadyActiveReason = "JobAlreadyActive";
 
 const jobFails: Cause = {
   slug: "job-failed",
@@ -26,8 +26,8 @@ const jobFails: Cause = {
       // FailureTarget is set before Failed, while the pods are still terminating.
       const failed = findCondition(job, "Failed") ?? findCondition(job, "FailureTarget");
       const since = momentAt(failed, "lastTransitionTime") ?? 0;
-      const top = nameOf(snapshot.workload(job));
-      const harmed = objectKey(top) === objectKey(nameOf(job)) ? [top] : [nameOf(job), top];
+      const topOwner = nameOf(snapshot.workload(job));
+      const harmed = objectKey(topOwner) === objectKey(nameOf(job)) ? [topOwner] : [nameOf(job), topOwner];
       if (textAt(failed, "status") !== "True" || isLongOver(snapshot, job, since)) return [];
       const pod = snapshot.all("Pod").find((candidate) => snapshot.controller(candidate) === job);
       const next = { kind: "run" as const, verb: pod === undefined ? "events" : "logs", on: nameOf(pod ?? job) };
@@ -78,7 +78,7 @@ type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "fix"> & {
 const cronCause = ({ reasons, atLeast, describe, edit, still, ...docs }: CronCause): Cause => ({
   ...docs,
   layer: "workload",
-  ...(reasons.includes(ACTIVE) && { outlastsCause: true }),
+  ...(reasons.includes(alreadyActiveReason) && { outlastsCause: true }),
   find: (snapshot) =>
     snapshot.all("CronJob").flatMap((cron) => {
       const event = snapshot.events(nameOf(cron)).find((candidate) => reasons.includes(textAt(candidate, "reason")));
@@ -90,14 +90,14 @@ const cronCause = ({ reasons, atLeast, describe, edit, still, ...docs }: CronCau
           // The events of a run that has hung for days have expired by then.
           since: earliest([
             firstSeen(event),
-            reasons.includes(ACTIVE) ? momentAt(active, "status", "startTime") : null,
+            reasons.includes(alreadyActiveReason) ? momentAt(active, "status", "startTime") : null,
           ]),
           object: nameOf(cron),
           harmed: [nameOf(cron)],
           message: describe(cron),
           evidence: [{ message: `${textAt(event, "message")}.`, weight: 85 }],
           next: [
-            ...(active === undefined || !reasons.includes(ACTIVE)
+            ...(active === undefined || !reasons.includes(alreadyActiveReason)
               ? []
               : [{ kind: "run" as const, label: `Delete ${nameOf(active).name}`, verb: "delete", on: nameOf(active) }]),
             { kind: "edit" as const, message: edit },
@@ -117,7 +117,7 @@ const findActiveJob = (snapshot: Snapshot, cron: KubeObject): KubeObject | undef
 /** A CronJob that waits for its last Job misses its times too, and that has its own cause. */
 const isBlocked = (snapshot: Snapshot, cron: KubeObject): boolean =>
   findActiveJob(snapshot, cron) !== undefined &&
-  snapshot.events(nameOf(cron)).some((event) => event.reason === ACTIVE && timesSeen(event) >= 2);
+  snapshot.events(nameOf(cron)).some((event) => event.reason === alreadyActiveReason && timesSeen(event) >= 2);
 
 const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
   (momentAt(cron, "status", "lastScheduleTime") ?? 0) > lastSeen(event);
@@ -131,9 +131,10 @@ const suspended: Cause = {
   shownBy: "Its spec.suspend.",
   fix: "Set spec.suspend to false if it should run.",
   find: ({ target, get }) => {
-    const work = target !== null && ["Job", "CronJob"].includes(target.kind) ? get(target) : undefined;
-    if (work === undefined || at(work, "spec", "suspend") !== true || isTrue(work, "Complete")) return [];
-    const object = nameOf(work);
+    const jobOrCron = target !== null && ["Job", "CronJob"].includes(target.kind) ? get(target) : undefined;
+    if (jobOrCron === undefined || at(jobOrCron, "spec", "suspend") !== true || isTrue(jobOrCron, "Complete"))
+      return [];
+    const object = nameOf(jobOrCron);
     return [
       {
         object,
@@ -152,7 +153,7 @@ export const jobs: readonly Cause[] = [
   suspended,
   cronCause({
     slug: "cron-job-still-runs",
-    reasons: [ACTIVE],
+    reasons: [alreadyActiveReason],
     atLeast: 2,
     means: "A CronJob starts no new Job, because an earlier one does not end and concurrencyPolicy is Forbid.",
     shownBy: "Kubernetes' events JobAlreadyActive, and a Job in status.active.",

@@ -11,7 +11,7 @@ import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Source: k8s.io/apiserver pkg/endpoints/handlers/responsewriters/errors.go */
-const refusal =
+const forbiddenPattern =
   /is forbidden: User "system:serviceaccount:([^:"\s]+):([^"\s]+)" cannot (\S+) resource "([^"\s]+)" in API group "([^"\s]*)"(?: in the namespace "([^"\s]+)")?/;
 
 interface Right {
@@ -25,7 +25,7 @@ interface Right {
 function parseMissingRight(log: string): Right | null {
   // An error that the program survives is not why it exits.
   if (!findExitReason(log).includes("is forbidden")) return null;
-  const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(refusal, "g"))].at(-1);
+  const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(forbiddenPattern, "g"))].at(-1);
   if (found === undefined) return null;
   const [, accountNamespace = "", account = "", verb = "", resource = "", group = "", namespace = ""] = found;
   return {
@@ -41,9 +41,9 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
     ? containersOf(pod).filter((container) => !container.isReady || isFailing(container, snapshot.at))
     : [];
   const right = failing.map(({ name }) => parseMissingRight(snapshot.log(pod, name))).find((parsed) => parsed !== null);
-  const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
+  const podAccount = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
   // A log can name any account, so only rights for the pod's own account are suggested.
-  if (right?.account !== own) return null;
+  if (right?.account !== podAccount) return null;
   return { ...right, key: Object.values(right).join(" "), since: problemSince(snapshot, pod, ["BackOff"]) };
 }
 
@@ -71,7 +71,7 @@ export const lacksRights: Cause = {
 };
 
 /** A program exits at its first denial, so this also includes the verbs that it would need next. */
-function verbsFor({ verb, resource }: Right): { readonly verbs: readonly string[]; readonly why: string } {
+function suggestedVerbs({ verb, resource }: Right): { readonly verbs: readonly string[]; readonly why: string } {
   if (verb === "list" || verb === "watch")
     return { verbs: ["get", "list", "watch"], why: ", with the others that a controller needs to follow objects" };
   if (resource === "leases.coordination.k8s.io" && ["get", "create", "update"].includes(verb))
@@ -81,9 +81,9 @@ function verbsFor({ verb, resource }: Right): { readonly verbs: readonly string[
 
 function grantStep(right: Right): Next {
   const { account, verb, resource, namespace } = right;
-  const { verbs, why } = verbsFor(right);
+  const { verbs, why } = suggestedVerbs(right);
   const name = `${account.split(":")[1]}-${verb}-${resource.split(/[./]/)[0]}`;
-  const [kind, place] = namespace === "" ? ["clusterrole", ""] : ["role", ` --namespace ${namespace}`];
+  const [kind, namespaceFlag] = namespace === "" ? ["clusterrole", ""] : ["role", ` --namespace ${namespace}`];
   const warning =
     resource === "secrets" && verbs.includes("get")
       ? `. It can then read every Secret in ${namespace || "the cluster"}`
@@ -92,8 +92,8 @@ function grantStep(right: Right): Next {
     kind: "edit",
     message: `To give it the right${why}${warning}:`,
     paste: [
-      `kubectl create ${kind} ${name} --verb ${verbs.join(",")} --resource ${resource}${place}`,
-      `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${place}`,
+      `kubectl create ${kind} ${name} --verb ${verbs.join(",")} --resource ${resource}${namespaceFlag}`,
+      `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${namespaceFlag}`,
     ].join("\n"),
   };
 }

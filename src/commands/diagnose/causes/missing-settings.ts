@@ -11,9 +11,9 @@ import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The kubelet's messages, from k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
-const missingObject = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
-const missingItem = /for volume "([^"]+)".*references non-existent (config|secret) key: (\S+)/;
-const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;
+const missingObjectPattern = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
+const missingItemPattern = /for volume "([^"]+)".*references non-existent (config|secret) key: (\S+)/;
+const missingKeyPattern = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;
 
 interface MissingSetting {
   readonly kind: "ConfigMap" | "Secret";
@@ -24,11 +24,11 @@ interface MissingSetting {
 
 /** A key that a volume lacks is recognized only with the pod, since the kubelet names just the volume. */
 export function parseMissingSetting(text: string, pod?: KubeObject): MissingSetting | null {
-  const item = missingItem.exec(text);
+  const item = missingItemPattern.exec(text);
   if (item !== null) return findMissingItem(pod, item);
-  const entry = missingKey.exec(text);
+  const entry = missingKeyPattern.exec(text);
   if (entry !== null) return { kind: parseKind(entry[2]), name: entry[4] ?? "", entry: entry[1] ?? "" };
-  const object = missingObject.exec(text);
+  const object = missingObjectPattern.exec(text);
   if (object?.[2] === undefined) return null;
   return { kind: parseKind(object[1]), name: object[2].split("/").at(-1) ?? "", entry: "" };
 }
@@ -105,8 +105,8 @@ const settingsCause = (
   shownBy: "The kubelet names what it misses, and it is not in the cluster.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const sign = findSymptom(snapshot, pod);
-      return sign !== null && matches(sign.lacking) ? sign : null;
+      const symptom = findSymptom(snapshot, pod);
+      return symptom !== null && matches(symptom.lacking) ? symptom : null;
     }).map((group) => {
       const { lacking, said } = group.sign;
       const object = namedIn(group.workload, lacking.kind, lacking.name);

@@ -8,7 +8,7 @@ import type { Evidence, Next } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 
 /** Deleting a namespace's content takes a while. */
-const usualMs = 5 * minuteMs;
+const deletionGraceMs = 5 * minuteMs;
 
 /** Source: k8s.io/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go */
 const conditionTypes = [
@@ -28,7 +28,7 @@ export const namespaceHangs: Cause = {
   find: (snapshot) =>
     snapshot.all("Namespace").flatMap((namespace) => {
       const since = momentAt(namespace, "metadata", "deletionTimestamp");
-      if (since === null || snapshot.at - since < usualMs) return [];
+      if (since === null || snapshot.at - since < deletionGraceMs) return [];
       const { name } = nameOf(namespace);
       const messages = conditionTypes.flatMap((type) => {
         const condition = conditionIn(namespace, type);
@@ -52,8 +52,8 @@ export const namespaceHangs: Cause = {
 };
 
 const describeRemaining = (namespace: KubeObject): string => {
-  const left = parseRemainingResources(namespace).map(({ count, resource }) => `${count} ${resource}`);
-  return left.length === 0 ? "" : `: still there: ${left.join(", ")}`;
+  const remaining = parseRemainingResources(namespace).map(({ count, resource }) => `${count} ${resource}`);
+  return remaining.length === 0 ? "" : `: still there: ${remaining.join(", ")}`;
 };
 
 /** Parses a message such as “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
@@ -63,8 +63,14 @@ const parseRemainingResources = (namespace: KubeObject) =>
   ].map(([, resource = "", count = ""]) => ({ resource, count }));
 
 const nextSteps = (namespace: KubeObject, name: string): readonly Next[] => {
-  const left = parseRemainingResources(namespace).map(({ resource }) => resource);
-  return left.length === 0
+  const remaining = parseRemainingResources(namespace).map(({ resource }) => resource);
+  return remaining.length === 0
     ? []
-    : [{ kind: "edit", message: "To see what is left:", paste: `kubectl get ${left.join(",")} --namespace ${name}` }];
+    : [
+        {
+          kind: "edit",
+          message: "To see what is left:",
+          paste: `kubectl get ${remaining.join(",")} --namespace ${name}`,
+        },
+      ];
 };

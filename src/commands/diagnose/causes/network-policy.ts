@@ -35,10 +35,10 @@ const describeStep = (policy: KubeObject): Next => ({
   paste: `kubectl describe networkpolicy ${nameOf(policy).name} --namespace ${nameOf(policy).namespace}`,
 });
 
-const isController = (pod: KubeObject): boolean =>
+const isIngressController = (pod: KubeObject): boolean =>
   /ingress|gateway|traefik|envoy|haproxy|kong|contour/.test(nameOf(pod).name);
 
-/** Returns whom new policies block from a service's ports: everybody, or the callers that come through its ingress. */
+/** Finds whether new policies block a service's ports for all callers, or for those that come through its ingress. */
 function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   const pod = podsBehind(snapshot, service).find(isReady);
   // A headless service only provides DNS names.
@@ -48,19 +48,19 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
   const ports = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
   if (policy === undefined || !policies.some((candidate) => isNew(candidate, snapshot.at)) || ports.length === 0)
     return null;
-  const closed = { pod, policy, policies, ports };
+  const blockage = { pod, policy, policies, ports };
   if (!ports.some((port) => allows(policies, "Ingress", port, allowsAnyPeer)))
-    return { ...closed, entrance: undefined };
+    return { ...blockage, entrance: undefined };
   const [entrance] = findEntrances(snapshot, service);
   const peers = [
     matchesOutsidePeer(snapshot),
     ...snapshot
       .all("Pod")
-      .filter(isController)
+      .filter(isIngressController)
       .map((controller) => matchesPod(snapshot, controller)),
   ];
   const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
-  return entrance === undefined || isOpen ? null : { ...closed, entrance };
+  return entrance === undefined || isOpen ? null : { ...blockage, entrance };
 }
 
 const blocksAll: Cause = {
@@ -73,10 +73,10 @@ const blocksAll: Cause = {
   fix: "Add a rule for who needs the service.",
   find: (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
-      const closed = findBlockedCallers(snapshot, service);
-      if (closed === null) return [];
-      const { pod, policy, policies, ports, entrance } = closed;
-      const whom =
+      const blockage = findBlockedCallers(snapshot, service);
+      if (blockage === null) return [];
+      const { pod, policy, policies, ports, entrance } = blockage;
+      const callersText =
         entrance === undefined
           ? "nobody"
           : `nobody from outside, such as the controller of ${entrance.kind} ${entrance.name},`;
@@ -86,7 +86,7 @@ const blocksAll: Cause = {
           object: nameOf(policy),
           since: Math.max(...policies.map(policyChangedAt)),
           harmed: [nameOf(snapshot.workload(pod)), nameOf(service)],
-          message: `The network policy ${nameOf(policy).name} lets ${whom} connect to ${nameOf(service).name}`,
+          message: `The network policy ${nameOf(policy).name} lets ${callersText} connect to ${nameOf(service).name}`,
           evidence: [
             { message: `No rule of ${formatPolicyNames(policies)} ${rule}.`, weight: entrance === undefined ? 80 : 70 },
           ],
@@ -97,24 +97,24 @@ const blocksAll: Cause = {
 };
 
 /** Finds the policies, of the caller or of the callee, that block the call to every pod of the service. */
-function findBarrier(snapshot: Snapshot, { callee, pod, port }: Call) {
+function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
   const backends = callee === undefined ? [] : podsBehind(snapshot, callee).slice(0, 10);
   const [first] = backends;
-  const all = listAt(callee, "spec", "ports");
-  const calledPorts = all.filter((entry) => at(entry, "port") === port);
-  if (first === undefined || all.length === 0) return null;
+  const servicePorts = listAt(callee, "spec", "ports");
+  const calledPorts = servicePorts.filter((entry) => at(entry, "port") === port);
+  if (first === undefined || servicePorts.length === 0) return null;
   const portsOf = (target: KubeObject) =>
-    (calledPorts.length > 0 ? calledPorts : all).map((entry) => targetPort(target, entry));
-  const isClosed = (direction: Direction, target: KubeObject): boolean => {
-    const [own, peer] = direction === "Egress" ? [pod, target] : [target, pod];
-    const policies = policiesOn(snapshot, own, direction);
+    (calledPorts.length > 0 ? calledPorts : servicePorts).map((entry) => targetPort(target, entry));
+  const isBlocked = (direction: Direction, target: KubeObject): boolean => {
+    const [selectedPod, peer] = direction === "Egress" ? [pod, target] : [target, pod];
+    const policies = policiesOn(snapshot, selectedPod, direction);
     return (
       policies.length > 0 &&
       !portsOf(target).some((entry) => allows(policies, direction, entry, matchesPod(snapshot, peer)))
     );
   };
   const direction = (["Egress", "Ingress"] as const).find((candidate) =>
-    backends.every((target) => isClosed(candidate, target)),
+    backends.every((target) => isBlocked(candidate, target)),
   );
   if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
     return null;
@@ -133,11 +133,11 @@ const blocksCall: Cause = {
   fix: "Add a rule for the call. A rule names the pod's port, not the service's.",
   find: (snapshot) =>
     (snapshot.all("NetworkPolicy").length === 0 ? [] : callsOf(snapshot)).flatMap((call) => {
-      const barrier = findBarrier(snapshot, call);
-      const policy = barrier === null ? undefined : likeliestPolicy(barrier.policies, barrier.direction);
+      const blockage = findBlockingPolicies(snapshot, call);
+      const policy = blockage === null ? undefined : likeliestPolicy(blockage.policies, blockage.direction);
       const { callee, harm, workload, pods } = call;
-      if (barrier === null || policy === undefined || callee === undefined) return [];
-      const { direction, policies, target, port } = barrier;
+      if (blockage === null || policy === undefined || callee === undefined) return [];
+      const { direction, policies, target, port } = blockage;
       const isRecent = policies.some((candidate) => isNew(candidate, snapshot.at)) || isNewCaller(snapshot, call);
       const weight = { proven: 90, likely: isRecent ? 85 : 60, none: isRecent ? 65 : 0 }[harm];
       if (

@@ -12,20 +12,20 @@ import type { Snapshot } from "../snapshot.ts";
 import { findUnscheduled } from "../unscheduled.ts";
 
 /** Clocks differ, and conditions are written one after the other. */
-const slackMs = 2 * minuteMs;
+const toleranceMs = 2 * minuteMs;
 
 /**
- * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stops`, also
+ * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stopsPods`, also
  * returns pods that became unready with it. A pod that failed earlier has a cause of its own.
  */
 export function harmedBy(
   snapshot: Snapshot,
   node: KubeObject,
   since: number | null,
-  stops: boolean,
+  stopsPods: boolean,
 ): readonly ObjectName[] {
   const name = textAt(node, "metadata", "name");
-  const isSince = (moment: number | null): boolean => moment !== null && moment >= (since ?? 0) - slackMs;
+  const isAfterOnset = (moment: number | null): boolean => moment !== null && moment >= (since ?? 0) - toleranceMs;
   return snapshot
     .all("Pod")
     .filter((pod) => {
@@ -38,12 +38,16 @@ export function harmedBy(
           findUnscheduled(snapshot, pod) !== null
         );
       }
-      const changed = changedAt(pod, "Ready");
+      const readyChangedAt = changedAt(pod, "Ready");
       if (textAt(pod, "status", "reason") === "Evicted")
-        return lacksReadyPods(snapshot.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
-      if (!stops) return false;
-      const deleted = momentAt(pod, "metadata", "deletionTimestamp");
-      return deleted === null ? isWanted(pod) && !isTrue(pod, "Ready") && isSince(changed) : snapshot.at > deleted;
+        return (
+          lacksReadyPods(snapshot.workload(pod)) && isAfterOnset(changedAt(pod, "DisruptionTarget") ?? readyChangedAt)
+        );
+      if (!stopsPods) return false;
+      const deletedAt = momentAt(pod, "metadata", "deletionTimestamp");
+      return deletedAt === null
+        ? isWanted(pod) && !isTrue(pod, "Ready") && isAfterOnset(readyChangedAt)
+        : snapshot.at > deletedAt;
     })
     .map(nameOf);
 }

@@ -19,13 +19,13 @@ type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
 };
 
 /** A condition that flaps briefly is no problem. */
-const settledMs = 30_000;
+const minDurationMs = 30_000;
 
 /** A new node is not ready until its network plugin runs. */
 const joiningMs = 2 * minuteMs;
 
 /** True for a node that joins, is under maintenance, or is being removed by a node autoscaler. */
-const isComingOrGoing = (snapshot: Snapshot, node: KubeObject): boolean =>
+const isJoiningOrLeaving = (snapshot: Snapshot, node: KubeObject): boolean =>
   isCordoned(node) ||
   snapshot.at - (momentAt(node, "metadata", "creationTimestamp") ?? 0) < joiningMs ||
   listAt(node, "spec", "taints").some((taint) =>
@@ -33,11 +33,11 @@ const isComingOrGoing = (snapshot: Snapshot, node: KubeObject): boolean =>
   );
 
 /** Tests whether a node joins or leaves as a routine: its only affected pods belong to DaemonSets, are static or have no node. */
-function isRotated(snapshot: Snapshot, node: KubeObject, harmed: readonly ObjectName[]): boolean {
-  const isLeftOn = (pod: KubeObject | undefined): boolean =>
+function isRoutineRotation(snapshot: Snapshot, node: KubeObject, harmed: readonly ObjectName[]): boolean {
+  const isRegularPodOnNode = (pod: KubeObject | undefined): boolean =>
     textAt(pod, "spec", "nodeName") !== "" &&
     !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
-  return isComingOrGoing(snapshot, node) && !harmed.map(snapshot.get).some(isLeftOn);
+  return isJoiningOrLeaving(snapshot, node) && !harmed.map(snapshot.get).some(isRegularPodOnNode);
 }
 
 const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => ({
@@ -50,16 +50,16 @@ const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => 
       const status = textAt(condition, "status");
       const isUnhealthy = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
       const since = isUnhealthy ? momentAt(condition, "lastTransitionTime") : null;
-      if (!isUnhealthy || snapshot.at - (since ?? 0) < settledMs) return [];
+      if (!isUnhealthy || snapshot.at - (since ?? 0) < minDurationMs) return [];
       const harmed = harmedBy(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
-      if (isComingOrGoing(snapshot, node) && harmed.length === 0) return [];
+      if (isJoiningOrLeaving(snapshot, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
       return [
         {
           object: nameOf(node),
           since,
           harmed: [nameOf(node), ...harmed],
-          ...(isRotated(snapshot, node, harmed) && { mayBeRoutine: true }),
+          ...(isRoutineRotation(snapshot, node, harmed) && { mayBeRoutine: true }),
           message: describe(name, status),
           evidence: [
             { message: textAt(condition, "message") || `${type} is ${status}.`, weight: 90 },
@@ -85,7 +85,7 @@ const describe = (node: KubeObject): readonly Next[] => [
 /** The kubelet renews its lease every 10 seconds; kube-controller-manager calls the node unknown after 50. */
 const leaseMs = 90_000;
 
-const silent: Cause = {
+const kubeletSilent: Cause = {
   slug: "node-silent",
   layer: "node",
   means: "A node's kubelet stopped reporting, and the node still counts as ready: nobody has noticed yet.",
@@ -132,9 +132,9 @@ const reportsProblem: Cause = {
     snapshot.all("Node").flatMap((node) => {
       const problems = listAt(node, "status", "conditions").filter(isProblem);
       const since = earliest(problems.map((problem) => momentAt(problem, "lastTransitionTime")));
-      if (problems.length === 0 || snapshot.at - (since ?? 0) < settledMs) return [];
+      if (problems.length === 0 || snapshot.at - (since ?? 0) < minDurationMs) return [];
       const harmed = harmedBy(snapshot, node, since, true);
-      if (isComingOrGoing(snapshot, node) && harmed.length === 0) return [];
+      if (isJoiningOrLeaving(snapshot, node) && harmed.length === 0) return [];
       const object = nameOf(node);
       const states = problems.map((problem) => `${textAt(problem, "type")}=${textAt(problem, "status")}`);
       const messages = problems.map((problem) => textAt(problem, "message") || textAt(problem, "reason")).join(" ");
@@ -208,6 +208,6 @@ export const nodes: readonly Cause[] = [
       { kind: "edit", message: "Find what starts so many processes, and set podPidsLimit." },
     ],
   }),
-  silent,
+  kubeletSilent,
   reportsProblem,
 ];

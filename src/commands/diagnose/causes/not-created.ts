@@ -18,10 +18,10 @@ import type { Snapshot } from "../snapshot.ts";
 import { isBeforeFirstStart, parseMissingSetting } from "./missing-settings.ts";
 
 /** Volumes are attached and mounted within this time, even if the previous pod has just been deleted. */
-const creatingMs = 2 * minuteMs;
+const creationGraceMs = 2 * minuteMs;
 
 /** The reasons of events from the kubelet and the attach/detach controller. */
-const reasons: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {
+const hangKindByReason: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {
   FailedMount: "mount",
   FailedMapVolume: "mount",
   FailedAttachVolume: "attach",
@@ -43,26 +43,26 @@ function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
   // A mount timeout is less informative than the failure before it.
   const events = snapshot
     .events(nameOf(pod))
-    .filter((event) => Object.hasOwn(reasons, textAt(event, "reason")))
-    .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
+    .filter((event) => Object.hasOwn(hangKindByReason, textAt(event, "reason")))
+    .toSorted((a, b) => Number(isGenericMountTimeout(a)) - Number(isGenericMountTimeout(b)));
   const [event] = events;
-  const began = changedAt(pod, "PodScheduled") ?? (event === undefined ? null : firstSeen(event));
-  if (event === undefined || began === null || snapshot.at - began <= creatingMs) return null;
+  const scheduledAt = changedAt(pod, "PodScheduled") ?? (event === undefined ? null : firstSeen(event));
+  if (event === undefined || scheduledAt === null || snapshot.at - scheduledAt <= creationGraceMs) return null;
   const reported = textAt(event, "message").trim();
   // A missing ConfigMap or Secret has its own cause.
   if (parseMissingSetting(reported, pod) !== null || pullUnderWay(snapshot, pod) !== undefined) return null;
-  const kind = reasons[textAt(event, "reason")] ?? "mount";
+  const kind = hangKindByReason[textAt(event, "reason")] ?? "mount";
   const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(reported);
-  const named = volume?.[1] ?? volume?.[2] ?? "";
+  const volumeName = volume?.[1] ?? volume?.[2] ?? "";
   // People know a PersistentVolume by its claim.
   const claim = snapshot
     .all("PersistentVolumeClaim")
-    .find((candidate) => named !== "" && textAt(candidate, "spec", "volumeName") === named);
-  const name = claim === undefined ? named : nameOf(claim).name;
+    .find((candidate) => volumeName !== "" && textAt(candidate, "spec", "volumeName") === volumeName);
+  const name = claim === undefined ? volumeName : nameOf(claim).name;
   const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(reported);
   return {
     key: isElsewhere ? "elsewhere" : kind,
-    since: began,
+    since: scheduledAt,
     reported,
     volume: name,
     node: textAt(pod, "spec", "nodeName"),
@@ -73,9 +73,10 @@ function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
 export const hasOwnCause = (snapshot: Snapshot, pod: KubeObject): boolean =>
   isBeforeFirstStart(pod) &&
   pullUnderWay(snapshot, pod) === undefined &&
-  snapshot.events(nameOf(pod)).some((event) => Object.hasOwn(reasons, textAt(event, "reason")));
+  snapshot.events(nameOf(pod)).some((event) => Object.hasOwn(hangKindByReason, textAt(event, "reason")));
 
-const isVague = (event: KubeObject): boolean => textAt(event, "message").startsWith("Unable to attach or mount");
+const isGenericMountTimeout = (event: KubeObject): boolean =>
+  textAt(event, "message").startsWith("Unable to attach or mount");
 
 const defineCause = (
   key: string,
@@ -114,9 +115,9 @@ function holderSteps(snapshot: Snapshot, { sign, workload }: Group<Hang>): reado
     return [
       { kind: "edit", message: "Set strategy.type to Recreate: the old pod keeps the volume that the new one needs." },
     ];
-  const idle = pods.filter((pod) => isWanted(pod) && !isReady(pod)).map(nameOf);
+  const unreadyHolders = pods.filter((pod) => isWanted(pod) && !isReady(pod)).map(nameOf);
   return [
-    ...idle.slice(0, 2).map((on): Next => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
+    ...unreadyHolders.slice(0, 2).map((on): Next => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
     {
       kind: "edit",
       message: "End the pod that has the volume. If its node is gone for good, delete the node's VolumeAttachment.",

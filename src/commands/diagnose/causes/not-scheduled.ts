@@ -17,7 +17,7 @@ const gated: Cause = {
   fix: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const since = waitsSince(snapshot, pod);
+      const since = pendingSince(snapshot, pod);
       const condition = findCondition(pod, "PodScheduled");
       if (since === null || textAt(condition, "reason") !== "SchedulingGated") return null;
       const gates = listAt(pod, "spec", "schedulingGates").map((gate) => textAt(gate, "name"));
@@ -41,7 +41,7 @@ const noScheduler: Cause = {
   fix: "See whether the scheduler runs, and whether spec.schedulerName is right.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const since = waitsSince(snapshot, pod);
+      const since = pendingSince(snapshot, pod);
       if (since === null || findCondition(pod, "PodScheduled") !== undefined) return null;
       const name = textAt(pod, "spec", "schedulerName") || "default-scheduler";
       return { key: name, since, name };
@@ -65,10 +65,11 @@ const noScheduler: Cause = {
 };
 
 /** Returns since when a pod has waited for a node; null if it has a node or was only just created. */
-function waitsSince(snapshot: Snapshot, pod: KubeObject): number | null {
+function pendingSince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = momentAt(pod, "metadata", "creationTimestamp");
-  const waits = isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
-  return waits && since !== null && snapshot.at - since > settlingMs ? since : null;
+  const isPending =
+    isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
+  return isPending && since !== null && snapshot.at - since > settlingMs ? since : null;
 }
 
 export const notScheduled: readonly Cause[] = [gated, noScheduler];

@@ -26,7 +26,7 @@ import { logStep } from "./crashes.ts";
 import { hasOwnCause } from "./not-created.ts";
 
 /** Migrations and downloads often take some minutes. */
-const initMs = 5 * minuteMs;
+const initGraceMs = 5 * minuteMs;
 
 const initHangs: Cause = {
   slug: "init-container-hangs",
@@ -43,23 +43,23 @@ const initHangs: Cause = {
       // If the workload already lacks the pod, the init container is a better answer than "too few pods".
       const workload = snapshot.workload(pod);
       const lacksPods = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
-      if (snapshot.at - (since ?? 0) <= (lacksPods ? startingMs : initMs)) return null;
+      if (snapshot.at - (since ?? 0) <= (lacksPods ? startingMs : initGraceMs)) return null;
       // The failed Job that it waits for is the cause.
       if (snapshot.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
       return { key: container.name, since, container, pod };
     }).map((group) => {
       const { container, pod, since } = group.sign;
       const release = releaseBehind(snapshot, group);
-      const last = lastLogLine(snapshot.log(pod, container.name));
+      const lastLine = lastLogLine(snapshot.log(pod, container.name));
       return {
         ...onWorkload(group),
         message: `${formatPodCount(snapshot, group)} can't start: ${containerText(container)} does not end`,
         evidence: [
           {
             message: `It has run for ${formatMinutesToDays(snapshot.at - (since ?? 0))}.`,
-            weight: snapshot.at - (since ?? 0) > initMs ? 70 : 55,
+            weight: snapshot.at - (since ?? 0) > initGraceMs ? 70 : 55,
           },
-          ...(last === "" ? [] : [{ message: `${logPreface}${last}`, weight: 0 }]),
+          ...(lastLine === "" ? [] : [{ message: `${logPreface}${lastLine}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
@@ -94,7 +94,8 @@ const startupFails: Cause = {
 };
 
 /** The scheduler's warnings are outdated once the pod has a node. The kubelet starts a pod in spite of the other warnings. */
-const harmless = /^(FailedScheduling|FailedScaleUp|FailedToRetrieveImagePullSecret|DNSConfigForming|PolicyViolation)$/;
+const harmlessReasons =
+  /^(FailedScheduling|FailedScaleUp|FailedToRetrieveImagePullSecret|DNSConfigForming|PolicyViolation)$/;
 
 function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   const node = textAt(pod, "spec", "nodeName");
@@ -108,7 +109,7 @@ function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   const since = changedAt(pod, "Ready") ?? podStartTime(pod);
   const warning = snapshot
     .events(nameOf(pod))
-    .find((event) => event.type === "Warning" && !harmless.test(textAt(event, "reason")));
+    .find((event) => event.type === "Warning" && !harmlessReasons.test(textAt(event, "reason")));
   const pull = pullUnderWay(snapshot, pod);
   const symptom = (key: string, what: string) => ({ key, since, what, pod, node });
   if (warning !== undefined && pull === undefined && container.lastEnd === null)

@@ -36,10 +36,11 @@ export const outOfMemory: Cause = {
                 `node ${textAt(pod, "spec", "nodeName")} has free, and has no limit`,
                 `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
               ];
-      const resize = `The resize of its limit to ${specLimit} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
+      const resizeMessage = `The resize of its limit to ${specLimit} is not applied yet${pendingResize(pod)?.why ?? ""}.`;
       const heap = findHeapSize(container.spec);
-      const allowed = limit || podLimit;
-      const flag = heap !== null && allowed !== "" && heap.bytes >= parseBytes(allowed) ? heap.flag : null;
+      const effectiveLimit = limit || podLimit;
+      const flag =
+        heap !== null && effectiveLimit !== "" && heap.bytes >= parseBytes(effectiveLimit) ? heap.flag : null;
       return {
         ...onWorkload(group),
         message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${available}`,
@@ -47,8 +48,8 @@ export const outOfMemory: Cause = {
           { message: `OOMKilled in the status of ${formatPodCount(snapshot, group)}.`, weight: 90 },
           ...(flag === null
             ? []
-            : [{ message: `${flag} lets the heap alone fill the limit of ${allowed}.`, weight: 0 }]),
-          ...(specLimit === limit || specLimit === "" ? [] : [{ message: resize, weight: 0 }]),
+            : [{ message: `${flag} lets the heap alone fill the limit of ${effectiveLimit}.`, weight: 0 }]),
+          ...(specLimit === limit || specLimit === "" ? [] : [{ message: resizeMessage, weight: 0 }]),
           ...readyNowEvidence(snapshot, container),
           ...(release?.evidence ?? []),
         ],
@@ -95,7 +96,8 @@ interface Heap {
   readonly bytes: number;
 }
 
-const flags = /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_]old[-_]space[-_]size=(\d+))(?!\w)/g;
+const heapFlagPattern =
+  /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_]old[-_]space[-_]size=(\d+))(?!\w)/g;
 
 /**
  * Reads the largest heap that a container's variables and arguments allow a JVM or Node.js. Null if none is set, or if
@@ -107,7 +109,7 @@ function findHeapSize(container: Json): Heap | null {
     ...listAt(container, "command"),
     ...listAt(container, "args"),
   ];
-  const heaps = [...texts.join(" ").matchAll(flags)].map(([flag, amount, unit, mebibytes]) => ({
+  const heaps = [...texts.join(" ").matchAll(heapFlagPattern)].map(([flag, amount, unit, mebibytes]) => ({
     flag,
     bytes: Number(amount ?? mebibytes) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit?.toLowerCase() ?? "m"),
   }));

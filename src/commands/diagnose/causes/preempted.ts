@@ -27,16 +27,16 @@ export const preempted: Cause = {
       snapshot.all(kind).flatMap((workload) => {
         const { namespace, name } = nameOf(workload);
         // Preempted pods are gone, so their owners are derived from their names.
-        const parents = [
+        const ownerNames = [
           name,
           ...snapshot
             .all("ReplicaSet")
-            .filter((set) => snapshot.controller(set) === workload)
-            .map((set) => textAt(set, "metadata", "name")),
+            .filter((replicaSet) => snapshot.controller(replicaSet) === workload)
+            .map((replicaSet) => textAt(replicaSet, "metadata", "name")),
         ];
         const preemptions = events.filter((event) => {
           const pod = textAt(event, "involvedObject", "name");
-          const isOwnPod = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
+          const isOwnPod = ownerNames.includes(pod.slice(0, pod.lastIndexOf("-")));
           return isOwnPod && textAt(event, "involvedObject", "namespace") === namespace;
         });
         const pendingPods = snapshot

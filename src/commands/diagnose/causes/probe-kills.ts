@@ -23,7 +23,8 @@ export const probeKills: Cause = {
       const { kind, said, container, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
       const startBudgetMs = patienceMs(at(container.spec, `${kind}Probe`));
-      const limitsStart = startBudgetMs > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
+      const limitsStartupTime =
+        startBudgetMs > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
       const advice = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
       const slowStartHint = `The probe gives the program about ${formatDuration(startBudgetMs)} to start. If it needs longer, ${advice}.`;
       return {
@@ -38,7 +39,7 @@ export const probeKills: Cause = {
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          ...(limitsStart && !container.isReady ? [{ kind: "edit" as const, message: slowStartHint }] : []),
+          ...(limitsStartupTime && !container.isReady ? [{ kind: "edit" as const, message: slowStartHint }] : []),
         ],
       };
     }),

@@ -26,8 +26,8 @@ function unreadySince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = changedAt(pod, "Ready");
   if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
     return null;
-  const began = momentAt(pod, "status", "startTime") ?? since;
-  return since - began > startingMs || !isStarting(snapshot, pod) ? since : null;
+  const startedAt = momentAt(pod, "status", "startTime") ?? since;
+  return since - startedAt > startingMs || !isStarting(snapshot, pod) ? since : null;
 }
 
 /** Tests whether the pod lost its readiness several times recently. `readiness-flaps` reports such pods. */
@@ -59,10 +59,10 @@ const probeFails: Cause = {
     }).map((group) => {
       const { said, container, pod } = group.sign;
       const release = releaseBehind(snapshot, group);
-      const which = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
+      const containerSuffix = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
       return {
         ...onWorkload(group),
-        message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${which}${probeFailureReason(said ?? "")}`,
+        message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${containerSuffix}${probeFailureReason(said ?? "")}`,
         evidence: [
           said === undefined
             ? { message: `No event says why ${containerText(container)} is not ready.`, weight: 60 }
@@ -98,12 +98,12 @@ const wrongPort: Cause = {
       if (said === undefined) return null;
       const kind = said.split(" ", 1)[0]?.toLowerCase() ?? "";
       // A program that is starting refuses connections on every port.
-      const wrong = containersOf(pod)
+      const wrongPorts = containersOf(pod)
         .filter(({ isReady, restarts }) => !isReady && (restarts > 0 || !isStarting(snapshot, pod)))
         .flatMap((container) =>
           findWrongPort(container.spec, kind).map((port) => ({ ...port, container: containerText(container) })),
         );
-      const [port] = wrong;
+      const [port] = wrongPorts;
       const since = problemSince(snapshot, pod, ["Unhealthy"]);
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
     }).map((group) => {
@@ -131,13 +131,15 @@ function findWrongPort(container: Json, kind: string): readonly { readonly asks:
     .find((port) => port !== undefined);
   const ports = listAt(container, "ports");
   const has = ports.map((port) => String(at(port, "containerPort")));
-  const isKnown = ports.some((port) => at(port, "containerPort") === probePort || textAt(port, "name") === probePort);
-  return probePort === undefined || has.length === 0 || isKnown
+  const isDeclared = ports.some(
+    (port) => at(port, "containerPort") === probePort || textAt(port, "name") === probePort,
+  );
+  return probePort === undefined || has.length === 0 || isDeclared
     ? []
     : [{ asks: String(probePort), has: has.join(", ") }];
 }
 
-const gates: Cause = {
+const gateUnmet: Cause = {
   slug: "readiness-gate-unmet",
   layer: "pod",
   means:
@@ -165,4 +167,4 @@ const gates: Cause = {
     }),
 };
 
-export const readiness: readonly Cause[] = [gates, wrongPort, probeFails];
+export const readiness: readonly Cause[] = [gateUnmet, wrongPort, probeFails];

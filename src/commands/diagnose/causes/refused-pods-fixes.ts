@@ -15,16 +15,16 @@ export function quotaPatchCommand(
   uncreated: UncreatedPods,
 ): string {
   const inUse = parseAmounts(used);
-  const hard = [...parseAmounts(requested)].map(([resource, more]) => [
+  const hard = [...parseAmounts(requested)].map(([resource, perPod]) => [
     resource,
-    sum(resource, inUse.get(resource) ?? "0", more, uncreated.missing),
+    requiredQuota(resource, inUse.get(resource) ?? "0", perPod, uncreated.missing),
   ]);
   const patch = JSON.stringify({ spec: { hard: Object.fromEntries(hard) } });
   const namespace = textAt(uncreated.workload, "metadata", "namespace");
   return `kubectl patch resourcequota ${name} --namespace ${namespace} --type merge --patch '${patch}'`;
 }
 
-const settings: readonly (readonly [RegExp, string])[] = [
+const securitySettings: readonly (readonly [RegExp, string])[] = [
   [/allowPrivilegeEscalation/, "allowPrivilegeEscalation: false"],
   [/capabilities/, 'capabilities: { drop: ["ALL"] }'],
   [/runAsNonRoot/, "runAsNonRoot: true"],
@@ -34,7 +34,7 @@ const settings: readonly (readonly [RegExp, string])[] = [
 
 /** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
 export function securityContext(text: string): string {
-  const lines = settings.filter(([pattern]) => pattern.test(text)).map(([, line]) => `  ${line}`);
+  const lines = securitySettings.filter(([pattern]) => pattern.test(text)).map(([, line]) => `  ${line}`);
   return lines.length === 0 ? "" : ["securityContext:", ...lines].join("\n");
 }
 
@@ -49,15 +49,15 @@ const parseAmounts = (text: string): Amounts =>
     }),
   );
 
-/** Returns `used + more * times`, in the unit that people write. */
-function sum(name: string, used: string, more: string, times: number): string {
+/** Returns `used + perPod * podCount`, in the unit that people write. */
+function requiredQuota(name: string, used: string, perPod: string, podCount: number): string {
   if (name.endsWith("cpu")) {
-    const milli = cpuMillicores(used) + cpuMillicores(more) * times;
+    const milli = cpuMillicores(used) + cpuMillicores(perPod) * podCount;
     return milli % 1_000 === 0 ? String(milli / 1_000) : `${milli}m`;
   }
   if (/memory|storage/.test(name)) {
-    const mebibytes = Math.ceil((parseBytes(used) + parseBytes(more) * times) / 2 ** 20);
+    const mebibytes = Math.ceil((parseBytes(used) + parseBytes(perPod) * podCount) / 2 ** 20);
     return mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`;
   }
-  return String((parseQuantity(used) ?? 0) + (parseQuantity(more) ?? 0) * times);
+  return String((parseQuantity(used) ?? 0) + (parseQuantity(perPod) ?? 0) * podCount);
 }

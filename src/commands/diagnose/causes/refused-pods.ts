@@ -17,7 +17,7 @@ interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly next: (match: RegExpExecArray, uncreated: UncreatedPods) => readonly Next[];
 }
 
-const resources = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
+const resourceFields = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
 
 const refusalCauses: readonly RefusalCause[] = [
   // This comes first, because a policy's message may quote any of the others.
@@ -34,7 +34,7 @@ const refusalCauses: readonly RefusalCause[] = [
   },
   {
     slug: "quota-exceeded",
-    dependsOn: resources,
+    dependsOn: resourceFields,
     layer: "quota",
     pattern: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
     means: "A ResourceQuota of the namespace has no room for more pods.",
@@ -48,7 +48,7 @@ const refusalCauses: readonly RefusalCause[] = [
   },
   {
     slug: "quota-needs-requests",
-    dependsOn: resources,
+    dependsOn: resourceFields,
     layer: "quota",
     pattern: /failed quota: (\S+): must specify (.+)/,
     means: "A ResourceQuota counts an amount that the pods don't declare, so none may be created.",
@@ -60,7 +60,7 @@ const refusalCauses: readonly RefusalCause[] = [
   },
   {
     slug: "limit-range-refuses",
-    dependsOn: resources,
+    dependsOn: resourceFields,
     layer: "quota",
     pattern:
       /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
@@ -112,10 +112,10 @@ const defineCause = ({ pattern, describe, object, next, dependsOn, ...docs }: Re
       if (match === null || refusalCauses.find((other) => other.pattern.test(uncreated.reported))?.pattern !== pattern)
         return [];
       const on = nameOf(uncreated.workload);
-      const [named, release] = [object?.(match), uncreated.release(dependsOn)];
+      const [objectToFix, release] = [object?.(match), uncreated.release(dependsOn)];
       return [
         {
-          object: named === undefined ? on : { ...on, ...named },
+          object: objectToFix === undefined ? on : { ...on, ...objectToFix },
           since: uncreated.since,
           harmed: [on],
           message: `New pods can't be created: ${describe(match)}`,

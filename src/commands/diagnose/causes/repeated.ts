@@ -60,19 +60,19 @@ const evictedAgain: Cause = {
   shownBy: "The events Evicted of the last hour, and the evictions that the bot's watches saw.",
   fix: "Read the events. Raise the disk limit that they name, or set requests to what the pods use.",
   find: (snapshot) => {
-    const repeats = (symptom: Symptom): boolean => symptom.kind === "evicted" && symptom.level !== "noted";
-    const evicting = servingWorkloads(snapshot).filter((workload) =>
-      workloadHealth(snapshot, workload).symptoms.some(repeats),
+    const isRepeatedEviction = (symptom: Symptom): boolean => symptom.kind === "evicted" && symptom.level !== "noted";
+    const affectedWorkloads = servingWorkloads(snapshot).filter((workload) =>
+      workloadHealth(snapshot, workload).symptoms.some(isRepeatedEviction),
     );
     // Evicted pods that still exist are better evidence.
-    const evictedFindings =
-      evicting.length === 0
+    const reportedKeys =
+      affectedWorkloads.length === 0
         ? []
         : failedPods.flatMap(({ find }) => find(snapshot)).map(({ object }) => objectKey(object));
-    return evicting
-      .filter((workload) => !evictedFindings.includes(objectKey(nameOf(workload))))
+    return affectedWorkloads
+      .filter((workload) => !reportedKeys.includes(objectKey(nameOf(workload))))
       .map((workload) => {
-        const evictions = workloadHealth(snapshot, workload).symptoms.filter(repeats);
+        const evictions = workloadHealth(snapshot, workload).symptoms.filter(isRepeatedEviction);
         const pods = evictions.map((eviction) => workloadPod(workload, eviction));
         const event = pods.flatMap(snapshot.events).find(({ reason }) => reason === "Evicted");
         return {

@@ -45,13 +45,13 @@ const singleReplica: Cause = {
   shownBy: "An ingress that leads to a Deployment with one replica.",
   fix: "Run at least two.",
   find: (snapshot) => {
-    const reached = snapshot.all("Ingress").flatMap((ingress) =>
+    const exposedWorkloads = snapshot.all("Ingress").flatMap((ingress) =>
       ingressServiceNames(ingress)
         .map((name) => snapshot.get({ ...nameOf(ingress), kind: "Service", name }))
         .filter((service) => service !== undefined)
         .flatMap((service) => podsBehind(snapshot, service).map(snapshot.workload)),
     );
-    return [...new Set(reached)]
+    return [...new Set(exposedWorkloads)]
       .filter((workload) => workload.kind === "Deployment" && numberAt(workload, 1, "spec", "replicas") === 1)
       .map((workload) => ({
         object: nameOf(workload),
@@ -120,7 +120,7 @@ const cordoned: Cause = {
 };
 
 /** Zero replicas are usually intended, but a person who asks why the workload does not answer needs to know. */
-const atZero: Cause = {
+const scaledToZero: Cause = {
   slug: "scaled-to-zero",
   layer: "workload",
   isRisk: true,
@@ -147,7 +147,7 @@ const findReplicaController = (snapshot: Snapshot, workload: KubeObject): KubeOb
       snapshot.controller(workload) === resource ||
       // A VerticalPodAutoscaler sets no replicas.
       (resource.kind !== "VerticalPodAutoscaler" &&
-        steeredBy(resource).some((named) => objectKey(named) === objectKey(nameOf(workload)))),
+        steeredBy(resource).some((controlled) => objectKey(controlled) === objectKey(nameOf(workload)))),
   );
 
 const formatController = (controller: KubeObject | undefined): string =>
@@ -170,4 +170,4 @@ function isTargeted({ target, get }: Snapshot, workload: KubeObject): boolean {
   );
 }
 
-export const risks: readonly Cause[] = [nearlyFull, singleReplica, mutableTag, cordoned, atZero];
+export const risks: readonly Cause[] = [nearlyFull, singleReplica, mutableTag, cordoned, scaledToZero];

@@ -23,7 +23,7 @@ const late: Cause = {
     snapshot.all("Deployment").flatMap((workload) => {
       const progressing = progressCondition(workload);
       if (progressing?.isFalse !== true || progressing.reason !== "ProgressDeadlineExceeded") return [];
-      const newest = newestSet(snapshot, workload);
+      const newest = newestReplicaSet(snapshot, workload);
       const release = newest === undefined ? null : replicaSetRelease(snapshot, newest, "its begin");
       return [
         {
@@ -41,10 +41,10 @@ const late: Cause = {
     }),
 };
 
-const newestSet = (snapshot: Snapshot, workload: KubeObject): KubeObject | undefined =>
+const newestReplicaSet = (snapshot: Snapshot, workload: KubeObject): KubeObject | undefined =>
   snapshot
     .all("ReplicaSet")
-    .filter((set) => snapshot.controller(set) === workload)
+    .filter((replicaSet) => snapshot.controller(replicaSet) === workload)
     .toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
 
 const paused: Cause = {
@@ -112,8 +112,11 @@ const updateHeld: Cause = {
     const { updated, desired } = workloadState(workload);
     const partition = numberAt(workload, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
     const isOnDelete = textAt(workload, "spec", "updateStrategy", "type") === "OnDelete";
-    const [current, wanted] = ["currentRevision", "updateRevision"].map((field) => textAt(workload, "status", field));
-    if (updated >= desired || (!isOnDelete && partition === 0) || (wanted !== "" && current === wanted)) return [];
+    const [current, updateRevision] = ["currentRevision", "updateRevision"].map((field) =>
+      textAt(workload, "status", field),
+    );
+    if (updated >= desired || (!isOnDelete && partition === 0) || (updateRevision !== "" && current === updateRevision))
+      return [];
     const object = nameOf(workload);
     return [
       {

@@ -25,7 +25,7 @@ const usedPorts = memoizeWeak(
         ),
       ...snapshot.custom
         .filter(isRoute)
-        .flatMap((route) => routeBackendRefs(route).map((to) => `${objectKey(to)} ${to.port}`)),
+        .flatMap((route) => routeBackendRefs(route).map((backend) => `${objectKey(backend)} ${backend.port}`)),
       ...callsOf(snapshot).map(({ service, port }) => `${objectKey(service)} ${port}`),
     ]),
 );
@@ -39,13 +39,13 @@ function unmatchedPorts(snapshot: Snapshot, service: KubeObject, isWrong: (port:
   return wrong.length === ports.length ? wrong : wrong.filter(isUsed);
 }
 
-const onService = (snapshot: Snapshot, service: KubeObject, pod: KubeObject) => ({
+const serviceFindingFields = (snapshot: Snapshot, service: KubeObject, pod: KubeObject) => ({
   object: nameOf(service),
   since: null,
   harmed: [nameOf(snapshot.workload(pod)), nameOf(service)],
 });
 
-const withPods = (snapshot: Snapshot) =>
+const servicesWithPods = (snapshot: Snapshot) =>
   snapshot.all("Service").flatMap((service) => {
     const pods = podsBehind(snapshot, service);
     const pod = pods.find(isReady) ?? pods[0];
@@ -60,14 +60,14 @@ const missingPort: Cause = {
   shownBy: "The service's targetPort and the ports of the containers.",
   fix: "Name the container's port so, or give the service the right one.",
   find: (snapshot) =>
-    withPods(snapshot).flatMap(({ service, pods, pod, name }) => {
+    servicesWithPods(snapshot).flatMap(({ service, pods, pod, name }) => {
       const names = new Set(pods.flatMap(portsIn).map((port) => textAt(port, "name")));
       const [wrong] = unmatchedPorts(snapshot, service, (port) => ![...names, ""].includes(textAt(port, "targetPort")));
       if (wrong === undefined) return [];
       const portNames = [...names].filter((portName) => portName !== "");
       return [
         {
-          ...onService(snapshot, service, pod),
+          ...serviceFindingFields(snapshot, service, pod),
           message: `The service ${name} leads to the port “${textAt(wrong, "targetPort")}”, which no container has`,
           evidence: [
             {
@@ -101,11 +101,11 @@ const mayListen = (pod: KubeObject, port: number): boolean =>
 
 const monitoringPort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
 
-/** `isSure` means that the main container declares a port that is not for monitoring, so its author does declare its ports. */
-const undeclared =
-  (isSure: boolean): Cause["find"] =>
+/** `isConfident` means that the main container declares a port that is not for monitoring, so its list is probably complete. */
+const undeclaredPortFinder =
+  (isConfident: boolean): Cause["find"] =>
   (snapshot) =>
-    withPods(snapshot).flatMap(({ service, pods, pod, name }) => {
+    servicesWithPods(snapshot).flatMap(({ service, pods, pod, name }) => {
       const declared = declaredPorts(pod);
       const isWrong = (port: Json) =>
         textAt(port, "targetPort") === "" &&
@@ -115,20 +115,25 @@ const undeclared =
           ? []
           : unmatchedPorts(snapshot, service, isWrong).map((port) => targetPort(pod, port).number);
       const [main] = listAt(pod, "spec", "containers");
-      const isDeclaring = listAt(main, "ports").some((port) => !monitoringPort.test(textAt(port, "name")));
+      const declaresAppPort = listAt(main, "ports").some((port) => !monitoringPort.test(textAt(port, "name")));
       // Callers of a headless service choose the port themselves.
-      if (undeclaredPorts.length === 0 || (isDeclaring && textAt(service, "spec", "clusterIP") !== "None") !== isSure)
+      if (
+        undeclaredPorts.length === 0 ||
+        (declaresAppPort && textAt(service, "spec", "clusterIP") !== "None") !== isConfident
+      )
         return [];
-      const probed = at(main, "readinessProbe") !== undefined && isReady(pod);
+      const passesProbe = at(main, "readinessProbe") !== undefined && isReady(pod);
       return [
         {
-          ...onService(snapshot, service, pod),
+          ...serviceFindingFields(snapshot, service, pod),
           message: `The service ${name} leads to port ${undeclaredPorts.join(", ")}, and the containers declare ${declared.join(", ")}`,
           evidence: [
-            { message: "No port, probe, argument or variable of theirs names it.", weight: isSure ? 65 : 50 },
-            ...(isSure && probed ? [{ message: "Their readiness probe passes without it.", weight: 10 }] : []),
+            { message: "No port, probe, argument or variable of theirs names it.", weight: isConfident ? 65 : 50 },
+            ...(isConfident && passesProbe
+              ? [{ message: "Their readiness probe passes without it.", weight: 10 }]
+              : []),
           ],
-          next: isSure
+          next: isConfident
             ? [
                 {
                   kind: "edit" as const,
@@ -148,7 +153,7 @@ const otherPort: Cause = {
     "A service leads to another port than the one that its containers declare, so connections are probably refused.",
   shownBy: "The service's targetPort, and the ports, probes, arguments and variables of the containers.",
   fix: "See which port the program listens on, and correct targetPort.",
-  find: undeclared(true),
+  find: undeclaredPortFinder(true),
 };
 
 const unconfirmedPort: Cause = {
@@ -159,7 +164,7 @@ const unconfirmedPort: Cause = {
     "A service leads to a port that its containers don't declare. It may be right: they declare only ports for monitoring, or the service is headless.",
   shownBy: "The service's targetPort and the ports of the containers.",
   fix: "See which port the program listens on.",
-  find: undeclared(false),
+  find: undeclaredPortFinder(false),
 };
 
 const otherProtocol: Cause = {
@@ -171,7 +176,7 @@ const otherProtocol: Cause = {
   shownBy: "The protocols of the service's port and of the container's.",
   fix: "Give the service's port the container's protocol.",
   find: (snapshot) =>
-    withPods(snapshot).flatMap(({ service, pod, name }) => {
+    servicesWithPods(snapshot).flatMap(({ service, pod, name }) => {
       const targets = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
       const protocolsOf = (number: number) =>
         portsIn(pod)
@@ -187,7 +192,7 @@ const otherProtocol: Cause = {
       const [right] = protocolsOf(wrong.number);
       return [
         {
-          ...onService(snapshot, service, pod),
+          ...serviceFindingFields(snapshot, service, pod),
           message: `The service ${name} forwards ${wrong.protocol} to port ${wrong.number}, which the container has as ${right}`,
           evidence: [{ message: `No port of the service forwards ${right} to it.`, weight: 80 }],
           next: [{ kind: "edit", message: `Set the protocol of that port to ${right} in the service ${name}.` }],
@@ -205,7 +210,7 @@ const selectsTooMuch: Cause = {
   shownBy: "The ready pods behind the service, and their ports.",
   fix: "Add a label to the selector that only the right pods have.",
   find: (snapshot) =>
-    withPods(snapshot).flatMap(({ service, pods, name }) => {
+    servicesWithPods(snapshot).flatMap(({ service, pods, name }) => {
       // Kubernetes leaves out the pods that lack a named port.
       const [port] = listAt(service, "spec", "ports").filter((entry) => textAt(entry, "targetPort") === "");
       if (port === undefined || textAt(service, "spec", "clusterIP") === "None") return [];
@@ -216,16 +221,16 @@ const selectsTooMuch: Cause = {
         right &&
         pods.find((pod) => isReady(pod) && snapshot.workload(pod) !== snapshot.workload(right) && !serves(pod));
       if (right === undefined || wrong === undefined) return [];
-      const [own, other] = [right, wrong].map((pod) => nameOf(snapshot.workload(pod)).name);
+      const [intendedName, otherName] = [right, wrong].map((pod) => nameOf(snapshot.workload(pod)).name);
       return [
         {
-          ...onService(snapshot, service, right),
-          message: `The service ${name} also leads to the pods of ${other}, which don't have port ${targetPort(right, port).number}`,
-          evidence: [{ message: `Its selector matches both ${own} and ${other}.`, weight: 70 }],
+          ...serviceFindingFields(snapshot, service, right),
+          message: `The service ${name} also leads to the pods of ${otherName}, which don't have port ${targetPort(right, port).number}`,
+          evidence: [{ message: `Its selector matches both ${intendedName} and ${otherName}.`, weight: 70 }],
           next: [
             {
               kind: "edit",
-              message: `Add a label to the selector of the service ${name} that only the pods of ${own} have.`,
+              message: `Add a label to the selector of the service ${name} that only the pods of ${intendedName} have.`,
             },
           ],
         },

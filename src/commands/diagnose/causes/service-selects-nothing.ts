@@ -27,8 +27,10 @@ export const serviceSelectsNothing: Cause = {
       const since = intended.since ?? endpointsChangedAt(snapshot, service);
       const labels = templateLabels(workload);
       const differing = Object.entries(selector).filter(([key, value]) => labels[key] !== value);
-      const wants = differing.map(([key, value]) => `${key}=${value}`).join(", ");
-      const have = differing.map(([key]) => (labels[key] === undefined ? `no label ${key}` : `${key}=${labels[key]}`));
+      const selectorText = differing.map(([key, value]) => `${key}=${value}`).join(", ");
+      const podLabelTexts = differing.map(([key]) =>
+        labels[key] === undefined ? `no label ${key}` : `${key}=${labels[key]}`,
+      );
       const patch = JSON.stringify({
         spec: { selector: Object.fromEntries(differing.map(([key]) => [key, labels[key] ?? null])) },
       });
@@ -50,7 +52,7 @@ export const serviceSelectsNothing: Cause = {
           object: nameOf(service),
           since,
           harmed: [nameOf(workload), nameOf(service)],
-          message: `The service ${name} finds no pod: it looks for ${wants}, and the pods have ${have.join(", ")}`,
+          message: `The service ${name} finds no pod: it looks for ${selectorText}, and the pods have ${podLabelTexts.join(", ")}`,
           evidence: [
             { message: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
             ...(before === null

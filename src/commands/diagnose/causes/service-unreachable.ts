@@ -21,10 +21,10 @@ const noneReady: Cause = {
   find: (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
       const pods = podsBehind(snapshot, service);
-      const isLate = pods.some(
+      const isPastStartup = pods.some(
         (pod) => (momentAt(pod, "status", "startTime") ?? snapshot.at) < snapshot.at - startingMs,
       );
-      if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(snapshot, service) || !isLate) return [];
+      if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(snapshot, service) || !isPastStartup) return [];
       return [
         {
           object: nameOf(service),
@@ -78,7 +78,7 @@ const noBalancer: Cause = {
 };
 
 /** `isNeeded` means that the service is the target, or an ingress or route leads to it. Others may be unused or await a release. */
-const unserved =
+const unservedServiceFinder =
   (isNeeded: boolean): Cause["find"] =>
   (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
@@ -114,17 +114,17 @@ const withoutEndpoints: Cause = {
   means: "A service has no endpoints and no workload, and you asked about it, or an ingress or a route leads to it.",
   shownBy: "The service's EndpointSlices, and the labels of all workloads in its namespace.",
   fix: "Deploy what belongs behind it, or correct its selector.",
-  find: unserved(true),
+  find: unservedServiceFinder(true),
 };
 
-const leftOver: Cause = {
+const unusedService: Cause = {
   slug: "service-unused",
   layer: "network",
   isRisk: true,
   means: "A service has no endpoints and no workload. No ingress or route leads to it.",
   shownBy: "The service's EndpointSlices, and the labels of all workloads in its namespace.",
   fix: "Deploy what belongs behind it, or delete it.",
-  find: unserved(false),
+  find: unservedServiceFinder(false),
 };
 
-export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, withoutEndpoints, leftOver];
+export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, withoutEndpoints, unusedService];

@@ -12,7 +12,7 @@ import { releaseBehind } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Matches parser errors. A file that is only named next to a connection error is not the cause. */
-const unreadable =
+const parseErrorPattern =
   /pars(?:e|ing)|syntax|unmarshal|decod|unexpected|did not find|mapping values|\bline:? \d+|:\d+(?::\d+)?(?:\D|$)|unknown (?:directive|field|key|option|section)|(?:invalid|malformed) (?:config|json|yaml|toml|value|character)/i;
 const connectionError = /dial |connect|timed? ?out|refused|no such host/i;
 
@@ -48,7 +48,7 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   for (const container of containersOf(pod)) {
     if (findTrouble(snapshot, pod, container) !== "crash") continue;
     const why = findExitReason(snapshot.log(pod, container.name));
-    const found = unreadable.test(why) && !connectionError.test(why) ? findNamedFile(pod, container, why) : null;
+    const found = parseErrorPattern.test(why) && !connectionError.test(why) ? findNamedFile(pod, container, why) : null;
     if (found === null) continue;
     const since = problemSince(snapshot, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
     return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
@@ -65,13 +65,13 @@ function findNamedFile(
   for (const mount of listAt(spec, "volumeMounts")) {
     const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];
     const volume = listAt(pod, "spec", "volumes").find((entry) => textAt(entry, "name") === name);
-    const [map, secret] = [textAt(volume, "configMap", "name"), textAt(volume, "secret", "secretName")];
+    const [configMap, secret] = [textAt(volume, "configMap", "name"), textAt(volume, "secret", "secretName")];
     const file = text
       .split(/[\s"'`(),=]+/)
       .map((word) => word.replace(/(?::\d+)*[:.;]*$/, ""))
       .find((word) => path !== "" && (word === path || word.startsWith(`${path}/`)));
-    if (file === undefined || (map === "" && secret === "")) continue;
-    const object = map === "" ? namedIn(pod, "Secret", secret) : namedIn(pod, "ConfigMap", map);
+    if (file === undefined || (configMap === "" && secret === "")) continue;
+    const object = configMap === "" ? namedIn(pod, "Secret", secret) : namedIn(pod, "ConfigMap", configMap);
     return { object, file: file.split("/").at(-1) ?? file };
   }
   return null;

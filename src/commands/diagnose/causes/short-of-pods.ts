@@ -32,11 +32,11 @@ export const shortOfPods: Cause = {
         const state = workloadState(workload);
         const unready = snapshot.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
         if (state.desired === 0 || state.ready >= state.desired) return [];
-        const late = unready.find((pod) => !isStarting(snapshot, pod) && !isPlaceholder(pod));
+        const overduePod = unready.find((pod) => !isStarting(snapshot, pod) && !isPlaceholder(pod));
         // A new or replacement pod is starting while the others serve.
         const isServed = state.ready > 0 || unready.some(isPlaceholder);
         const isReplaced = isServed && state.ready + unready.length >= state.desired;
-        if (!late && (isReplaced || !["stuck", "degraded"].includes(state.health))) return [];
+        if (!overduePod && (isReplaced || !["stuck", "degraded"].includes(state.health))) return [];
         const since = earliest(unready.map((pod) => problemSince(snapshot, pod, []) ?? podStartTime(pod)));
         return [
           {
@@ -46,7 +46,7 @@ export const shortOfPods: Cause = {
             message: `${state.ready} of ${state.desired} pods are ready`,
             evidence: [
               { message: `${state.statusText}.`, weight: 40 },
-              ...(late ? [{ message: stateText(late), weight: 0 }] : []),
+              ...(overduePod ? [{ message: stateText(overduePod), weight: 0 }] : []),
             ],
             next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],
           },

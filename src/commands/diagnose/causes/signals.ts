@@ -13,7 +13,7 @@ const signalCause = (kind: keyof typeof weights, docs: Pick<Cause, "slug" | "mea
     snapshot.signals
       .filter((signal) => signal.kind === kind)
       .map((signal) => {
-        const object = signal.on ?? targetPlace(snapshot);
+        const object = signal.on ?? targetOrCluster(snapshot);
         const harmed = signal.isSilenced === true ? [object] : [object, ...backingWorkloads(snapshot, object)];
         return {
           object,
@@ -41,7 +41,7 @@ function backingWorkloads({ target, dependents }: Snapshot, object: ObjectName):
 }
 
 /** A signal that names no object is attributed to the target. */
-const targetPlace = ({ target }: Snapshot) => target ?? { kind: "Cluster", namespace: "", name: "" };
+const targetOrCluster = ({ target }: Snapshot) => target ?? { kind: "Cluster", namespace: "", name: "" };
 
 export const signalCauses: readonly Cause[] = [
   signalCause("symptom", {

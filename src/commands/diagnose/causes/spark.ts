@@ -13,7 +13,7 @@ import type { Snapshot } from "../snapshot.ts";
 import { findSparkProblem } from "../spark/find-problem.ts";
 import { isRelevantRun } from "../spark/runs.ts";
 
-const problems = memoizeWeak((snapshot: Snapshot) =>
+const sparkProblems = memoizeWeak((snapshot: Snapshot) =>
   snapshot.all("SparkApplication").flatMap((app) => {
     const problem = isRelevantRun(snapshot, app) ? findSparkProblem(snapshot, app) : null;
     return problem === null ? [] : [{ app, ...problem }];
@@ -24,7 +24,7 @@ const problems = memoizeWeak((snapshot: Snapshot) =>
 const sparkCause = (docs: Omit<Cause, "find">): Cause => ({
   ...docs,
   find: (snapshot) =>
-    problems(snapshot)
+    sparkProblems(snapshot)
       .filter(({ slug }) => slug === docs.slug)
       .map(({ app, pods, message, evidence, next }) => {
         const schedule = scheduleName(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleName(app))];
@@ -41,7 +41,7 @@ const sparkCause = (docs: Omit<Cause, "find">): Cause => ({
       }),
 });
 
-const ifSkewed = " If only one task of a stage fails, look for skewed data first.";
+const skewHint = " If only one task of a stage fails, look for skewed data first.";
 
 const memoryCauses = (["driver", "executor"] as const).flatMap((role) => [
   sparkCause({
@@ -50,7 +50,7 @@ const memoryCauses = (["driver", "executor"] as const).flatMap((role) => [
     comesFrom: [],
     means: `The Java heap of a Spark ${role} is full.`,
     shownBy: "Exit code 52, or OutOfMemoryError in the driver's log.",
-    fix: `Re-run with more ${role} memory. More overhead does not help.${role === "executor" ? ifSkewed : ""}`,
+    fix: `Re-run with more ${role} memory. More overhead does not help.${role === "executor" ? skewHint : ""}`,
   }),
   sparkCause({
     slug: `spark-${role}-overhead`,
@@ -58,7 +58,7 @@ const memoryCauses = (["driver", "executor"] as const).flatMap((role) => [
     comesFrom: [],
     means: `A Spark ${role} used more memory outside its heap than its pod has, and the kernel killed it.`,
     shownBy: "OOMKilled in the pod, the application's status, its events or the driver's log.",
-    fix: `Re-run with more ${role} overhead.${role === "executor" ? ifSkewed : ""}`,
+    fix: `Re-run with more ${role} overhead.${role === "executor" ? skewHint : ""}`,
   }),
 ]);
 

@@ -13,13 +13,14 @@ import { nameOf } from "../object-names.ts";
 import { isReady, pickTemplateFields } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
+const isOrdered = (statefulSet: KubeObject): boolean =>
+  textAt(statefulSet, "spec", "podManagementPolicy") !== "Parallel";
 const podOrdinal = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
 
 /** Returns the pod that all others wait for, or undefined if there is none. */
-function findBlockingPod(snapshot: Snapshot, set: KubeObject): KubeObject | undefined {
-  if (!isOrdered(set)) return undefined;
-  const broken = snapshot.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+function findBlockingPod(snapshot: Snapshot, statefulSet: KubeObject): KubeObject | undefined {
+  if (!isOrdered(statefulSet)) return undefined;
+  const broken = snapshot.pods(statefulSet).filter((pod) => isWanted(pod) && !isReady(pod));
   return broken.filter((pod) => !isStarting(snapshot, pod)).toSorted((a, b) => podOrdinal(a) - podOrdinal(b))[0];
 }
 
@@ -41,8 +42,8 @@ const restartedAt = (template: Json | undefined): string =>
   textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt");
 
 /** After a plain restart, the pod's replacement would fail in the same way. */
-function isOnlyRestarted(set: KubeObject, pod: KubeObject): boolean {
-  const template = mapAt(set, "spec", "template");
+function isOnlyRestarted(statefulSet: KubeObject, pod: KubeObject): boolean {
+  const template = mapAt(statefulSet, "spec", "template");
   return (
     restartedAt(template) !== restartedAt(pod) &&
     canonicalJson(runtimeFields(template)) === canonicalJson(runtimeFields(pod))
@@ -58,12 +59,12 @@ const blocksUpdate: Cause = {
   shownBy: "A pod that is not ready and has another revision than the StatefulSet wants.",
   fix: "Delete the broken pod; it comes back with the new release.",
   find: (snapshot) =>
-    snapshot.all("StatefulSet").flatMap((set) => {
-      const pod = findBlockingPod(snapshot, set);
-      const wanted = textAt(set, "status", "updateRevision");
+    snapshot.all("StatefulSet").flatMap((statefulSet) => {
+      const pod = findBlockingPod(snapshot, statefulSet);
+      const wanted = textAt(statefulSet, "status", "updateRevision");
       if (pod === undefined || wanted === "" || [wanted, ""].includes(podRevision(pod))) return [];
-      if (isOnlyRestarted(set, pod)) return [];
-      if (podOrdinal(pod) < numberAt(set, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
+      if (isOnlyRestarted(statefulSet, pod)) return [];
+      if (podOrdinal(pod) < numberAt(statefulSet, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
       const { name } = nameOf(pod);
       return [
         {
@@ -85,16 +86,16 @@ const firstBlocks: Cause = {
   shownBy: "A pod that is not ready, and missing pods after it.",
   fix: "Mend that pod; the others follow by themselves.",
   find: (snapshot) =>
-    snapshot.all("StatefulSet").flatMap((set) => {
-      const pod = findBlockingPod(snapshot, set);
-      const wanted = numberAt(set, 1, "spec", "replicas");
-      const missing = wanted - snapshot.pods(set).filter(isWanted).length;
+    snapshot.all("StatefulSet").flatMap((statefulSet) => {
+      const pod = findBlockingPod(snapshot, statefulSet);
+      const wanted = numberAt(statefulSet, 1, "spec", "replicas");
+      const missing = wanted - snapshot.pods(statefulSet).filter(isWanted).length;
       if (pod === undefined || missing <= 0) return [];
       return [
         {
           object: nameOf(pod),
           since: brokenSince(pod),
-          harmed: [nameOf(pod), nameOf(set)],
+          harmed: [nameOf(pod), nameOf(statefulSet)],
           message: `${nameOf(pod).name} is not ready, and ${counted(missing, "more pod waits", "more pods wait")} for it`,
           evidence: [{ message: "Its pods start in order, each when the one before is ready.", weight: 60 }],
           next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
@@ -110,10 +111,10 @@ const missingService: Cause = {
   shownBy: "The StatefulSet's serviceName, for which there is no service, and logs of names that can't be resolved.",
   fix: "Create the service, with clusterIP None.",
   find: (snapshot) =>
-    snapshot.all("StatefulSet").flatMap((set) => {
-      const name = textAt(set, "spec", "serviceName");
-      const service = { ...nameOf(set), kind: "Service", name };
-      const broken = snapshot.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+    snapshot.all("StatefulSet").flatMap((statefulSet) => {
+      const name = textAt(statefulSet, "spec", "serviceName");
+      const service = { ...nameOf(statefulSet), kind: "Service", name };
+      const broken = snapshot.pods(statefulSet).filter((pod) => isWanted(pod) && !isReady(pod));
       // Many StatefulSets run well without the service: it matters only if pods look each other up.
       if (name === "" || !snapshot.isAbsent(service) || broken.length === 0) return [];
       const failedLookup = broken
@@ -129,15 +130,15 @@ const missingService: Cause = {
             { message: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
             ...(failedLookup === undefined ? [] : [{ message: brief(failedLookup.trim(), 300), weight: 45 }]),
           ],
-          next: [{ kind: "edit", message: "Create it:", paste: headlessServiceYaml(set, name) }],
+          next: [{ kind: "edit", message: "Create it:", paste: headlessServiceYaml(statefulSet, name) }],
         },
       ];
     }),
 };
 
-function headlessServiceYaml(set: KubeObject, name: string): string {
-  const labels = at(set, "spec", "selector", "matchLabels") ?? {};
-  const { namespace } = nameOf(set);
+function headlessServiceYaml(statefulSet: KubeObject, name: string): string {
+  const labels = at(statefulSet, "spec", "selector", "matchLabels") ?? {};
+  const { namespace } = nameOf(statefulSet);
   return [
     "apiVersion: v1",
     "kind: Service",

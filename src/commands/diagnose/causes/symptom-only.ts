@@ -4,7 +4,7 @@ import type { Cause } from "../cause.ts";
 import { servingWorkloads, workloadHealth, workloadPod } from "../health.ts";
 import { nameOf } from "../object-names.ts";
 
-const sentences: Readonly<Record<SymptomKind, string>> = {
+const symptomMessages: Readonly<Record<SymptomKind, string>> = {
   "crash-loop": "a container keeps ending",
   restarts: "a container restarts again and again",
   "out-of-memory": "a container runs out of memory",
@@ -34,7 +34,7 @@ export const symptomOnly: Cause = {
         object: nameOf(workload),
         since,
         harmed: [on, nameOf(workload)],
-        message: sentences[kind],
+        message: symptomMessages[kind],
         evidence: [{ message: `The status of ${on.name} shows it${reason === "" ? "" : `: ${reason}`}.`, weight: 35 }],
         next: [{ kind: "run" as const, label: "Events", verb: "events", on }],
       };

@@ -8,11 +8,11 @@ import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The deletion timestamp is the end of the grace period. The kubelet needs a little more time after it. */
-const slackMs = 60_000;
+const toleranceMs = 60_000;
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   const since = momentAt(pod, "metadata", "deletionTimestamp");
-  if (since === null || snapshot.at - since <= slackMs) return null;
+  if (since === null || snapshot.at - since <= toleranceMs) return null;
   const finalizers = listAt(pod, "metadata", "finalizers").map(String);
   return { key: finalizers.join(" "), since, finalizers };
 }
@@ -31,18 +31,20 @@ export const terminating: Cause = {
       const { namespace, name } = nameOf(pod);
       const node = textAt(pod, "spec", "nodeName");
       const hasFinalizers = finalizers.length > 0;
-      const failed = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
+      const killFailure = snapshot.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
       const kubeletProblem =
-        failed === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
+        killFailure === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
-      const blocks = textAt(group.workload, "kind") === "StatefulSet";
+      const blocksReplacement = textAt(group.workload, "kind") === "StatefulSet";
       return {
         ...onWorkload(group),
         message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${hasFinalizers ? `held by the finalizer ${finalizers.join(", ")}` : kubeletProblem}`,
         evidence: [
           { message: "The grace period is over, and the pod is still there.", weight: hasFinalizers ? 70 : 55 },
-          ...(failed === undefined ? [] : [{ message: textAt(failed, "message"), weight: 25 }]),
-          ...(blocks ? [{ message: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
+          ...(killFailure === undefined ? [] : [{ message: textAt(killFailure, "message"), weight: 25 }]),
+          ...(blocksReplacement
+            ? [{ message: "A StatefulSet starts no successor before it is gone.", weight: 25 }]
+            : []),
         ],
         next: [
           hasFinalizers
@@ -55,7 +57,7 @@ export const terminating: Cause = {
             : {
                 kind: "edit",
                 message: `Only if its program can't run any more, as when the machine is off, end it by force. ${
-                  blocks
+                  blocksReplacement
                     ? `Otherwise two copies of ${name} may run at once and corrupt their data`
                     : "This does not stop the program"
                 }:`,

@@ -13,8 +13,8 @@ import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Two events that begin within this time count as simultaneous. */
-const nearMs = 10 * minuteMs;
-const timedOut = /deadline exceeded|Client\.Timeout|timed out/;
+const simultaneousMs = 10 * minuteMs;
+const timeoutPattern = /deadline exceeded|Client\.Timeout|timed out/;
 
 const throttled: Cause = {
   // Its layer comes before `container`, so that it explains the probes that fail.
@@ -23,38 +23,40 @@ const throttled: Cause = {
   means: "A container waits at its CPU limit so often that its requests are slow or its probes time out.",
   shownBy: "The kubelet's metrics in Prometheus, with probes that time out or requests that became slow at that time.",
   fix: "Raise the CPU limit, or add replicas.",
-  find: (snapshot) => findings(snapshot).filter(({ evidence }) => evidence.length > 1),
+  find: (snapshot) => throttlingFindings(snapshot).filter(({ evidence }) => evidence.length > 1),
 };
 
-const tight: Cause = {
+const limitTight: Cause = {
   slug: "cpu-limit-tight",
   layer: "configuration",
   isRisk: true,
   means: "A container often waits at its CPU limit, and nothing is known to suffer from it.",
   shownBy: "The kubelet's metrics in Prometheus.",
   fix: "Raise the CPU limit if response times matter.",
-  find: (snapshot) => findings(snapshot).filter(({ evidence }) => evidence.length === 1),
+  find: (snapshot) => throttlingFindings(snapshot).filter(({ evidence }) => evidence.length === 1),
 };
 
-function findings(snapshot: Snapshot): readonly Omit<Finding, "cause">[] {
+function throttlingFindings(snapshot: Snapshot): readonly Omit<Finding, "cause">[] {
   return snapshot.signals.flatMap((signal) => {
-    const named = signal.kind === "throttling" ? (signal.on ?? snapshot.target) : null;
-    const object = named === null ? undefined : snapshot.get(named);
+    const objectName = signal.kind === "throttling" ? (signal.on ?? snapshot.target) : null;
+    const object = objectName === null ? undefined : snapshot.get(objectName);
     if (object === undefined) return [];
     const pods = (object.kind === "Pod" ? [object] : snapshot.pods(object)).filter(isWanted);
-    const late = pods.filter((pod) => missesProbes(snapshot, pod, signal));
-    const slow = snapshot.signals.find((other) => other.isSlow === true && beganTogether(other, signal));
+    const timingOutPods = pods.filter((pod) => missesProbes(snapshot, pod, signal));
+    const slowSignal = snapshot.signals.find((other) => other.isSlow === true && beganTogether(other, signal));
     const on = nameOf(object);
     return [
       {
         object: on,
         since: signal.since,
-        harmed: [...late.map(nameOf), on],
+        harmed: [...timingOutPods.map(nameOf), on],
         message: signal.message,
         evidence: [
           { message: `${signal.message} (${signal.source}).`, weight: 40, isInSummary: true },
-          ...(late.length === 0 ? [] : [{ message: `Probes time out in ${late.length} of its pods.`, weight: 45 }]),
-          ...(slow === undefined ? [] : [{ message: `${slow.message}, since the same time.`, weight: 35 }]),
+          ...(timingOutPods.length === 0
+            ? []
+            : [{ message: `Probes time out in ${timingOutPods.length} of its pods.`, weight: 45 }]),
+          ...(slowSignal === undefined ? [] : [{ message: `${slowSignal.message}, since the same time.`, weight: 35 }]),
         ],
         next: [
           { kind: "run", label: "Plot", verb: "metrics throttled", on },
@@ -66,7 +68,7 @@ function findings(snapshot: Snapshot): readonly Omit<Finding, "cause">[] {
 }
 
 const beganTogether = ({ since: a }: SignalResult, { since: b }: SignalResult): boolean =>
-  a !== null && b !== null && Math.abs(a - b) <= nearMs;
+  a !== null && b !== null && Math.abs(a - b) <= simultaneousMs;
 
 /** A container that runs out of memory or ends by itself has another cause, whatever its probes say. */
 function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: SignalResult): boolean {
@@ -75,9 +77,9 @@ function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: 
   const { end } = container;
   if (end !== null && (end.reason === "OOMKilled" || ![0, 137, 143].includes(end.exitCode))) return false;
   return snapshot.events(nameOf(pod)).some((event) => {
-    const isOwn = ["", `spec.containers{${name}}`].includes(textAt(event, "involvedObject", "fieldPath"));
-    const isNew = snapshot.at - lastSeen(event) <= nearMs;
-    return isOwn && isNew && event.reason === "Unhealthy" && timedOut.test(textAt(event, "message"));
+    const isForContainer = ["", `spec.containers{${name}}`].includes(textAt(event, "involvedObject", "fieldPath"));
+    const isNew = snapshot.at - lastSeen(event) <= simultaneousMs;
+    return isForContainer && isNew && event.reason === "Unhealthy" && timeoutPattern.test(textAt(event, "message"));
   });
 }
 
@@ -92,4 +94,4 @@ function raiseLimitStep(workload: KubeObject, pods: readonly KubeObject[], conta
   return { kind: "edit", message: "To double its CPU limit:", paste };
 }
 
-export const throttlingCauses: readonly Cause[] = [throttled, tight];
+export const throttlingCauses: readonly Cause[] = [throttled, limitTight];

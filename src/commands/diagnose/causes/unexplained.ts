@@ -27,7 +27,7 @@ const coveredKinds = [
 /** It is unknown what the pod waits for, so it gets more time than a pod with a known cause. */
 const maxWaitMs = 10 * minuteMs;
 
-function isUncovered(snapshot: Snapshot, pod: KubeObject): boolean {
+function hasNoSpecificCause(snapshot: Snapshot, pod: KubeObject): boolean {
   // The Spark causes decide how long a run may wait.
   if (labelsOf(pod)[appLabel] !== undefined) return false;
   if (snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(pod))) return true;
@@ -47,7 +47,11 @@ const podNotReady: Cause = {
     groupPodsBySymptom(snapshot, (pod) => {
       const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
       const isLasting = snapshot.at - (changedAt(pod, "Ready") ?? podStartTime(pod) ?? 0) > maxWaitMs;
-      return isUnready && isLasting && !isStarting(snapshot, pod) && !isPlaceholder(pod) && isUncovered(snapshot, pod)
+      return isUnready &&
+        isLasting &&
+        !isStarting(snapshot, pod) &&
+        !isPlaceholder(pod) &&
+        hasNoSpecificCause(snapshot, pod)
         ? { key: "", since: null }
         : null;
     }).map((group) => ({

@@ -38,7 +38,7 @@ const matchesBarrier = ({ obstacle, resource }: Barrier, found: UnscheduledPod):
 const placementFields = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
 
 /** Returns the template fields that a release must have changed to be the reason for an obstacle. */
-function dependsOn(obstacle: Obstacle): DependsOn | undefined {
+function fieldsForObstacle(obstacle: Obstacle): DependsOn | undefined {
   if (obstacle === "other") return undefined;
   if (obstacle === "room")
     return pickTemplateFields([...placementFields, "resources", "priorityClassName"], ["resources"]);
@@ -71,8 +71,8 @@ function autoscalerEvidence(
 function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: Group<UnscheduledPod>): readonly Next[] {
   if (workload.kind !== "Deployment" || !["port", "neighbours", "room"].includes(sign.obstacle)) return [];
   const sets = new Set(pods.map(snapshot.controller));
-  const older = snapshot.pods(workload).filter((pod) => isReady(pod) && !sets.has(snapshot.controller(pod)));
-  return older.length < workloadState(workload).desired
+  const oldReadyPods = snapshot.pods(workload).filter((pod) => isReady(pod) && !sets.has(snapshot.controller(pod)));
+  return oldReadyPods.length < workloadState(workload).desired
     ? []
     : [
         {
@@ -85,11 +85,11 @@ function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: Group<Unschedu
 function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<UnscheduledPod>) {
   const { reported, exclusion, nodes, obstacle } = group.sign;
   const pod = group.pods[0] ?? group.workload;
-  const release = releaseBehind(snapshot, group, dependsOn(obstacle));
-  const [detail, scaler] = [obstacleDetail(snapshot, pod, group.sign), autoscalerEvidence(snapshot, pod)];
+  const release = releaseBehind(snapshot, group, fieldsForObstacle(obstacle));
+  const [detail, autoscaler] = [obstacleDetail(snapshot, pod, group.sign), autoscalerEvidence(snapshot, pod)];
   const pinned = group.pods.map(pinnedNodeName).filter((name) => name !== "");
   const cordoned = cordonedFor(snapshot, pod);
-  const taints = taintsFor(snapshot, pod);
+  const taints = blockingTaints(snapshot, pod);
   const names = cordoned.map((node) => textAt(node, "metadata", "name"));
   const reason = barrier.describe({
     where: pinned.length > 0 ? [...new Set(pinned)].slice(0, 3).join(", ") : formatExcluded(exclusion.nodes, nodes),
@@ -97,8 +97,8 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
     cordoned: names.length === 0 ? "" : `${names.slice(0, 3).join(", ")} ${names.length === 1 ? "is" : "are"} cordoned`,
     taint: taints.map(taintText).slice(0, 2).join(", "),
   });
-  const helpful = cordoned.filter((node) => couldTake(snapshot, pod, node, shortResource(exclusion)));
-  const uncordon = helpful.slice(0, 2).map((node): Next => {
+  const worthUncordoning = cordoned.filter((node) => couldTake(snapshot, pod, node, shortResource(exclusion)));
+  const uncordon = worthUncordoning.slice(0, 2).map((node): Next => {
     const on = nameOf(node);
     return { kind: "run", label: `Uncordon ${on.name}`, verb: "uncordon", on };
   });
@@ -109,7 +109,7 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
     message: `${formatPodCount(snapshot, group)} can't get a node: ${reason}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
     evidence: [
       { message: reported, weight: barrier.weight },
-      ...scaler.evidence,
+      ...autoscaler.evidence,
       ...requests,
       ...(names.length === 0 || obstacle === "cordon"
         ? []
@@ -119,39 +119,43 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
     next: [
       ...rollbackSteps(release, group.workload),
       ...(["cordon", "room", "place", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
-      ...scaler.next,
+      ...autoscaler.next,
       ...surgeSteps(snapshot, group),
-      { kind: "edit" as const, message: barrier.edit(shortResource(exclusion)), ...tolerationsFor(obstacle, taints) },
+      {
+        kind: "edit" as const,
+        message: barrier.edit(shortResource(exclusion)),
+        ...tolerationSnippet(obstacle, taints),
+      },
     ],
   };
 }
 
-const formatExcluded = (excluded: number, all: number): string =>
-  all === 0
+const formatExcluded = (excluded: number, total: number): string =>
+  total === 0
     ? "any node"
-    : excluded < all
-      ? `${excluded} of ${all} nodes`
-      : all === 1
+    : excluded < total
+      ? `${excluded} of ${total} nodes`
+      : total === 1
         ? "the only node"
-        : `all ${all} nodes`;
+        : `all ${total} nodes`;
 
 /**
  * Returns the taints that keep the pod from the nodes that it selects. Those of unhealthy nodes and of the control
  * plane count only if there are no others.
  */
-function taintsFor(snapshot: Snapshot, pod: KubeObject) {
+function blockingTaints(snapshot: Snapshot, pod: KubeObject) {
   const found = snapshot
     .all("Node")
     .filter((node) => selectsNode(pod, node))
     .flatMap((node) => untoleratedTaints(pod, node));
-  const own = found.filter(
+  const customTaints = found.filter(
     (taint) => !isUnhealthyNodeTaint(taint) && !/control-plane|master/.test(textAt(taint, "key")),
   );
-  const chosen = own.length > 0 ? own : found;
+  const chosen = customTaints.length > 0 ? customTaints : found;
   return [...new Map(chosen.map((taint) => [taintText(taint), taint])).values()];
 }
 
-function tolerationsFor(obstacle: string, taints: ReturnType<typeof taintsFor>): { readonly paste?: string } {
+function tolerationSnippet(obstacle: string, taints: ReturnType<typeof blockingTaints>): { readonly paste?: string } {
   const [taint] = taints;
   if (obstacle !== "taint" || taint === undefined || isUnhealthyNodeTaint(taint)) return {};
   const value = textAt(taint, "value");

@@ -19,14 +19,14 @@ export const versionSkew: Cause = {
   shownBy: "The kubelet versions in the nodes' status.",
   fix: "Upgrade the node, or replace it.",
   find: (snapshot) => {
-    const all = snapshot
+    const nodeVersions = snapshot
       .all("Node")
       .map((node) => ({ node, minor: minorVersion(node) }))
       .filter(({ minor }) => minor > 0);
-    const max = Math.max(...all.map(({ minor }) => minor));
-    const newest = all.find(({ minor }) => minor === max)?.node;
+    const max = Math.max(...nodeVersions.map(({ minor }) => minor));
+    const newest = nodeVersions.find(({ minor }) => minor === max)?.node;
     if (newest === undefined) return [];
-    return all
+    return nodeVersions
       .filter(({ minor }) => max - minor > maxMinorSkew)
       .map(({ node }) => ({
         object: nameOf(node),

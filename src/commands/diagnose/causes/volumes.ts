@@ -11,17 +11,17 @@ import { nameOf } from "../object-names.ts";
 import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
-const isFull = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
+const diskFullPattern = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
 
 /** Returns the claim that a container writes to. If there are several, the path in the log decides. */
-function claimBehind(pod: KubeObject, container: Json, line: string): string {
+function findWrittenClaim(pod: KubeObject, container: Json, line: string): string {
   const found = listAt(container, "volumeMounts").flatMap((mount) => {
     const volume = listAt(pod, "spec", "volumes").find((entry) => textAt(entry, "name") === textAt(mount, "name"));
     const claim = textAt(volume, "persistentVolumeClaim", "claimName");
     return claim === "" ? [] : [{ claim, path: textAt(mount, "mountPath") }];
   });
-  const named = found.find(({ path }) => line.includes(path));
-  return (named ?? (found.length === 1 && !/\/(tmp|var|dev)\//.test(line) ? found[0] : undefined))?.claim ?? "";
+  const mountInLog = found.find(({ path }) => line.includes(path));
+  return (mountInLog ?? (found.length === 1 && !/\/(tmp|var|dev)\//.test(line) ? found[0] : undefined))?.claim ?? "";
 }
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
@@ -30,15 +30,15 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
     const line = snapshot
       .log(pod, container.name)
       .split("\n")
-      .findLast((text) => isFull.test(text));
-    const claim = line === undefined ? "" : claimBehind(pod, container.spec, line);
+      .findLast((text) => diskFullPattern.test(text));
+    const claim = line === undefined ? "" : findWrittenClaim(pod, container.spec, line);
     if (line !== undefined && claim !== "")
       return { key: claim, since: problemSince(snapshot, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
   }
   return null;
 }
 
-const full: Cause = {
+const volumeFull: Cause = {
   slug: "volume-full",
   layer: "storage",
   means: "A volume is full, and the program that writes to it ends.",
@@ -64,9 +64,9 @@ const full: Cause = {
 };
 
 /** A volume in use grows within minutes. */
-const growingMs = 10 * minuteMs;
+const resizeGraceMs = 10 * minuteMs;
 
-const resize: Cause = {
+const resizeStuck: Cause = {
   slug: "volume-resize-waits",
   layer: "storage",
   isRisk: true,
@@ -77,31 +77,31 @@ const resize: Cause = {
     snapshot.all("PersistentVolumeClaim").flatMap((claim) => {
       const failed = ["ControllerResizeError", "NodeResizeError"].find((type) => isTrue(claim, type));
       // A restart does not help where the resize has failed.
-      const waits = failed === undefined && isTrue(claim, "FileSystemResizePending");
-      const condition = findCondition(claim, failed ?? (waits ? "FileSystemResizePending" : "Resizing"));
+      const needsRestart = failed === undefined && isTrue(claim, "FileSystemResizePending");
+      const condition = findCondition(claim, failed ?? (needsRestart ? "FileSystemResizePending" : "Resizing"));
       const since = momentAt(condition, "lastTransitionTime");
-      const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((status) =>
+      const infeasibleStatus = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((status) =>
         String(status).endsWith("Infeasible"),
       );
       if (
-        refused === undefined &&
-        (since === null || textAt(condition, "status") !== "True" || snapshot.at - since < growingMs)
+        infeasibleStatus === undefined &&
+        (since === null || textAt(condition, "status") !== "True" || snapshot.at - since < resizeGraceMs)
       )
         return [];
       const { name } = nameOf(claim);
       const sizes = `${textAt(claim, "status", "capacity", "storage")} → ${textAt(claim, "spec", "resources", "requests", "storage")}`;
-      const user = snapshot.all("Pod").find((pod) => isUsedBy(pod, claim));
-      const workload = user === undefined ? undefined : snapshot.workload(user);
-      const reported = textAt(condition, "message") || String(refused ?? "");
+      const usingPod = snapshot.all("Pod").find((pod) => isUsedBy(pod, claim));
+      const workload = usingPod === undefined ? undefined : snapshot.workload(usingPod);
+      const reported = textAt(condition, "message") || String(infeasibleStatus ?? "");
       return [
         {
           object: nameOf(claim),
           since,
-          harmed: [...(user === undefined ? [] : [nameOf(user)]), nameOf(claim)],
-          message: `the volume ${name} does not grow (${sizes})${waits ? " before its pods restart" : ""}`,
+          harmed: [...(usingPod === undefined ? [] : [nameOf(usingPod)]), nameOf(claim)],
+          message: `the volume ${name} does not grow (${sizes})${needsRestart ? " before its pods restart" : ""}`,
           evidence: [{ message: reported || "The claim is still being resized.", weight: 85 }],
           next:
-            waits && workload !== undefined && workload !== user
+            needsRestart && workload !== undefined && workload !== usingPod
               ? [{ kind: "run" as const, label: "Restart", verb: "restart", on: nameOf(workload) }]
               : [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(claim) }],
         },
@@ -115,4 +115,4 @@ const isUsedBy = (pod: KubeObject, claim: KubeObject): boolean =>
     (entry) => at(entry, "persistentVolumeClaim", "claimName") === nameOf(claim).name,
   );
 
-export const volumes: readonly Cause[] = [full, resize];
+export const volumes: readonly Cause[] = [volumeFull, resizeStuck];

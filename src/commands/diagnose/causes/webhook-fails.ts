@@ -14,7 +14,7 @@ import { type Snapshot, selects } from "../snapshot.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission/plugin/webhook/errors, pkg/util/proxy. */
 export const failedWebhook = /failed calling webhook "([^"]+)":?\s*(.*)/s;
-const address = /https:\/\/([^./]+)\.([^./]+)\.svc[:/]/;
+const serviceUrlPattern = /https:\/\/([^./]+)\.([^./]+)\.svc[:/]/;
 
 const failureReasons: readonly (readonly [RegExp, string])[] = [
   [/x509|certificate/i, "its certificate is refused"],
@@ -35,16 +35,16 @@ const webhookFails: Cause = {
       const match = failedWebhook.exec(uncreated.reported);
       return match === null ? [] : [{ ...uncreated, name: match[1] ?? "", why: match[2] ?? "" }];
     });
-    return [...Map.groupBy(failures, ({ name }) => name)].flatMap(([name, all]) => {
-      const [first] = all;
+    return [...Map.groupBy(failures, ({ name }) => name)].flatMap(([name, group]) => {
+      const [first] = group;
       if (first === undefined) return [];
       const service = parseService(first.why);
       const reason = failureReasons.find(([pattern]) => pattern.test(first.why))?.[1] ?? "it does not answer";
       return [
         {
           object: service ?? nameOf(first.workload),
-          since: earliest(all.map(({ since }) => since)),
-          harmed: all.map(({ workload }) => nameOf(workload)),
+          since: earliest(group.map(({ since }) => since)),
+          harmed: group.map(({ workload }) => nameOf(workload)),
           message: `New pods can't be created: the webhook ${name} must allow them, and ${reason}`,
           evidence: [
             { message: first.reported, weight: 90 },
@@ -76,7 +76,7 @@ export const requiredWebhooks = (configuration: KubeObject): readonly { name: st
       : [];
   });
 
-const unserved: Cause = {
+const webhookWithoutServer: Cause = {
   slug: "webhook-without-server",
   layer: "network",
   means: "A required admission webhook has no service, or no ready pod. Every change that it checks is refused.",
@@ -100,32 +100,32 @@ const unserved: Cause = {
   },
 };
 
-function isDown(snapshot: Snapshot, named: ObjectName): boolean {
-  const service = snapshot.get(named);
-  if (service === undefined) return snapshot.isAbsent(named);
+function isDown(snapshot: Snapshot, serviceName: ObjectName): boolean {
+  const service = snapshot.get(serviceName);
+  if (service === undefined) return snapshot.isAbsent(serviceName);
   const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
   const isRead = serviceEndpoints(snapshot, service) !== null || podsBehind(snapshot, service).length > 0;
   return hasSelector && isRead && !hasReadyEndpoint(snapshot, service) && !podsBehind(snapshot, service).some(isReady);
 }
 
-export const webhookCauses: readonly Cause[] = [webhookFails, unserved];
+export const webhookCauses: readonly Cause[] = [webhookFails, webhookWithoutServer];
 
 export function parseService(text: string): ObjectName | null {
-  const [, name, namespace] = address.exec(text) ?? [];
+  const [, name, namespace] = serviceUrlPattern.exec(text) ?? [];
   return name === undefined || namespace === undefined ? null : { kind: "Service", namespace, name };
 }
 
-function backendEvidence(snapshot: Snapshot, named: ObjectName): readonly Evidence[] {
-  const service = snapshot.get(named);
+function backendEvidence(snapshot: Snapshot, serviceName: ObjectName): readonly Evidence[] {
+  const service = snapshot.get(serviceName);
   if (service === undefined)
-    return snapshot.isAbsent(named) ? [{ message: `${objectKey(named)} does not exist.`, weight: 10 }] : [];
+    return snapshot.isAbsent(serviceName) ? [{ message: `${objectKey(serviceName)} does not exist.`, weight: 10 }] : [];
   const pods = snapshot
     .all("Pod")
-    .filter((pod) => nameOf(pod).namespace === named.namespace && selects(service, labelsOf(pod)));
+    .filter((pod) => nameOf(pod).namespace === serviceName.namespace && selects(service, labelsOf(pod)));
   if (pods.length > 0 && pods.some(isReady)) return [];
   return [
     {
-      message: `${pods.length === 0 ? "No pod stands" : "No ready pod stands"} behind ${objectKey(named)}.`,
+      message: `${pods.length === 0 ? "No pod stands" : "No ready pod stands"} behind ${objectKey(serviceName)}.`,
       weight: 10,
     },
   ];
@@ -139,11 +139,11 @@ function ignoreFailureSteps(snapshot: Snapshot, name: string): readonly Next[] {
       const { kind, name: configName } = nameOf(configuration);
       const patch = JSON.stringify([{ op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" }]);
       const paste = `kubectl patch ${kind.toLowerCase()} ${configName} --type json --patch '${patch}'`;
-      const skipped =
+      const consequence =
         kind === "MutatingWebhookConfiguration"
           ? "Objects are then admitted without what it adds or changes, such as a sidecar, and stay so until they are replaced"
           : "What it would refuse is then admitted unchecked, and stays";
-      const message = `As a last resort, do without it. ${skipped}. Set it back to Fail once it answers:`;
+      const message = `As a last resort, do without it. ${consequence}. Set it back to Fail once it answers:`;
       return [{ kind: "edit", message, paste }];
     }),
   );

@@ -13,7 +13,7 @@ import { dependenciesOf, deployingApps, isRoute, servedBy } from "./references.t
 import { type Failure, failuresOf } from "./status.ts";
 
 /** Operators need some minutes to create or change what they manage, and try again after an error. */
-const usualMs = { working: 10 * minuteMs, error: 2 * minuteMs };
+const graceMs = { working: 10 * minuteMs, error: 2 * minuteMs };
 
 export interface FailingResource {
   readonly object: KubeObject;
@@ -29,7 +29,7 @@ export const failingResources = memoizeWeak((snapshot: Snapshot): readonly Faili
     if (all.length === 0 || (!isAsked && isOutdatedAttempt(snapshot, object, all))) return [];
     const lasting = all.filter(
       ({ since, isError, isOutdated }) =>
-        !isOutdated && snapshot.at - (since ?? createdAt(object)) >= usualMs[isError ? "error" : "working"],
+        !isOutdated && snapshot.at - (since ?? createdAt(object)) >= graceMs[isError ? "error" : "working"],
     );
     return [{ object, isAsked, isLasting: lasting.length > 0, failures: lasting.length > 0 ? lasting : all }];
   }),
@@ -38,12 +38,12 @@ export const failingResources = memoizeWeak((snapshot: Snapshot): readonly Faili
 const createdAt = (object: KubeObject): number => momentAt(object, "metadata", "creationTimestamp") ?? 0;
 
 /** Kinds that record one attempt, and are kept after it. */
-const attempts =
+const attemptKindPattern =
   /(?:Run|Backup|Restore|Workflow|Request|Order|Challenge|Job|Experiment|Revision|Snapshot|Report|Migration)(?:\.|$)/;
 
 /** Tests whether a failed attempt is outdated: it is over a day old, or a later attempt of the same series exists. */
 function isOutdatedAttempt(snapshot: Snapshot, object: KubeObject, [first]: readonly Failure[]): boolean {
-  if (!attempts.test(nameOf(object).kind)) return false;
+  if (!attemptKindPattern.test(nameOf(object).kind)) return false;
   if (snapshot.at - (first?.since ?? createdAt(object)) > dayMs) return true;
   return snapshot
     .all(nameOf(object).kind)
@@ -78,14 +78,15 @@ export function ownedBy(snapshot: Snapshot, object: KubeObject): readonly Object
  */
 export function servedWith(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const routes = snapshot.custom.filter(
-    (route) => isRoute(route) && dependenciesOf(route).some((to) => objectKey(to) === objectKey(nameOf(object))),
+    (route) =>
+      isRoute(route) && dependenciesOf(route).some((dependency) => objectKey(dependency) === objectKey(nameOf(object))),
   );
   const served = [...routes.map(nameOf), ...[object, ...routes].flatMap(servedBy)];
-  const objectsBehind = (named: ObjectName): readonly KubeObject[] => {
-    const service = named.kind === "Service" ? snapshot.get(named) : undefined;
+  const objectsBehind = (objectName: ObjectName): readonly KubeObject[] => {
+    const service = objectName.kind === "Service" ? snapshot.get(objectName) : undefined;
     if (service !== undefined) return workloadsBehind(snapshot, service);
-    if (named.kind !== "Secret") return [];
-    const matches = (name: ObjectName): boolean => objectKey(name) === objectKey(named);
+    if (objectName.kind !== "Secret") return [];
+    const matches = (name: ObjectName): boolean => objectKey(name) === objectKey(objectName);
     const ingresses = snapshot
       .all("Ingress")
       .filter((ingress) =>

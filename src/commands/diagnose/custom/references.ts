@@ -15,10 +15,16 @@ export const isRoute = (object: KubeObject): boolean =>
 /** Validates a name, because the object's author chooses it and it becomes part of a request's path. */
 export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
 
-function resolveReference(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly ObjectName[] {
+function resolveReference(
+  referrer: KubeObject,
+  reference: Json | undefined,
+  defaultKind: string,
+): readonly ObjectName[] {
   const kind = textAt(reference, "kind") || defaultKind;
   const namespace =
-    kind.startsWith("Cluster") && kind !== "Cluster" ? "" : textAt(reference, "namespace") || nameOf(from).namespace;
+    kind.startsWith("Cluster") && kind !== "Cluster"
+      ? ""
+      : textAt(reference, "namespace") || nameOf(referrer).namespace;
   const name = textAt(reference, "name");
   return kind !== "" && isName(name) && (namespace === "" || isName(namespace)) ? [{ kind, namespace, name }] : [];
 }
@@ -37,9 +43,9 @@ export interface BackendRef extends ObjectName {
 }
 
 /** Returns the Service that an Istio host refers to. Any other host with a dot is outside the cluster. */
-export function serviceOfHost(from: KubeObject, host: string): readonly ObjectName[] {
+export function serviceOfHost(referrer: KubeObject, host: string): readonly ObjectName[] {
   const [, name = "", namespace = ""] = /^([^.]+)(?:\.([^.]+)\.svc\.cluster\.local)?$/.exec(host) ?? [];
-  return resolveReference(from, { name, namespace }, "Service");
+  return resolveReference(referrer, { name, namespace }, "Service");
 }
 
 /** A backend with weight 0 gets no requests. */
@@ -57,13 +63,13 @@ export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
     );
   const istioRefs = rules
     .map((rule) => listAt(rule, "route"))
-    .flatMap((all) => all.filter((entry) => all.length === 1 || numberAt(entry, 0, "weight") > 0))
+    .flatMap((routes) => routes.filter((entry) => routes.length === 1 || numberAt(entry, 0, "weight") > 0))
     .map((entry) => at(entry, "destination"))
-    .flatMap((to) =>
-      serviceOfHost(route, textAt(to, "host")).map((service) => ({
+    .flatMap((destination) =>
+      serviceOfHost(route, textAt(destination, "host")).map((service) => ({
         ...service,
-        port: at(to, "port", "number"),
-        subset: textAt(to, "subset"),
+        port: at(destination, "port", "number"),
+        subset: textAt(destination, "subset"),
       })),
     );
   return [...gatewayRefs, ...istioRefs];
@@ -72,10 +78,11 @@ export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
 /** Returns the objects that its failure affects, other than those that it owns. */
 export function servedBy(object: KubeObject): readonly ObjectName[] {
   if (isRoute(object)) return routeBackendRefs(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
-  const secret = (name: string) => resolveReference(object, { name }, "Secret");
-  if (object.kind === "Certificate") return secret(textAt(object, "spec", "secretName"));
-  if (object.kind === "ExternalSecret") return secret(textAt(object, "spec", "target", "name") || nameOf(object).name);
-  if (object.kind === "SealedSecret") return secret(nameOf(object).name);
+  const secretRef = (name: string) => resolveReference(object, { name }, "Secret");
+  if (object.kind === "Certificate") return secretRef(textAt(object, "spec", "secretName"));
+  if (object.kind === "ExternalSecret")
+    return secretRef(textAt(object, "spec", "target", "name") || nameOf(object).name);
+  if (object.kind === "SealedSecret") return secretRef(nameOf(object).name);
   if (object.kind === "Application")
     return listAt(object, "status", "resources").flatMap((reference) => resolveReference(object, reference, ""));
   return steeredBy(object);
@@ -112,7 +119,7 @@ export function dependenciesOf(object: KubeObject): readonly ObjectName[] {
 /** Returns the Flux objects and the Argo CD app that claim to deploy it. An app's namespace is "" if unknown. */
 export function deployingApps(object: KubeObject): readonly ObjectName[] {
   const label = (key: string): string => textAt(object, "metadata", "labels", key);
-  const flux = (kind: string, group: string): ObjectName => ({
+  const fluxApp = (kind: string, group: string): ObjectName => ({
     kind,
     namespace: label(`${group}.toolkit.fluxcd.io/namespace`),
     name: label(`${group}.toolkit.fluxcd.io/name`),
@@ -120,8 +127,8 @@ export function deployingApps(object: KubeObject): readonly ObjectName[] {
   const tracked = textAt(object, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0];
   const app = (tracked || label("argocd.argoproj.io/instance") || label("app.kubernetes.io/instance")).split("_");
   return [
-    flux("Kustomization", "kustomize"),
-    flux("HelmRelease", "helm"),
+    fluxApp("Kustomization", "kustomize"),
+    fluxApp("HelmRelease", "helm"),
     { kind: "Application", namespace: app.at(-2) ?? "", name: app.at(-1) ?? "" },
   ].filter(({ namespace, name }) => isName(name) && (namespace === "" || isName(namespace)));
 }

@@ -18,15 +18,15 @@ export interface Failure {
 }
 
 /** For these condition types, False is a failure, whatever else the object says. */
-const vital =
+const criticalTypes =
   /^(?:Ready|Available|Healthy|Accepted|Programmed|ResolvedRefs|Synced|Reconciled|Admitted|Valid|Succeeded)$/;
 /** For these types, False is a failure unless the object reports that it works, because a part may be switched off. */
-const positive = /(?:Ready|Available|Healthy|Synced|Reconciled|Established|Succeeded|Successful|Valid|Provided)$/;
+const positiveTypes = /(?:Ready|Available|Healthy|Synced|Reconciled|Established|Succeeded|Successful|Valid|Provided)$/;
 /** For these types, True is a failure. */
-const negative =
+const negativeTypes =
   /Degraded|Fail(?:ed|ure|ing)|Error|Stalled|Conflicted|Invalid|Unhealthy|Unavailable|Unsupported|Denied|Rejected|Not(?:Ready|Available|Healthy)|^Fallback$/;
 /** These names, such as `UpdateAvailable` and `NoErrors`, match the patterns above but never mean a failure. */
-const neutral = /^No[A-Z]|(?:Update|Upgrade|Version)s?Available$|Failover/;
+const neutralNames = /^No[A-Z]|(?:Update|Upgrade|Version)s?Available$|Failover/;
 const errorWords =
   /Fail|Error|Invalid|Denied|Forbidden|Refused|NotFound|NotAllowed|NotPermitted|Unauthorized|Exceeded|NoMatching/;
 const inactiveReasons =
@@ -62,36 +62,37 @@ const isInactive = (object: KubeObject): boolean =>
       inactiveReasons.test(textAt(condition, "reason")),
   );
 
-const deletingMs = 10 * minuteMs;
+const deletionGraceMs = 10 * minuteMs;
 
 export const isDeletionHeld = (object: KubeObject, now: number): boolean =>
   listAt(object, "metadata", "finalizers").length > 0 &&
-  now - (momentAt(object, "metadata", "deletionTimestamp") ?? now) > deletingMs;
+  now - (momentAt(object, "metadata", "deletionTimestamp") ?? now) > deletionGraceMs;
 
 const reportsWorking = (condition: Json): boolean =>
-  vital.test(textAt(condition, "type")) && textAt(condition, "status") === "True";
+  criticalTypes.test(textAt(condition, "type")) && textAt(condition, "status") === "True";
 
 export const isWorking = (object: KubeObject): boolean =>
   listConditions(object).some(({ condition }) => reportsWorking(condition)) ||
   phasePaths.some((path) => goodPhase.test(textAt(object, "status", ...path)));
 
-function isFailing(condition: Json, works: boolean): boolean {
+function isFailing(condition: Json, isObjectWorking: boolean): boolean {
   const [type, status, reason] = [textAt(condition, "type"), textAt(condition, "status"), textAt(condition, "reason")];
-  if (neutral.test(type) || inactiveReasons.test(reason)) return false;
+  if (neutralNames.test(type) || inactiveReasons.test(reason)) return false;
   // Argo CD's conditions have no status.
-  if (negative.test(type)) return status === "True" || status === "";
-  const isError = errorWords.test(reason) && !neutral.test(reason);
+  if (negativeTypes.test(type)) return status === "True" || status === "";
+  const isError = errorWords.test(reason) && !neutralNames.test(reason);
   // The Gateway API starts with `Pending`, which stays if no controller takes the object.
-  if (status === "Unknown") return vital.test(type) && (isError || (type === "Accepted" && reason === "Pending"));
-  return status === "False" && (vital.test(type) || isError || (positive.test(type) && !works));
+  if (status === "Unknown")
+    return criticalTypes.test(type) && (isError || (type === "Accepted" && reason === "Pending"));
+  return status === "False" && (criticalTypes.test(type) || isError || (positiveTypes.test(type) && !isObjectWorking));
 }
 
 /** Returns the object's failures, errors first. */
 export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] => {
   if (isInactive(object)) return [];
-  const [generation, works] = [numberAt(object, 0, "metadata", "generation"), isWorking(object)];
+  const [generation, isObjectWorking] = [numberAt(object, 0, "metadata", "generation"), isWorking(object)];
   const conditionFailures = listConditions(object)
-    .filter(({ condition }) => isFailing(condition, works))
+    .filter(({ condition }) => isFailing(condition, isObjectWorking))
     .map(({ condition, where }): Failure => {
       const [type, reason] = [textAt(condition, "type"), textAt(condition, "reason")];
       return {
@@ -101,7 +102,7 @@ export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] =
         isError:
           errorWords.test(reason) ||
           (["Accepted", "ResolvedRefs"].includes(type) && reason !== "Pending") ||
-          (negative.test(type) && type !== "NotReady"),
+          (negativeTypes.test(type) && type !== "NotReady"),
         isOutdated: numberAt(condition, generation, "observedGeneration") < generation,
       };
     });

@@ -12,7 +12,7 @@ import { gatherPodFacts } from "./pod-details.ts";
 
 const maxItems = 10;
 /** A kubelet writes its node's status every 5 minutes at least. */
-const silentMs = 6 * minuteMs;
+const maxHeartbeatAgeMs = 6 * minuteMs;
 
 export async function gatherBlockers(gathering: Gathering, now: number): Promise<void> {
   const waiting = gathering
@@ -38,7 +38,7 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
   ]);
   const silent = gathering.all("Node").filter((node) => {
     const heartbeatAt = momentAt(findCondition(node, "Ready"), "lastHeartbeatTime");
-    return isTrue(node, "Ready") && heartbeatAt !== null && now - heartbeatAt > silentMs;
+    return isTrue(node, "Ready") && heartbeatAt !== null && now - heartbeatAt > maxHeartbeatAgeMs;
   });
   const leases = gathering
     .atMost(maxItems, "silent nodes", silent)
@@ -64,8 +64,12 @@ async function gatherAwaitedJobs(gathering: Gathering, now: number): Promise<voi
 }
 
 async function gatherStorageClass(gathering: Gathering, claim: KubeObject): Promise<void> {
-  const named = { kind: "StorageClass", namespace: "", name: textAt(claim, "spec", "storageClassName") } as const;
-  if (named.name !== "" && !gathering.has(named)) await gathering.read(named);
+  const storageClass = {
+    kind: "StorageClass",
+    namespace: "",
+    name: textAt(claim, "spec", "storageClassName"),
+  } as const;
+  if (storageClass.name !== "" && !gathering.has(storageClass)) await gathering.read(storageClass);
 }
 
 async function gatherEvents(gathering: Gathering, object: KubeObject): Promise<void> {

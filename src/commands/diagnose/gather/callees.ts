@@ -21,13 +21,13 @@ const maxDepth = 3;
 export async function gatherCallees(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
   const followed = new Set<string>();
   for (let depth = 0; depth < maxDepth; depth++) {
-    const all = Map.groupBy(gathering.all("Pod").filter(isWanted), podGroupKey);
-    const callers = [...all].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
-    for (const key of all.keys()) followed.add(key);
+    const podGroups = Map.groupBy(gathering.all("Pod").filter(isWanted), podGroupKey);
+    const callers = [...podGroups].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
+    for (const key of podGroups.keys()) followed.add(key);
     // For a node, and beyond the first step, only failing callers are followed.
     const chosen = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
     await gatherSettings(gathering, chosen, now);
-    await follow(gathering, chosen, now);
+    await gatherCalledServices(gathering, chosen, now);
   }
   const aliases = gathering.all("Service").flatMap(aliasedService);
   await Promise.all(
@@ -39,20 +39,25 @@ export async function gatherCallees(gathering: Gathering, target: ObjectName | n
 const podGroupKey = (pod: KubeObject): string =>
   `${textAt(pod, "metadata", "ownerReferences", 0, "uid") || objectKey(nameOf(pod))} ${isTrue(pod, "Ready")}`;
 
-/** Reads callers' ConfigMaps where a policy is new. It may cut off a pod that stays ready, whose ConfigMaps were not read. */
+/** Reads callers' ConfigMaps in namespaces with a new network policy. It may block a ready pod, whose ConfigMaps were not read yet. */
 async function gatherSettings(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
-  const changed = gathering
+  const namespacesWithNewPolicy = gathering
     .all("NetworkPolicy")
     .filter((policy) => isNew(policy, now))
     .map((policy) => nameOf(policy).namespace);
-  const maps = callers
+  const configMaps = callers
     .flatMap(podDependencies)
-    .filter((map) => map.kind === "ConfigMap" && changed.includes(map.namespace) && !gathering.has(map));
-  const unique = [...new Map(maps.map((map) => [objectKey(map), map])).values()];
-  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((map) => gathering.read(map)));
+    .filter(
+      (configMap) =>
+        configMap.kind === "ConfigMap" &&
+        namespacesWithNewPolicy.includes(configMap.namespace) &&
+        !gathering.has(configMap),
+    );
+  const unique = [...new Map(configMaps.map((configMap) => [objectKey(configMap), configMap])).values()];
+  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((configMap) => gathering.read(configMap)));
 }
 
-async function follow(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
+async function gatherCalledServices(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
   const logs = new Map(gathering.logs.map(({ pod, container, text }) => [`${objectKey(pod)} ${container}`, text]));
   const sources: Sources = {
     get: (named) => gathering.get(named),
@@ -64,7 +69,7 @@ async function follow(gathering: Gathering, callers: readonly KubeObject[], now:
     !address.isQualified && address.service.namespace !== nameOf(pod).namespace;
   const namespaces = candidates.some(isUnclear) ? await gathering.namespaces() : [];
   const named = candidates.filter((entry) => !isUnclear(entry) || namespaces.includes(entry.address.service.namespace));
-  const logged = callers.flatMap(
+  const loggedIps = callers.flatMap(
     (pod) =>
       failedCallLines(sources, pod)
         .join(" ")
@@ -76,7 +81,7 @@ async function follow(gathering: Gathering, callers: readonly KubeObject[], now:
       .map(({ address }) => address.service),
     ...gathering
       .all("Service")
-      .filter((service) => logged.some((address) => address === textAt(service, "spec", "clusterIP")))
+      .filter((service) => loggedIps.some((address) => address === textAt(service, "spec", "clusterIP")))
       .map((service) => ({ ...nameOf(service), kind: "Service" as const })),
   ];
   const unique = [...new Map(services.map((service) => [objectKey(service), service])).values()];
@@ -128,20 +133,20 @@ async function gatherPeers(gathering: Gathering, target: ObjectName | null, now:
   if (policies.length === 0) return;
   const pods = gathering.all("Pod");
   const isSuspect = (pod: KubeObject) => (policy: KubeObject) => isNew(policy, now) || !isTrue(pod, "Ready");
-  const [inward = [], outward = []] = (["Ingress", "Egress"] as const).map((direction) => [
+  const [ingressPolicies = [], egressPolicies = []] = (["Ingress", "Egress"] as const).map((direction) => [
     ...new Set(pods.flatMap((pod) => policiesOn({ all: () => policies }, pod, direction).filter(isSuspect(pod)))),
   ]);
-  const isByNamespace = [...inward, ...outward].some((policy) =>
+  const usesNamespaceSelector = [...ingressPolicies, ...egressPolicies].some((policy) =>
     JSON.stringify(policy.spec).includes('"namespaceSelector"'),
   );
   const namespace = target?.namespace ?? "";
   // The target's callers are not known yet.
   const kinds =
-    namespace !== "" && inward.some((policy) => isNew(policy, now))
+    namespace !== "" && ingressPolicies.some((policy) => isNew(policy, now))
       ? (["Pod", "ReplicaSet", "Deployment"] as const)
       : [];
   await Promise.all([
-    isByNamespace ? gathering.list({ kind: "Namespace", namespace: null }) : [],
+    usesNamespaceSelector ? gathering.list({ kind: "Namespace", namespace: null }) : [],
     ...kinds.map((kind) => gathering.list({ kind, namespace })),
   ]);
 }

@@ -15,11 +15,11 @@ const maxCauses = 20;
 export function causesForRequests({ causes, risks }: Diagnosis, cluster: string): readonly DiagnosedCause[] {
   return [...causes, ...risks].slice(0, maxCauses).map((cause) => ({
     says: cause.message,
-    withoutLog: withoutLog(cause),
+    withoutLog: messageWithoutLog(cause),
     usesSignals: signalCauseSlugs.includes(cause.cause),
     isRisk: cause.isRisk,
-    about: [cause.object, ...(objectKey(cause.on) === objectKey(cause.object) ? [] : [cause.on])].map((named) => ({
-      ...named,
+    about: [cause.object, ...(objectKey(cause.on) === objectKey(cause.object) ? [] : [cause.on])].map((objectName) => ({
+      ...objectName,
       cluster,
     })),
     offers: cause.next.flatMap((next) =>
@@ -30,7 +30,7 @@ export function causesForRequests({ causes, risks }: Diagnosis, cluster: string)
   }));
 }
 
-function withoutLog({ message, evidence }: RankedFinding): string | null {
+function messageWithoutLog({ message, evidence }: RankedFinding): string | null {
   const logged = evidence.find((entry) => entry.message.startsWith(logPreface))?.message.slice(logPreface.length);
   return logged === undefined || !message.includes(`: ${logged}`) ? null : message.replace(`: ${logged}`, "");
 }

@@ -40,11 +40,11 @@ export function collect(cluster: FactSource, clock: Clock, target: Target): Prom
   }
 }
 
-async function collectForObject(cluster: FactSource, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
+async function collectForObject(cluster: FactSource, clock: Clock, ref: ObjectRef): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
-  if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return refuseUnsupportedKind(named);
+  if (!isFactKind(ref.kind.kind) && isBuiltInGroup(ref.kind.group)) return refuseUnsupportedKind(ref);
   const gathering = new Gathering(cluster, clock, objectTimeoutMs);
-  const found = await gathering.first(findSubject(cluster, gathering, named, now), () => refuseNoAnswer(named));
+  const found = await gathering.first(findSubject(cluster, gathering, ref, now), () => refuseNoAnswer(ref));
   if (isRefusal(found)) return found;
   const { ref: object } = found;
   const target = { kind: toFactKind(object.kind), namespace: object.namespace ?? "", name: object.name };
@@ -69,21 +69,22 @@ async function findSubject(
   ref: ObjectRef,
   now: number,
 ): Promise<Live | Refusal> {
-  const [object, all] = await Promise.all([
-    readIfJudgeable(cluster, ref, now),
+  const [object, referringRollouts] = await Promise.all([
+    readIfDiagnosable(cluster, ref, now),
     isDeployment(ref) ? listReferringRollouts({ ...cluster, ...cluster.shared }, ref.namespace) : [],
   ]);
   if (isRefusal(object)) return object;
   // Ask again, so that the answer names what was not read.
-  if (isRefusal(all) && !hasOwnPods(object)) await gathering.list({ kind: "Rollout", namespace: ref.namespace });
-  const rollouts = isRefusal(all) ? [] : all.filter((rollout) => refersTo(rollout, ref));
+  if (isRefusal(referringRollouts) && !hasOwnPods(object))
+    await gathering.list({ kind: "Rollout", namespace: ref.namespace });
+  const rollouts = isRefusal(referringRollouts) ? [] : referringRollouts.filter((rollout) => refersTo(rollout, ref));
   const worst = rollouts.find((rollout) => rolloutState(rollout.object).phase !== "Healthy") ?? rollouts[0];
   return worst !== undefined && ["healthy", "scaled-to-zero"].includes(workloadState(object).health)
     ? worst
     : { ref, object };
 }
 
-async function readIfJudgeable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
+async function readIfDiagnosable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
   if (live === null || isRefusal(live)) return live ?? refuseGone(object);
   if (isFactKind(toFactKind(object.kind)) || isJudgeable(live, now)) return live;

@@ -17,20 +17,20 @@ const maxKinds = 80;
 const maxObjects = 20;
 const maxDepth = 3;
 
-const steering = ["scaledobjects.keda.sh", "verticalpodautoscalers.autoscaling.k8s.io"];
-const routing = [
+const scalerKinds = ["scaledobjects.keda.sh", "verticalpodautoscalers.autoscaling.k8s.io"];
+const routeKinds = [
   `httproutes.${gatewayGroup}`,
   `grpcroutes.${gatewayGroup}`,
   "virtualservices.networking.istio.io",
   "destinationrules.networking.istio.io",
 ];
-const delivering = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
-const apps = [
+const secretSourceKinds = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
+const appKinds = [
   "applications.argoproj.io",
   "kustomizations.kustomize.toolkit.fluxcd.io",
   "helmreleases.helm.toolkit.fluxcd.io",
 ];
-const knownKinds = [...steering, ...routing, ...delivering, ...apps, `gateways.${gatewayGroup}`];
+const knownKinds = [...scalerKinds, ...routeKinds, ...secretSourceKinds, ...appKinds, `gateways.${gatewayGroup}`];
 
 const kindId = ({ resource, group }: Kind): string => `${resource}.${group}`;
 
@@ -54,19 +54,27 @@ async function listKinds(
   target: ObjectName | null,
   namespace: string | null,
 ) {
-  const isWide = target === null || target.kind === "Namespace" || lacksPods(gathering.get(target));
+  const searchesAllKinds = target === null || target.kind === "Namespace" || lacksPods(gathering.get(target));
   const usesSecrets = () =>
     target?.kind === "Secret" ||
     gathering.all("Ingress").some((ingress) => at(ingress, "spec", "tls") !== undefined) ||
     gathering.all("Pod").some((pod) => podDependencies(pod).some(({ kind }) => kind === "Secret"));
-  const usual = isWide
+  const likelyKinds = searchesAllKinds
     ? knownKinds
-    : [...steering, ...(isReached(gathering, target) ? routing : []), ...(usesSecrets() ? delivering : [])];
+    : [
+        ...scalerKinds,
+        ...(isBehindService(gathering, target) ? routeKinds : []),
+        ...(usesSecrets() ? secretSourceKinds : []),
+      ];
   const inScope = kinds.filter((kind) => kind.namespaced || namespace === null);
   const hasStatus = ({ verbs, subresources }: Kind) => verbs.includes("list") && subresources.includes("status");
-  const others = isWide ? inScope.filter((kind) => hasStatus(kind) && !knownKinds.includes(kindId(kind))) : [];
+  const others = searchesAllKinds
+    ? inScope.filter((kind) => hasStatus(kind) && !knownKinds.includes(kindId(kind)))
+    : [];
   await Promise.all([
-    ...inScope.filter((kind) => usual.includes(kindId(kind))).map((kind) => gathering.listCustom(kind, { namespace })),
+    ...inScope
+      .filter((kind) => likelyKinds.includes(kindId(kind)))
+      .map((kind) => gathering.listCustom(kind, { namespace })),
     ...gathering
       .atMost(maxKinds, "kinds of custom resources", others)
       .map((kind) => gathering.listCustom(kind, { namespace }, true)),
@@ -74,7 +82,7 @@ async function listKinds(
 }
 
 /** Routes lead only to Services. */
-function isReached(gathering: Gathering, target: ObjectName | null): boolean {
+function isBehindService(gathering: Gathering, target: ObjectName | null): boolean {
   const object = target === null ? undefined : gathering.get(target);
   if (object === undefined || object.kind === "Service" || isRoute(object)) return true;
   const labels = [templateLabels(object), ...gathering.all("Pod").map(labelsOf)];
@@ -89,7 +97,7 @@ function lacksPods(object: KubeObject | undefined): boolean {
 }
 
 async function readResourcesWithWarnings(gathering: Gathering, kinds: readonly Kind[]): Promise<void> {
-  const named = gathering.all("Event").flatMap((event) => {
+  const references = gathering.all("Event").flatMap((event) => {
     const field = (name: string) => textAt(event, "involvedObject", name);
     const involved = { kind: field("kind"), namespace: field("namespace"), name: field("name") };
     const served = kinds.find(
@@ -99,18 +107,18 @@ async function readResourcesWithWarnings(gathering: Gathering, kinds: readonly K
     const isTrusted = involved.namespace === nameOf(event).namespace && isName(involved.name);
     return isTrusted && served !== undefined ? [{ ...involved, served }] : [];
   });
-  await readAll(gathering, "custom resources with warnings", named);
+  await readAll(gathering, "custom resources with warnings", references);
 }
 
 async function readAll(
   gathering: Gathering,
   label: string,
-  named: readonly (ObjectName & { readonly served: Kind })[],
+  references: readonly (ObjectName & { readonly served: Kind })[],
 ) {
-  const fresh = new Map(named.filter((entry) => !gathering.has(entry)).map((entry) => [objectKey(entry), entry]));
+  const unread = new Map(references.filter((entry) => !gathering.has(entry)).map((entry) => [objectKey(entry), entry]));
   await Promise.all(
     gathering
-      .atMost(maxObjects, label, [...fresh.values()])
+      .atMost(maxObjects, label, [...unread.values()])
       .map(({ served, namespace, name }) => gathering.readCustom(served, namespace, name)),
   );
 }
@@ -119,15 +127,15 @@ async function readApps(gathering: Gathering, kinds: readonly Kind[]): Promise<v
   const workloads = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"].flatMap((kind) =>
     gathering.all(kind),
   );
-  const named = [...new Map(workloads.flatMap(deployingApps).map((app) => [objectKey(app), app])).values()].flatMap(
-    (app) => {
-      const served = kinds.find((kind) => kind.kind === app.kind && apps.includes(kindId(kind)));
-      return served === undefined || gathering.isListed(app.kind, null) ? [] : [{ ...app, served }];
-    },
-  );
+  const references = [
+    ...new Map(workloads.flatMap(deployingApps).map((app) => [objectKey(app), app])).values(),
+  ].flatMap((app) => {
+    const served = kinds.find((kind) => kind.kind === app.kind && appKinds.includes(kindId(kind)));
+    return served === undefined || gathering.isListed(app.kind, null) ? [] : [{ ...app, served }];
+  });
   await Promise.all(
     gathering
-      .atMost(maxObjects, "apps", named)
+      .atMost(maxObjects, "apps", references)
       .map(({ served, namespace, name }) =>
         namespace === ""
           ? gathering.listCustom(served, { namespace: null, fieldSelector: `metadata.name=${name}` })
@@ -141,7 +149,7 @@ async function readDependencies(gathering: Gathering, kinds: readonly Kind[]): P
   const dependents = gathering
     .all()
     .filter((resource) => reportsOwnState(resource) && (isRoute(resource) || failuresOf(resource).length > 0));
-  const named = dependents.flatMap((object) =>
+  const references = dependents.flatMap((object) =>
     dependenciesOf(object).flatMap((dependency) => {
       const sameName = kinds.filter(({ kind }) => kind === dependency.kind);
       const served = sameName.find(({ group }) => textAt(object, "apiVersion").startsWith(`${group}/`)) ?? sameName[0];
@@ -150,7 +158,7 @@ async function readDependencies(gathering: Gathering, kinds: readonly Kind[]): P
   );
   const backends = dependents.filter(isRoute).flatMap(servedBy);
   await Promise.all([
-    readAll(gathering, "custom resources that others rely on", named),
+    readAll(gathering, "custom resources that others rely on", references),
     // These cost no request.
     ...backends
       .filter(({ kind, namespace }) => kind === "Service" && gathering.isListed(kind, namespace))

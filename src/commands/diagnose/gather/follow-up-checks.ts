@@ -23,17 +23,17 @@ const questions: Readonly<Record<string, (name: string) => string>> = {
   changes: (name) => `Did ${name} change shortly before it began?`,
 };
 
-const withLogs = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
+const kindsWithLogs = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
 
 /** Each check has a different command, because the same one would not tell two causes apart. */
 export function followUpChecks({ state, causes }: Diagnosis, cluster: string): readonly Check[] {
   if (state !== "unsure") return [];
   const checks: Check[] = [];
   for (const [index, cause] of causes.slice(0, maxChecks).entries()) {
-    const fresh = candidateChecks(cause, cluster).find(({ command }) =>
+    const unusedCheck = candidateChecks(cause, cluster).find(({ command }) =>
       checks.every((check) => check.command !== command),
     );
-    if (fresh !== undefined) checks.push({ number: index + 1, ...fresh });
+    if (unusedCheck !== undefined) checks.push({ number: index + 1, ...unusedCheck });
   }
   return checks;
 }
@@ -42,21 +42,24 @@ export const checksTitle = ({ causes }: Diagnosis): string =>
   causes.length > 1 ? "To tell them apart:" : "To confirm it:";
 
 /** The cause's own suggested reads come first. */
-function candidateChecks({ cause, next, on: named }: RankedFinding, cluster: string): readonly Omit<Check, "number">[] {
+function candidateChecks(
+  { cause, next, on: failingObject }: RankedFinding,
+  cluster: string,
+): readonly Omit<Check, "number">[] {
   const readCheck = (verb: string, { name }: ObjectName, command: string) => {
     const question = questions[verb]?.(name || cluster);
     return question === undefined ? [] : [{ question, command }];
   };
   // An alert's labels may name what the cluster does not have.
-  const isByLabels = cause === "alert-fires" && named.namespace !== "";
-  const on = isByLabels ? { kind: "Namespace", namespace: "", name: named.namespace } : named;
+  const isByLabels = cause === "alert-fires" && failingObject.namespace !== "";
+  const on = isByLabels ? { kind: "Namespace", namespace: "", name: failingObject.namespace } : failingObject;
   const isPlace = on.kind === "Namespace" || on.kind === "Cluster";
-  const usual = [
-    ...(cause === "requests-fail" && withLogs.includes(on.kind) ? ["logs"] : []),
+  const defaultVerbs = [
+    ...(cause === "requests-fail" && kindsWithLogs.includes(on.kind) ? ["logs"] : []),
     ...(isPlace ? ["events", "changes"] : ["describe", "events", "changes"]),
   ];
   return [
     ...next.flatMap((step) => (step.kind === "run" ? readCheck(step.verb, step.on, formatCommand(step, cluster)) : [])),
-    ...usual.flatMap((verb) => readCheck(verb, on, `${verb} ${formatTarget(on, cluster)}`)),
+    ...defaultVerbs.flatMap((verb) => readCheck(verb, on, `${verb} ${formatTarget(on, cluster)}`)),
   ];
 }

@@ -39,7 +39,7 @@ export async function gatherFurtherFacts(gathering: Gathering, target: ObjectNam
     gatherWebhooks(gathering, messages, target),
     gatherAggregatedApis(gathering, target),
     gatherDns(gathering),
-    gatherHeadless(gathering),
+    gatherHeadlessServices(gathering),
     gatherHelmReleases(gathering, target),
     gatherDrains(gathering, target),
     gatherIntendedWorkloads(gathering, target),
@@ -55,11 +55,11 @@ async function gatherWebhooks(
   const failed = messages.filter((text) => failedWebhook.test(text));
   if (failed.length === 0 && target !== null && !webhookKinds.some((kind) => kind === target.kind)) return;
   const all = await Promise.all(webhookKinds.map((kind) => gathering.list({ kind, namespace: null })));
-  const named = [
+  const serviceNames = [
     ...failed.flatMap((text) => parseService(text) ?? []),
     ...(failed.length > 0 && target !== null ? [] : all.flat().flatMap(requiredWebhooks)).map(({ service }) => service),
   ];
-  const services = new Map(named.map((ref) => [`${ref.namespace} ${ref.name}`, ref]));
+  const services = new Map(serviceNames.map((ref) => [`${ref.namespace} ${ref.name}`, ref]));
   await Promise.all([
     ...gathering.atMost(maxWebhooks, "services of webhooks", [...services.values()]).map(async (ref) => {
       const service = await gathering.read({ ...ref, kind: "Service" });
@@ -100,11 +100,11 @@ async function gatherDns(gathering: Gathering): Promise<void> {
   if (pods.length === 0) await gathering.list({ kind: "Deployment", ...query });
 }
 
-async function gatherHeadless(gathering: Gathering): Promise<void> {
-  const services = gathering.all("StatefulSet").map((set): ObjectName & { readonly kind: "Service" } => ({
+async function gatherHeadlessServices(gathering: Gathering): Promise<void> {
+  const services = gathering.all("StatefulSet").map((statefulSet): ObjectName & { readonly kind: "Service" } => ({
     kind: "Service",
-    namespace: nameOf(set).namespace,
-    name: textAt(set, "spec", "serviceName"),
+    namespace: nameOf(statefulSet).namespace,
+    name: textAt(statefulSet, "spec", "serviceName"),
   }));
   await Promise.all(
     services
@@ -164,14 +164,14 @@ async function gatherTerminatingNamespaces(
 ): Promise<void> {
   const namespaces = messages.map((text) => /in namespace (\S+) because it is being terminated/.exec(text)?.[1] ?? "");
   const names = new Set([...namespaces, target?.kind === "Namespace" ? target.name : ""].filter((name) => name !== ""));
-  const read = await Promise.all(
+  const namespaceObjects = await Promise.all(
     gathering
       .atMost(maxItems, "namespaces that are being deleted", [...names])
       .map((name) => gathering.read({ kind: "Namespace", namespace: "", name })),
   );
   const isStuck = (namespace: KubeObject | null): boolean =>
     namespace !== null && conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.isTrue === true;
-  if (read.some(isStuck)) await gathering.list({ kind: "APIService", namespace: null });
+  if (namespaceObjects.some(isStuck)) await gathering.list({ kind: "APIService", namespace: null });
 }
 
 /**
@@ -179,14 +179,14 @@ async function gatherTerminatingNamespaces(
  * after the StorageClasses of pending claims were read. It reads nothing for claims that are provisioned.
  */
 async function gatherVolumes(gathering: Gathering): Promise<void> {
-  const provisioning = gathering
+  const provisioningClasses = gathering
     .all("StorageClass")
     .filter(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner")
     .map((storageClass) => textAt(storageClass, "metadata", "name"));
   const needsExisting = gathering.all("PersistentVolumeClaim").some((claim) => {
     const name = at(claim, "spec", "storageClassName");
     const isProvisioned =
-      textAt(claim, "spec", "volumeName") === "" && provisioning.some((className) => className === name);
+      textAt(claim, "spec", "volumeName") === "" && provisioningClasses.some((className) => className === name);
     return textAt(claim, "status", "phase") === "Pending" && name !== undefined && !isProvisioned;
   });
   const isMisplaced = gathering

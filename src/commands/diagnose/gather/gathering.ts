@@ -49,11 +49,11 @@ export type FactKind = keyof typeof apiVersions;
 export const isFactKind = (kind: string): kind is FactKind => Object.hasOwn(apiVersions, kind);
 
 /** Older API versions, for clusters whose operator was not upgraded for a while. */
-const earlier: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
+const olderApiVersions: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
 
 /** One request reads at most this many objects. The answer says where there were more. */
 export const maxPerKind = 1_000;
-const maxNamed = 8;
+const maxNamesListed = 8;
 
 export interface GatherQuery {
   readonly kind: FactKind;
@@ -121,8 +121,8 @@ export class Gathering {
   }
 
   /** Notes in the answer where the gathering stopped to limit its cost. */
-  stop(sentence: string): void {
-    this.#stopped.add(sentence);
+  stop(listSentence: string): void {
+    this.#stopped.add(listSentence);
   }
 
   /** Returns the first `max` items, and says in the answer if there were more. */
@@ -160,7 +160,7 @@ export class Gathering {
 
   /** Makes no request for what was listed before. */
   list({ kind, ...query }: GatherQuery): Promise<readonly KubeObject[]> {
-    return this.#list(kind, plural(kind), () => this.#served(kind), query);
+    return this.#list(kind, plural(kind), () => this.#resolveKind(kind), query);
   }
 
   /** Lists a kind from discovery. With `isGuess`, nothing points to the kind, so a missing right is reported more briefly. */
@@ -172,7 +172,7 @@ export class Gathering {
   #list(
     factKind: string,
     label: string,
-    served: () => Promise<Kind | Refusal>,
+    resolveKind: () => Promise<Kind | Refusal>,
     query: Omit<GatherQuery, "kind">,
     group = "",
   ): Promise<readonly KubeObject[]> {
@@ -186,12 +186,12 @@ export class Gathering {
       return Promise.resolve(
         this.all(factKind).filter((object) => namespace === null || nameOf(object).namespace === namespace),
       );
-    return once(
+    return runOnce(
       this.#lists,
       JSON.stringify([factKind, isFactKind(factKind) ? "" : group, namespace, labelSelector, fieldSelector]),
       async () => {
         const found = await this.#readBeforeDeadline(label, async () => {
-          const kind = await served();
+          const kind = await resolveKind();
           return isRefusal(kind) ? kind : await this.#cluster.shared.list({ ...query, kind, limit: maxPerKind });
         });
         if (found === null) return [];
@@ -212,8 +212,8 @@ export class Gathering {
     const known = this.get(named);
     if (known !== undefined) return known;
     if (!this.isListed(named.kind, named.namespace))
-      return await once(this.#reads, objectKey(named), () =>
-        this.#read(named, plural(named.kind), () => this.#served(named.kind)),
+      return await runOnce(this.#reads, objectKey(named), () =>
+        this.#read(named, plural(named.kind), () => this.#resolveKind(named.kind)),
       );
     this.#absent.set(objectKey(named), named);
     return null;
@@ -223,14 +223,18 @@ export class Gathering {
     const named = { kind: toFactKind(kind), namespace: kind.namespaced ? namespace : "", name };
     return (
       this.get(named) ??
-      (await once(this.#reads, objectKey(named), () => this.#read(named, kind.resource, async () => kind)))
+      (await runOnce(this.#reads, objectKey(named), () => this.#read(named, kind.resource, async () => kind)))
     );
   }
 
-  async #read(named: ObjectName, label: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
+  async #read(
+    named: ObjectName,
+    label: string,
+    resolveKind: () => Promise<Kind | Refusal>,
+  ): Promise<KubeObject | null> {
     this.#requestedKeys.add(objectKey(named));
     const found = await this.#readBeforeDeadline(label, async () => {
-      const kind = await served();
+      const kind = await resolveKind();
       if (isRefusal(kind)) return kind;
       const place = { cluster: this.#cluster.info.name, kind, name: named.name };
       const object = await this.#cluster.shared.read({ ...place, namespace: kind.namespaced ? named.namespace : null });
@@ -245,16 +249,16 @@ export class Gathering {
   }
 
   /** Awaits the first read, on which all others depend, under the same deadline. A refusal ends the gathering. */
-  async first<T extends object>(ask: Promise<T | Refusal>, late: () => Refusal): Promise<T | Refusal> {
-    const answer = await Promise.race([ask, this.#deadline]);
+  async first<T extends object>(request: Promise<T | Refusal>, onTimeout: () => Refusal): Promise<T | Refusal> {
+    const answer = await Promise.race([request, this.#deadline]);
     if (answer === "late" || isRefusal(answer)) this.#finished.abort();
-    return answer === "late" ? late() : answer;
+    return answer === "late" ? onTimeout() : answer;
   }
 
   /** Reads the public fields of the certificate in a Secret. */
   async certificate(secret: ObjectName): Promise<void> {
     const found = await this.#readBeforeDeadline("certificates", async () => {
-      const kind = await this.#served("Secret");
+      const kind = await this.#resolveKind("Secret");
       if (isRefusal(kind)) return kind;
       const certificate = await this.#cluster.certificateIn({ ...secret, cluster: this.#cluster.info.name, kind });
       return isRefusal(certificate) ? certificate : { certificate };
@@ -279,7 +283,7 @@ export class Gathering {
   /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
   async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"]> {
     const found = await this.#readBeforeDeadline("", async () => {
-      const resolved = await this.#served(kind);
+      const resolved = await this.#resolveKind(kind);
       return isRefusal(resolved)
         ? resolved
         : await this.#cluster.shared.table({ ...query, kind: resolved, limit: maxPerKind });
@@ -299,19 +303,23 @@ export class Gathering {
         tailLines,
         limitBytes: Math.max(64_000, tailLines * 1_000),
       });
-    let isEarlier = previous;
+    let isPreviousRun = previous;
     const log = await this.#readBeforeDeadline("logs", async () => {
       const first = await read(previous, lines);
       // The kubelet may have removed the earlier container already.
       if (!isRefusal(first) || !previous || first.code === "cluster-forbids") return first;
-      isEarlier = false;
+      isPreviousRun = false;
       return await read(false, lines);
     });
     if (log === null) return;
-    const longer = beginsInTrace(log.text, lines)
-      ? await this.#readBeforeDeadline("", () => read(isEarlier, traceLines))
+    const extendedLog = beginsInTrace(log.text, lines)
+      ? await this.#readBeforeDeadline("", () => read(isPreviousRun, traceLines))
       : null;
-    this.#logs.push({ pod, container, text: longer === null ? log.text : withWholeTrace(longer.text, lines) });
+    this.#logs.push({
+      pod,
+      container,
+      text: extendedLog === null ? log.text : withWholeTrace(extendedLog.text, lines),
+    });
   }
 
   facts(subject: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
@@ -321,7 +329,7 @@ export class Gathering {
     );
     const stopped = [
       ...[...this.#stopped].sort(),
-      ...sentence("You may not list these custom resources", forbiddenGuesses),
+      ...listSentence("You may not list these custom resources", forbiddenGuesses),
     ];
     return {
       ...subject,
@@ -337,23 +345,25 @@ export class Gathering {
       stopped,
       unread: [
         ...this.leftOut,
-        ...sentence("You may not read", forbidden),
-        ...sentence("No answer", [...this.#timedOut]),
-        ...sentence("Not checked for recent changes", [...this.#unreadSettings]),
+        ...listSentence("You may not read", forbidden),
+        ...listSentence("No answer", [...this.#timedOut]),
+        ...listSentence("Not checked for recent changes", [...this.#unreadSettings]),
         ...stopped,
       ],
     };
   }
 
-  async #served(kind: FactKind): Promise<Kind | Refusal> {
+  async #resolveKind(kind: FactKind): Promise<Kind | Refusal> {
     const resolved = await this.#cluster.kindOfManifest(apiVersions[kind], kind);
-    const before = earlier[kind];
-    return isRefusal(resolved) && before !== undefined ? await this.#cluster.kindOfManifest(before, kind) : resolved;
+    const olderVersion = olderApiVersions[kind];
+    return isRefusal(resolved) && olderVersion !== undefined
+      ? await this.#cluster.kindOfManifest(olderVersion, kind)
+      : resolved;
   }
 
   /** Returns null for a refused or late read, and records it for the answer unless `label` is empty. */
-  async #readBeforeDeadline<T extends object>(label: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
-    const answer = await Promise.race([ask(), this.#deadline]);
+  async #readBeforeDeadline<T extends object>(label: string, request: () => Promise<T | Refusal>): Promise<T | null> {
+    const answer = await Promise.race([request(), this.#deadline]);
     if (label === "") return answer === "late" || isRefusal(answer) ? null : answer;
     if (answer === "late") this.#timedOut.add(label);
     else if (!isRefusal(answer)) return answer;
@@ -366,19 +376,19 @@ export class Gathering {
 
 /** Adds the group to a custom kind that shares a known kind's name, such as Knative's Service, so that no check confuses them. */
 export function toFactKind({ kind, group }: Pick<Kind, "kind" | "group">): string {
-  const isOther = isFactKind(kind) && (apiVersions[kind].split("/").at(-2) ?? "") !== group;
-  return isOther ? `${kind}.${group}` : kind;
+  const isOtherGroup = isFactKind(kind) && (apiVersions[kind].split("/").at(-2) ?? "") !== group;
+  return isOtherGroup ? `${kind}.${group}` : kind;
 }
 
-function once<T>(started: Map<string, Promise<T>>, key: string, start: () => Promise<T>): Promise<T> {
+function runOnce<T>(started: Map<string, Promise<T>>, key: string, start: () => Promise<T>): Promise<T> {
   const answer = started.get(key) ?? start();
   started.set(key, answer);
   return answer;
 }
 
-function sentence(start: string, names: readonly string[] = []): readonly string[] {
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : "";
-  return names.length === 0 ? [] : [`${start}: ${names.toSorted().slice(0, maxNamed).join(", ")}${more}.`];
+function listSentence(start: string, names: readonly string[] = []): readonly string[] {
+  const more = names.length > maxNamesListed ? ` and ${names.length - maxNamesListed} more` : "";
+  return names.length === 0 ? [] : [`${start}: ${names.toSorted().slice(0, maxNamesListed).join(", ")}${more}.`];
 }
 
 /** Returns a kind's plural in plain words, such as “config maps”. */

@@ -27,11 +27,11 @@ export async function gatherHelmReleases(gathering: Gathering, target: ObjectNam
   const rows = await Promise.all(
     places.map((namespace) => gathering.rows({ kind: "Secret", namespace, labelSelector })),
   );
-  const suspect = new Set(rows.flat().map(({ namespace, name }) => `${namespace} ${name.replace(/\.v\d+$/, "")}`));
+  const suspectKeys = new Set(rows.flat().map(({ namespace, name }) => `${namespace} ${name.replace(/\.v\d+$/, "")}`));
   const unique = new Map(
     releases.map((release) => [`${release.namespace} sh.helm.release.v1.${release.name}`, release]),
   );
-  const suspects = [...unique].filter(([key]) => suspect.has(key)).map(([, release]) => release);
+  const suspects = [...unique].filter(([key]) => suspectKeys.has(key)).map(([, release]) => release);
   await Promise.all(
     gathering
       .atMost(maxReleases, "Helm releases", suspects)
@@ -40,8 +40,8 @@ export async function gatherHelmReleases(gathering: Gathering, target: ObjectNam
 }
 
 async function gatherRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {
-  const rows = (more: string) =>
-    gathering.rows({ kind: "Secret", namespace, labelSelector: `owner=helm,name=${name}${more}` });
+  const rows = (extraSelector: string) =>
+    gathering.rows({ kind: "Secret", namespace, labelSelector: `owner=helm,name=${name}${extraSelector}` });
   const [all, failed, pending] = await Promise.all([
     rows(""),
     rows(",status=failed"),

@@ -13,14 +13,16 @@ const maxSecrets = 30;
 
 export async function gatherIngressFacts(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
   const relevant = gathering.all("Ingress").filter((ingress) => isRelevant(gathering, ingress, target));
-  const named = [...new Map(relevant.flatMap(referencedObjects).map((entry) => [objectKey(entry), entry])).values()];
-  const secrets = named.filter(({ kind }) => kind === "Secret");
+  const references = [
+    ...new Map(relevant.flatMap(referencedObjects).map((entry) => [objectKey(entry), entry])).values(),
+  ];
+  const secrets = references.filter(({ kind }) => kind === "Secret");
   await Promise.all([
     ...gathering
       .atMost(maxSecrets, "certificates of ingresses", secrets)
       .map((secret) => gathering.certificate(secret)),
     // Services cost no request where their namespace was listed.
-    ...named
+    ...references
       .filter(
         ({ kind, namespace }) => kind === "IngressClass" || (kind === "Service" && gathering.isListed(kind, namespace)),
       )
@@ -60,7 +62,7 @@ function referencedObjects(ingress: KubeObject): readonly (ObjectName & { readon
   ].filter(({ name }) => name !== "");
 }
 
-/** The harm of a failing ExternalSecret depends on whether it left an old Secret or none. */
+/** Reads the Secrets of failing ExternalSecrets, because the impact depends on whether an old Secret still exists. */
 async function gatherDeliveredSecrets(gathering: Gathering): Promise<void> {
   const failing = gathering.all("ExternalSecret").filter((external) => failuresOf(external).length > 0);
   const secrets = failing.flatMap(servedBy).filter(({ kind }) => kind === "Secret");

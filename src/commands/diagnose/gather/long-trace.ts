@@ -23,7 +23,7 @@ const headLines = 3;
 /** Returns the last `count` lines, and the start of the trace that they begin in. Older lines would add older errors. */
 export function withWholeTrace(log: string, count: number): string {
   const lines = splitLines(log);
-  const above = lines.slice(0, Math.max(0, lines.length - count));
-  const head = above.findLastIndex((line) => !isTraceLine(line));
-  return lines.slice(Math.max(0, head + 1 - headLines)).join("\n");
+  const earlierLines = lines.slice(0, Math.max(0, lines.length - count));
+  const lastNonTraceIndex = earlierLines.findLastIndex((line) => !isTraceLine(line));
+  return lines.slice(Math.max(0, lastNonTraceIndex + 1 - headLines)).join("\n");
 }

@@ -20,9 +20,15 @@ const maxOwners = 60;
 /** Each workload found in the cache also costs requests for its pods and its namespace. */
 const maxFromCache = 22;
 
-const running = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet"] as const satisfies readonly FactKind[];
+const podAndWorkloadKinds = [
+  "Pod",
+  "ReplicaSet",
+  "Deployment",
+  "StatefulSet",
+  "DaemonSet",
+] as const satisfies readonly FactKind[];
 /** The watch caches do not track problems of these kinds. */
-const unwatched = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies readonly FactKind[];
+const unwatchedKinds = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies readonly FactKind[];
 
 export async function gatherScope(
   gathering: Gathering,
@@ -34,13 +40,14 @@ export async function gatherScope(
   const isSmall =
     Math.max(outline.pods.total, outline.workloads.length) <= maxPerKind && !(namespace === null && outline.isPartial);
   await Promise.all([
-    ...[...(isSmall ? running : []), ...unwatched].map((kind) => gathering.list({ kind, namespace })),
+    ...[...(isSmall ? podAndWorkloadKinds : []), ...unwatchedKinds].map((kind) => gathering.list({ kind, namespace })),
     isSmall || namespace !== null ? gatherSurroundings(gathering, namespace) : [],
     gathering.serves("Rollout").then((isServed) => (isServed ? gathering.list({ kind: "Rollout", namespace }) : [])),
     namespace === null || outline.pods.total > 0 ? gathering.list({ kind: "Node", namespace: null }) : [],
     namespace === null ? gathering.list({ kind: "Namespace", namespace: null }) : [],
   ]);
-  if (running.every((kind) => gathering.isListed(kind, namespace))) return await gatherUnhealthyPods(gathering, now);
+  if (podAndWorkloadKinds.every((kind) => gathering.isListed(kind, namespace)))
+    return await gatherUnhealthyPods(gathering, now);
   await gatherFromCache(gathering, outline, now);
   if (!outline.live) gathering.leftOut.push("The bot's view of workloads and pods is out of date.");
   if (outline.isPartial) gathering.stop("You may list only some workloads and pods.");
@@ -87,16 +94,16 @@ async function gatherFromCache(gathering: Gathering, outline: Outline, now: numb
       return { namespace, kind, name };
     }),
   ];
-  const known = new Set(workloads.map(({ kind, namespace, name }) => `${namespace} ${kind}/${name}`));
-  const others = outline.troubled.filter(({ namespace, workload }) => !known.has(`${namespace} ${workload}`));
+  const workloadKeys = new Set(workloads.map(({ kind, namespace, name }) => `${namespace} ${kind}/${name}`));
+  const others = outline.troubled.filter(({ namespace, workload }) => !workloadKeys.has(`${namespace} ${workload}`));
   const pods = [...Map.groupBy(others, ({ namespace, workload, name }) => `${namespace} ${workload || name}`).values()];
   const chosen = gathering.atMost(maxFromCache, "unhealthy workloads and pods", [
     ...workloads.map((workload) => [workload]),
-    ...pods.map((alike) => alike.slice(0, 3).map(({ namespace, name }) => ({ kind: "Pod", namespace, name }))),
+    ...pods.map((group) => group.slice(0, 3).map(({ namespace, name }) => ({ kind: "Pod", namespace, name }))),
   ]);
-  const named = [...new Map(chosen.flat().map((entry) => [objectKey(entry), entry])).values()];
+  const objectNames = [...new Map(chosen.flat().map((entry) => [objectKey(entry), entry])).values()];
   await Promise.all([
-    ...named.map(async ({ kind, ...place }) => {
+    ...objectNames.map(async ({ kind, ...place }) => {
       const live = isFactKind(kind) ? await gathering.read({ kind, ...place }) : null;
       if (live === null) return;
       await Promise.all([
@@ -104,7 +111,7 @@ async function gatherFromCache(gathering: Gathering, outline: Outline, now: numb
         gatherOwners(gathering, [live]),
       ]);
     }),
-    ...[...new Set(named.map(({ namespace }) => namespace))].map((namespace) =>
+    ...[...new Set(objectNames.map(({ namespace }) => namespace))].map((namespace) =>
       gatherSurroundings(gathering, namespace),
     ),
   ]);

@@ -7,7 +7,7 @@ import { podDependencies, podSettings } from "../pod-dependencies.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** Pods of one workload fail alike, so only this many of them are inspected. */
-const maxPodsAlike = 3;
+const maxPodsPerGroup = 3;
 const maxNodes = 10;
 
 export async function gatherPodFacts(gathering: Gathering, pods: readonly KubeObject[], now: number): Promise<void> {
@@ -16,15 +16,17 @@ export async function gatherPodFacts(gathering: Gathering, pods: readonly KubeOb
       podPhase(pod) !== "Succeeded" &&
       containersOf(pod).some((container) => !container.isReady || isFailing(container, now)),
   );
-  const chosen = [...Map.groupBy(unhealthy, similarityKey).values()].flatMap((alike) => alike.slice(0, maxPodsAlike));
-  const named = new Map(
+  const chosen = [...Map.groupBy(unhealthy, similarityKey).values()].flatMap((group) =>
+    group.slice(0, maxPodsPerGroup),
+  );
+  const dependencies = new Map(
     [...chosen.flatMap(podDependencies), ...chosen.flatMap(podSettings)].map((ref) => [objectKey(ref), ref]),
   );
   const nodes = [...new Set([...unhealthy, ...pods].map((pod) => textAt(pod, "spec", "nodeName")))].filter(
     (name) => name !== "",
   );
   await Promise.all([
-    ...[...named.values()].map((ref) => gathering.read(ref)),
+    ...[...dependencies.values()].map((ref) => gathering.read(ref)),
     ...nodes.slice(0, maxNodes).map((name) => gathering.read({ kind: "Node", namespace: "", name })),
     // Normal events say that an image is being pulled, and what a node autoscaler does.
     ...chosen.filter((pod) => podPhase(pod) === "Pending").map((pod) => gatherEvents(gathering, pod)),

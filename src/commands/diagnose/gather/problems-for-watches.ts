@@ -41,12 +41,15 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
         .slice(0, maxEvidence)
         .map((entry) => entry.message),
       steps: nextStepParts(cause, cluster),
-      ...releaseIn(cause),
+      ...releaseField(cause),
     }));
 }
 
-/** One fault can alternate between the two symptoms of a pair. */
-const sameAs: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = { restarts: "crash-loop", flapping: "not-ready" };
+/** One fault can alternate between two symptoms, so both are reported as the same one. */
+const canonicalSymptom: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = {
+  restarts: "crash-loop",
+  flapping: "not-ready",
+};
 
 function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
   const crash = [cause, ...cause.explains].find((finding) => finding.cause === "container-crashes");
@@ -56,7 +59,7 @@ function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
     .flatMap(({ symptoms }) => symptoms)
     .filter(({ level }) => level !== "recovering")
     .map(({ kind, reason }): readonly string[] => {
-      const general = sameAs[kind] ?? kind;
+      const general = canonicalSymptom[kind] ?? kind;
       if (general === "cannot-start") return [general, /Image|Registry/.test(reason) ? "image" : "container"];
       return general === "crash-loop" ? [general, ...crashDetails] : [general];
     });
@@ -65,7 +68,7 @@ function listSymptoms(cause: RootCause): DiagnosedProblem["symptoms"] {
 
 const objectKey = ({ namespace, kind, name }: ObjectName): string => `${namespace}/${kind}/${name}`;
 
-function releaseIn({ evidence }: RootCause): Pick<DiagnosedProblem, "release"> {
+function releaseField({ evidence }: RootCause): Pick<DiagnosedProblem, "release"> {
   const release = evidence.find((entry) => entry.release !== undefined)?.release;
   return release === undefined ? {} : { release: { ...release, workload: objectKey(release.workload) } };
 }

@@ -4,7 +4,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { type FactSource, withoutTimes } from "./fact-source.ts";
 
 /** Repeats a recorded read as another person, and returns whether the answer is the same. */
-type Repeat = (other: FactSource) => Promise<boolean>;
+type ReplayRead = (other: FactSource) => Promise<boolean>;
 
 export interface RecordedReads {
   readonly source: FactSource;
@@ -14,23 +14,23 @@ export interface RecordedReads {
 
 export function recordReads(cluster: FactSource): RecordedReads {
   /** A read depends only on answers of earlier rounds. */
-  const rounds: Repeat[][] = [];
+  const rounds: ReplayRead[][] = [];
   let answeredRounds = 0;
   const record = async <T>(
-    ask: (source: FactSource) => Promise<T>,
-    used = (answer: T): unknown => answer,
+    read: (source: FactSource) => Promise<T>,
+    toComparable = (answer: T): unknown => answer,
   ): Promise<T> => {
     const round = answeredRounds;
     let recorded: { readonly answer: unknown } | null = null;
     // A denial's text names the person. A diagnosis uses only the fact that it was denied.
-    const compared = (value: T): unknown =>
-      isRefusal(value) && value.code === "cluster-forbids" ? value.code : used(value);
+    const normalize = (value: T): unknown =>
+      isRefusal(value) && value.code === "cluster-forbids" ? value.code : toComparable(value);
     rounds[round] ??= [];
     rounds[round].push(
-      async (other) => recorded !== null && isDeepStrictEqual(recorded.answer, compared(await ask(other))),
+      async (other) => recorded !== null && isDeepStrictEqual(recorded.answer, normalize(await read(other))),
     );
-    const answer = await ask(cluster);
-    recorded = { answer: compared(answer) };
+    const answer = await read(cluster);
+    recorded = { answer: normalize(answer) };
     answeredRounds = Math.max(answeredRounds, round + 1);
     return answer;
   };
@@ -65,7 +65,8 @@ export function recordReads(cluster: FactSource): RecordedReads {
       },
     },
     async areSameFor(other) {
-      for (const round of rounds) if ((await Promise.all(round.map((ask) => ask(other)))).includes(false)) return false;
+      for (const round of rounds)
+        if ((await Promise.all(round.map((read) => read(other)))).includes(false)) return false;
       return true;
     },
   };

@@ -21,7 +21,7 @@ interface RenderOptions {
   readonly withWeights?: boolean;
 }
 
-/** How many causes are shown. Nobody reads more at night. */
+/** How many causes are shown without --why. */
 const maxCausesShown = 3;
 const maxCausesWithWhy = 10;
 
@@ -29,23 +29,27 @@ export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
   const { causes, since, state, at, isRecovering } = diagnosis;
   const title = formatTitle(diagnosis, options.cluster);
   if (causes.length === 0) return renderHealthy(diagnosis, options, title);
-  const failing = failingPart(diagnosis) ?? title;
+  const failing = failingPartName(diagnosis) ?? title;
   const isSure = state === "failing" && !isRecovering;
   const headline = `${failing} ${isRecovering ? "has recovered for now" : isSure ? "is failing" : "may be failing"}`;
-  const began = isRecovering ? ". The problem began " : " since ";
+  const sincePrefix = isRecovering ? ". The problem began " : " since ";
   const parts: Part[] = [
     {
       kind: "text",
       icon: isSure ? "stop" : "warn",
       text: [
         bold(headline),
-        ...(since === null ? [] : [began, time(since), ` (${formatAgo(at - since)}${isRecovering ? " ago" : ""})`]),
+        ...(since === null
+          ? []
+          : [sincePrefix, time(since), ` (${formatAgo(at - since)}${isRecovering ? " ago" : ""})`]),
       ],
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
     ...causes
       .slice(0, options.isWhole ? maxCausesWithWhy : maxCausesShown)
-      .flatMap((cause, index) => causeParts(cause, index, { ...options, isTold: isNamed(diagnosis, cause) })),
+      .flatMap((cause, index) =>
+        causeParts(cause, index, { ...options, isTold: isObjectAlreadyNamed(diagnosis, cause) }),
+      ),
     ...renderFollowUpChecks(diagnosis, options),
     ...(options.isWhole ? [] : [{ kind: "buttons" as const, buttons: [evidenceButton(diagnosis, options)] }]),
   ];
@@ -59,7 +63,7 @@ export function render(diagnosis: Diagnosis, options: RenderOptions): Message {
       kind: "small",
       text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${whyCommand(diagnosis, options)}`)],
     });
-  parts.push(...renderOtherCauses(diagnosis, options));
+  parts.push(...renderFooter(diagnosis, options));
   return message(`${headline}${isRecovering ? ". The diagnosis was" : ""}: ${causes[0]?.message}`, parts);
 }
 
@@ -86,9 +90,9 @@ function renderFollowUpChecks(diagnosis: Diagnosis, { cluster }: RenderOptions):
 }
 
 /** Tests whether the headline or the cause's own sentence already names the object and its namespace. */
-function isNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean {
+function isObjectAlreadyNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean {
   const { target } = diagnosis;
-  if (failingPart(diagnosis) !== null || (target !== null && objectKey(target) === objectKey(on))) return true;
+  if (failingPartName(diagnosis) !== null || (target !== null && objectKey(target) === objectKey(on))) return true;
   const namespace = target?.kind === "Namespace" ? target.name : target?.namespace;
   return message.includes(on.namespace === namespace ? on.name : shortName(on));
 }
@@ -96,19 +100,23 @@ function isNamed(diagnosis: Diagnosis, { on, message }: RankedFinding): boolean 
 function renderHealthy(diagnosis: Diagnosis, options: RenderOptions, title: string): Message {
   const { rollout, risks, target, state } = diagnosis;
   // A person who asks why it is down must not be told that it looks well.
-  const isOff = risks.some(
+  const isScaledToZero = risks.some(
     ({ cause, object }) => cause === "scaled-to-zero" && target !== null && objectKey(object) === objectKey(target),
   );
   const isWhole = state === "well";
-  const settled = isWhole ? "looks well" : "shows nothing wrong, but not all was read";
-  const usual =
-    rollout === null ? settled : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
-  const text = isOff ? "is scaled to 0" : usual;
+  const steadyText = isWhole ? "looks well" : "shows nothing wrong, but not all was read";
+  const stateText =
+    rollout === null ? steadyText : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
+  const text = isScaledToZero ? "is scaled to 0" : stateText;
   const parts: Part[] = [
-    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${title} ${text}` },
+    {
+      kind: "heading",
+      icon: isScaledToZero || !isWhole ? "warn" : rollout === null ? "ok" : "wait",
+      text: `${title} ${text}`,
+    },
     ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${capitalize(rollout)}.`] }]),
     { kind: "small", text: [`Looked at ${formatChecked(diagnosis)}.`] },
-    ...renderOtherCauses(diagnosis, options),
+    ...renderFooter(diagnosis, options),
   ];
   return message(`${title} ${text}.`, parts);
 }
@@ -159,7 +167,7 @@ function renderButton(next: Next, cluster: string): readonly Button[] {
   return [{ action: "run-command", label: next.label, value: formatCommand(next, cluster) }];
 }
 
-function renderOtherCauses(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
+function renderFooter(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
   const { unaffected, unread } = diagnosis;
   const risks = risksToShow(diagnosis, isWhole);
   return [
@@ -198,9 +206,9 @@ function formatChecked({ lookedAt: counts, target }: Diagnosis): string {
 }
 
 /** For a namespace or cluster, names the part that fails. Null if that is the target itself, or several parts. */
-function failingPart({ target, causes }: Diagnosis): string | null {
+function failingPartName({ target, causes }: Diagnosis): string | null {
   if (target !== null && target.kind !== "Namespace" && target.kind !== "Node") return null;
-  const isTarget = (named: ObjectName) => target !== null && objectKey(named) === objectKey(target);
+  const isTarget = (objectName: ObjectName) => target !== null && objectKey(objectName) === objectKey(target);
   const names = [...new Set(causes.map(({ object, on }) => shortName(isTarget(object) ? object : on)))];
   return names.length === 1 ? (names[0] ?? null) : null;
 }
@@ -224,7 +232,7 @@ function whyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
   return `diagnose ${target === null ? `${cluster}:` : formatTarget(target, cluster)} --why`;
 }
 
-/** Whole minutes: nobody compares seconds at night. */
+/** Formats a duration in whole minutes. */
 const formatAgo = (ms: number): string =>
   ms < 60_000 ? "less than a minute" : formatDuration(Math.floor(ms / minuteMs) * minuteMs);
 

@@ -16,13 +16,13 @@ const surroundingKinds = [
 ] as const satisfies readonly FactKind[];
 
 /** `Killing` is a normal event, but it says why the kubelet restarted a container. */
-const events = ["type=Warning", "reason=Killing"];
+const eventSelectors = ["type=Warning", "reason=Killing"];
 
 /** Covers the whole cluster if `namespace` is null. */
 export async function gatherSurroundings(gathering: Gathering, namespace: string | null): Promise<void> {
   await Promise.all([
     ...surroundingKinds.map((kind) => gathering.list({ kind, namespace })),
-    ...events
+    ...eventSelectors
       .filter((fieldSelector) => !gathering.isListed("Event", namespace, fieldSelector))
       .map((fieldSelector) => gathering.list({ kind: "Event", namespace, fieldSelector })),
   ]);
@@ -41,7 +41,7 @@ export async function gatherOwners(gathering: Gathering, objects: readonly KubeO
     })),
   );
   const unknown = new Map(owners.filter((owner) => !gathering.has(owner)).map((owner) => [objectKey(owner), owner]));
-  const read = await Promise.all(
+  const ownerObjects = await Promise.all(
     gathering.atMost(maxOwners, "owners", [...unknown.values()]).map(async ({ apiVersion, kind, namespace, name }) => {
       if (!isCustomApi(apiVersion)) return isFactKind(kind) ? gathering.read({ kind, namespace, name }) : null;
       const served = (await gathering.kinds()).find(
@@ -51,6 +51,6 @@ export async function gatherOwners(gathering: Gathering, objects: readonly KubeO
     }),
   );
   // Owners that name each other must not be followed for ever.
-  const found = read.filter((owner) => owner !== null).filter((owner) => unknown.has(objectKey(nameOf(owner))));
+  const found = ownerObjects.filter((owner) => owner !== null).filter((owner) => unknown.has(objectKey(nameOf(owner))));
   if (found.length > 0) await gatherOwners(gathering, found);
 }

@@ -13,16 +13,16 @@ import type { Gathering } from "./gathering.ts";
 export async function gatherPodsFor(gathering: Gathering, live: KubeObject): Promise<readonly KubeObject[]> {
   const [kind, name] = [textAt(live, "kind"), textAt(live, "metadata", "name")];
   if (kind === "Pod") return [live];
-  if (kind === "CronJob") return podsOfCron(gathering, live);
+  if (kind === "CronJob") return gatherCronJobPods(gathering, live);
   if (kind === "Node") return gathering.list({ kind: "Pod", namespace: null, fieldSelector: `spec.nodeName=${name}` });
   if (kind === "Ingress")
-    return podsBehind(
+    return gatherBackendPods(
       gathering,
       ingressServiceNames(live).map((service) => ({ ...nameOf(live), name: service })),
     );
-  if (isRoute(live)) return podsBehind(gathering, servedBy(live));
-  if (reportsOwnState(live) && !isArgoRollout(live)) return podsOfCustom(gathering, live);
-  if (needed.includes(kind)) return podsThatNeed(gathering, nameOf(live));
+  if (isRoute(live)) return gatherBackendPods(gathering, servedBy(live));
+  if (reportsOwnState(live) && !isArgoRollout(live)) return gatherCustomResourcePods(gathering, live);
+  if (dependencyKinds.includes(kind)) return gatherDependentPods(gathering, nameOf(live));
   const selector = at(live, "spec", "selector");
   const labels = kind === "Service" && isJsonObject(selector) ? { matchLabels: selector } : selector;
   // A Rollout may take its selector from the workload that it refers to.
@@ -39,7 +39,10 @@ export async function gatherPodsFor(gathering: Gathering, live: KubeObject): Pro
 /** An ingress may name hundreds of services. */
 const maxServices = 10;
 
-async function podsBehind(gathering: Gathering, backends: readonly ObjectName[]): Promise<readonly KubeObject[]> {
+async function gatherBackendPods(
+  gathering: Gathering,
+  backends: readonly ObjectName[],
+): Promise<readonly KubeObject[]> {
   const named = gathering.atMost(maxServices, "services", backends);
   const services = await Promise.all(named.map((backend) => gathering.read({ ...backend, kind: "Service" })));
   const pods = await Promise.all(
@@ -49,7 +52,7 @@ async function podsBehind(gathering: Gathering, backends: readonly ObjectName[])
 }
 
 /** An operator may call its object ready while the pods that it made fail. */
-async function podsOfCustom(gathering: Gathering, custom: KubeObject): Promise<readonly KubeObject[]> {
+async function gatherCustomResourcePods(gathering: Gathering, custom: KubeObject): Promise<readonly KubeObject[]> {
   const [{ namespace }, uid] = [nameOf(custom), textAt(custom, "metadata", "uid")];
   if (namespace === "") return [];
   const kinds = ["Deployment", "StatefulSet", "DaemonSet", "Pod"] as const;
@@ -58,22 +61,26 @@ async function podsOfCustom(gathering: Gathering, custom: KubeObject): Promise<r
     .flat()
     .filter((object) => listAt(object, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === uid));
   const [pods, workloads] = [true, false].map((isPod) => owned.filter(({ kind }) => (kind === "Pod") === isPod));
-  const below = gathering
+  const workloadPods = gathering
     .atMost(maxServices, "workloads", workloads ?? [])
     .map((workload) => gatherPodsFor(gathering, workload));
-  return [...(pods ?? []), ...(await Promise.all(below)).flat()];
+  return [...(pods ?? []), ...(await Promise.all(workloadPods)).flat()];
 }
 
-const needed: readonly string[] = ["ConfigMap", "Secret", "PersistentVolumeClaim"] satisfies readonly NeededKind[];
+const dependencyKinds: readonly string[] = [
+  "ConfigMap",
+  "Secret",
+  "PersistentVolumeClaim",
+] satisfies readonly NeededKind[];
 
 /** Only the pods that use such an object show whether it is healthy. */
-async function podsThatNeed(gathering: Gathering, named: ObjectName): Promise<readonly KubeObject[]> {
+async function gatherDependentPods(gathering: Gathering, named: ObjectName): Promise<readonly KubeObject[]> {
   const pods = await gathering.list({ kind: "Pod", namespace: named.namespace });
   return pods.filter((pod) => podDependencies(pod).some((dependency) => objectKey(dependency) === objectKey(named)));
 }
 
 /** A CronJob has no selector, so this reads the pods of its newest Jobs. */
-async function podsOfCron(gathering: Gathering, cron: KubeObject): Promise<readonly KubeObject[]> {
+async function gatherCronJobPods(gathering: Gathering, cron: KubeObject): Promise<readonly KubeObject[]> {
   const uid = textAt(cron, "metadata", "uid");
   const jobs = await gathering.list({ kind: "Job", namespace: textAt(cron, "metadata", "namespace") });
   const newest = jobs

@@ -15,14 +15,14 @@ export async function withinPolicy(
 ): Promise<Clusters> {
   const clusters = await withoutDeniedLogs(ports, target, person);
   if (target.kind === "everything" || target.kind === "cluster") return clusters;
-  const own = target.kind === "object" ? target.object.namespace : target.namespace;
+  const targetNamespace = target.kind === "object" ? target.object.namespace : target.namespace;
   return {
     ...clusters,
     get: (name) => {
       const cluster = clusters.get(name);
       if (cluster === null) return null;
       const check = ({ namespace }: { readonly namespace: string | null }): Refusal | null => {
-        if (namespace === null || namespace === own) return null;
+        if (namespace === null || namespace === targetNamespace) return null;
         const why = ports.checks.denies("diagnose", [{ kind: "namespace", cluster: cluster.info.name, namespace }]);
         return why === null ? null : refuse("cluster-forbids", why, "Details: `/ops can-i diagnose`");
       };

@@ -31,9 +31,10 @@ const hostPattern = new RegExp(
   `(://|@|lookup |ENOTFOUND |EAI_AGAIN |-h |-z |--host[= ]|host=)?(?<![\\w.$-])(${label}(?:\\.${label}){0,6})\\.?(?![\\w-])(?::(\\d{2,5})(?![\\w.:@-]))?`,
   "g",
 );
-const hostSetting = /(?:host|hostname|addr|address|server|service|endpoint|url|uri|upstream|backend|broker)s?$/i;
+const hostSettingPattern = /(?:host|hostname|addr|address|server|service|endpoint|url|uri|upstream|backend|broker)s?$/i;
 /** These settings name hosts that are not called, or how others reach the pod itself. */
-const otherSetting = /no_?proxy|listen|bind|advertise|allow|origin|cors|public|external|^otel_service|^dd_service/i;
+const ignoredSettingPattern =
+  /no_?proxy|listen|bind|advertise|allow|origin|cors|public|external|^otel_service|^dd_service/i;
 const maxTextLength = 20_000;
 
 type FoundAddress = Omit<Address, "source" | "container">;
@@ -43,7 +44,7 @@ const userInfo = /:\/\/(?:[^\s/@:]{0,200}:(?!\d{2,5}[/?,])[^\s"']{0,200}|[^\s/@]
 
 /** A part of a password can look like a host, and must not be repeated as one. */
 function findAddresses(text: string, namespace: string, setting = ""): readonly FoundAddress[] {
-  if (otherSetting.test(setting)) return [];
+  if (ignoredSettingPattern.test(setting)) return [];
   const clean = text.slice(-maxTextLength).replaceAll(userInfo, "://");
   if (isSecretName(setting)) {
     const [address = ""] = /:\/\/[^\s/?]*|@[\w.-]{1,253}:\d{2,5}(?=\/)/.exec(clean) ?? [];
@@ -61,12 +62,15 @@ function findHosts(clean: string, namespace: string, setting: string): readonly 
     const svc = labels.indexOf("svc");
     const isQualified = svc >= 2;
     const isHost =
-      isQualified || before !== undefined || port !== undefined || (whole === clean && hostSetting.test(setting));
-    const [name = "", place = namespace] = isQualified ? labels.slice(svc - 2, svc) : labels;
+      isQualified ||
+      before !== undefined ||
+      port !== undefined ||
+      (whole === clean && hostSettingPattern.test(setting));
+    const [name = "", serviceNamespace = namespace] = isQualified ? labels.slice(svc - 2, svc) : labels;
     if (!isHost || (!isQualified && labels.length > 2) || !/^[a-z]/.test(name) || name === "localhost") return [];
     return [
       {
-        service: { kind: "Service", namespace: place, name },
+        service: { kind: "Service", namespace: serviceNamespace, name },
         host,
         isQualified,
         port: port === undefined ? null : Number(port),
@@ -77,15 +81,15 @@ function findHosts(clean: string, namespace: string, setting: string): readonly 
 
 function containerAddresses(container: Json, namespace: string): readonly Address[] {
   const name = textAt(container, "name");
-  const from = (source: string) => (found: FoundAddress) => ({ ...found, source, container: name });
+  const withSource = (source: string) => (found: FoundAddress) => ({ ...found, source, container: name });
   const command = [...listAt(container, "command"), ...listAt(container, "args")].join(" ");
   return [
     ...listAt(container, "env").flatMap((variable) =>
       findAddresses(textAt(variable, "value"), namespace, textAt(variable, "name")).map(
-        from(`The variable ${textAt(variable, "name")}`),
+        withSource(`The variable ${textAt(variable, "name")}`),
       ),
     ),
-    ...findAddresses(command, namespace).map(from(`The command of container ${name}`)),
+    ...findAddresses(command, namespace).map(withSource(`The command of container ${name}`)),
   ];
 }
 
@@ -93,23 +97,23 @@ function containerAddresses(container: Json, namespace: string): readonly Addres
 export function podAddresses(sources: Sources, pod: KubeObject): readonly Address[] {
   const { namespace } = nameOf(pod);
   const containers = listContainers(pod.spec, "init-first");
-  const from = (source: string) => (found: FoundAddress) => ({ ...found, source, container: "" });
+  const withSource = (source: string) => (found: FoundAddress) => ({ ...found, source, container: "" });
   return [
     ...containers.flatMap((container) => containerAddresses(container, namespace)),
     ...podDependencies(pod)
       .filter(({ kind }) => kind === "ConfigMap")
-      .flatMap((map) =>
-        Object.entries(mapAt(sources.get(map), "data"))
+      .flatMap((configMap) =>
+        Object.entries(mapAt(sources.get(configMap), "data"))
           .flatMap(([key, value]) => findAddresses(String(value), namespace, key))
-          .map(from(`The ConfigMap ${map.name}`)),
+          .map(withSource(`The ConfigMap ${configMap.name}`)),
       ),
-    ...findAddresses(failedCallLines(sources, pod).join("\n"), namespace).map(from(logSource)),
+    ...findAddresses(failedCallLines(sources, pod).join("\n"), namespace).map(withSource(logSource)),
   ];
 }
 
 export const logSource = "Its log";
 
-const failedCall =
+const failedCallPattern =
   /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
 
 /** Returns the last log lines about failed calls. */
@@ -120,5 +124,5 @@ export const failedCallLines = (sources: Sources, pod: KubeObject): readonly str
       .trimEnd()
       .split("\n")
       .slice(-10)
-      .filter((line) => failedCall.test(line)),
+      .filter((line) => failedCallPattern.test(line)),
   );

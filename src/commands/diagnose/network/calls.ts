@@ -45,41 +45,45 @@ export const callsOf = memoizeWeak((snapshot: Snapshot): readonly Call[] => {
     pods,
     (pod) => `${objectKey(nameOf(snapshot.controller(pod) ?? pod))} ${isFailingCaller(snapshot, pod)}`,
   );
-  return [...groups.values()].flatMap((alike) => {
-    const pod = alike.find((candidate) => logLines(snapshot, candidate).some(Boolean)) ?? alike[0];
-    return pod === undefined ? [] : callsOfPod(snapshot, pod, alike);
+  return [...groups.values()].flatMap((group) => {
+    const pod = group.find((candidate) => logLines(snapshot, candidate).some(Boolean)) ?? group[0];
+    return pod === undefined ? [] : callsOfPod(snapshot, pod, group);
   });
 });
 
 function callsOfPod(snapshot: Snapshot, pod: KubeObject, pods: readonly KubeObject[]): readonly Call[] {
-  const failed = failedCallLines(snapshot, pod);
+  const failureLines = failedCallLines(snapshot, pod);
   const words = new Set(
-    failed.flatMap((line) => [...line.split(/[^\w-]+/), ...(line.match(/\d+\.\d+\.\d+\.\d+/g) ?? [])]),
+    failureLines.flatMap((line) => [...line.split(/[^\w-]+/), ...(line.match(/\d+\.\d+\.\d+\.\d+/g) ?? [])]),
   );
   const isLogged = (service: KubeObject | undefined): boolean =>
     words.has(textAt(service, "spec", "clusterIP") || "none ");
   // Programs often log the address that a name resolved to.
-  const byAddress = (failed.length === 0 ? [] : snapshot.all("Service")).filter(isLogged).map((service): Address => {
-    const { namespace, name } = nameOf(service);
-    return {
-      service: { kind: "Service", namespace, name },
-      host: name,
-      port: null,
-      isQualified: false,
-      source: logSource,
-      container: "",
-    };
-  });
+  const loggedAddresses = (failureLines.length === 0 ? [] : snapshot.all("Service"))
+    .filter(isLogged)
+    .map((service): Address => {
+      const { namespace, name } = nameOf(service);
+      return {
+        service: { kind: "Service", namespace, name },
+        host: name,
+        port: null,
+        isQualified: false,
+        source: logSource,
+        container: "",
+      };
+    });
   const isFailing = isFailingCaller(snapshot, pod);
   // A program that exits logs why. If that is not a failed call, the callee is not to blame.
   const hasOtherReason =
-    failed.length === 0 &&
+    failureLines.length === 0 &&
     containersOf(pod).some(
       ({ name, end }) => end !== null && end.exitCode < 128 && snapshot.log(pod, name).trim() !== "",
     );
-  const addresses = Map.groupBy([...podAddresses(snapshot, pod), ...byAddress], ({ service }) => objectKey(service));
-  return [...addresses.values()].flatMap((same): readonly Call[] => {
-    const address = same.find(({ port }) => port !== null) ?? same[0];
+  const addresses = Map.groupBy([...podAddresses(snapshot, pod), ...loggedAddresses], ({ service }) =>
+    objectKey(service),
+  );
+  return [...addresses.values()].flatMap((sameService): readonly Call[] => {
+    const address = sameService.find(({ port }) => port !== null) ?? sameService[0];
     if (address === undefined) return [];
     const callee = snapshot.get(address.service);
     if (callee === undefined ? !snapshot.isAbsent(address.service) : selects(callee, labelsOf(pod))) return [];
@@ -87,7 +91,7 @@ function callsOfPod(snapshot: Snapshot, pod: KubeObject, pods: readonly KubeObje
     const isNamed =
       words.has(address.service.name) ||
       isLogged(callee) ||
-      same.some((other) => init !== "" && other.container === init);
+      sameService.some((other) => init !== "" && other.container === init);
     const harm = !isFailing || hasOtherReason ? "none" : isNamed ? "proven" : "likely";
     return [{ ...address, workload: snapshot.workload(pod), pods, pod, callee, harm }];
   });

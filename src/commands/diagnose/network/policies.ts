@@ -34,17 +34,17 @@ export const allows = (policies: readonly KubeObject[], direction: Direction, po
     listAt(policy, "spec", direction.toLowerCase()).some((rule) => {
       const [ports, peers] = [listAt(rule, "ports"), listAt(rule, direction === "Ingress" ? "from" : "to")];
       return (
-        (port === null || ports.length === 0 || ports.some((entry) => isPort(entry, port))) &&
+        (port === null || ports.length === 0 || ports.some((entry) => matchesPort(entry, port))) &&
         (peers.length === 0 || peers.some((peer) => isPeer(peer, policy)))
       );
     }),
   );
 
-function isPort(rule: Json, { number, name, protocol }: Port): boolean {
-  const wanted = at(rule, "port");
+function matchesPort(rule: Json, { number, name, protocol }: Port): boolean {
+  const rulePort = at(rule, "port");
   if ((textAt(rule, "protocol") || "TCP") !== protocol) return false;
-  if (wanted === undefined || wanted === name) return true;
-  return typeof wanted === "number" && number >= wanted && number <= numberAt(rule, wanted, "endPort");
+  if (rulePort === undefined || rulePort === name) return true;
+  return typeof rulePort === "number" && number >= rulePort && number <= numberAt(rule, rulePort, "endPort");
 }
 
 export const allowsAnyPeer: PeerTest = () => true;
@@ -91,14 +91,14 @@ export const matchesOutsidePeer =
   };
 
 function isInBlock(block: Json | undefined, address: string): boolean {
-  const numberOf = (text: string): number => text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
-  const holds = (cidr: string): boolean => {
+  const ipToNumber = (text: string): number => text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+  const containsAddress = (cidr: string): boolean => {
     const [start = "", bits] = cidr.split("/");
     const size = 2 ** (32 - Number(bits));
-    return Math.floor(numberOf(start) / size) === Math.floor(numberOf(address) / size);
+    return Math.floor(ipToNumber(start) / size) === Math.floor(ipToNumber(address) / size);
   };
   if (!/^[\d.]+$/.test(address)) return true;
-  return holds(textAt(block, "cidr")) && !listAt(block, "except").map(String).some(holds);
+  return containsAddress(textAt(block, "cidr")) && !listAt(block, "except").map(String).some(containsAddress);
 }
 
 export const policyChangedAt = (policy: KubeObject): number =>

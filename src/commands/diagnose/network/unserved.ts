@@ -63,26 +63,27 @@ export function isUnserved(snapshot: Snapshot, service: KubeObject): boolean {
  */
 export function guessIntendedWorkload(snapshot: Snapshot, service: KubeObject, workloads: readonly KubeObject[]) {
   const found = workloads.map((workload) => {
-    const sets = snapshot.all("ReplicaSet").filter((set) => snapshot.controller(set) === workload);
-    const older = sets
-      .filter((set) => selects(service, templateLabels(set)))
+    const sets = snapshot.all("ReplicaSet").filter((replicaSet) => snapshot.controller(replicaSet) === workload);
+    const lastMatching = sets
+      .filter((replicaSet) => selects(service, templateLabels(replicaSet)))
       .toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
     const newest = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a))[0];
     const labels = templateLabels(workload);
-    const equal = Object.entries(mapAt(service, "spec", "selector")).filter(
+    const matchingLabelCount = Object.entries(mapAt(service, "spec", "selector")).filter(
       ([key, value]) => labels[key] === value,
     ).length;
-    const isNamed = nameOf(workload).name === nameOf(service).name;
+    const hasSameName = nameOf(workload).name === nameOf(service).name;
     // This catches a label that is misspelt, or is under another key.
     const values = Object.values(labels).map(String);
-    const isNear = Object.values(mapAt(service, "spec", "selector")).some((value) =>
+    const hasSimilarLabel = Object.values(mapAt(service, "spec", "selector")).some((value) =>
       values.some((label) => label === value || (label.length > 3 && nearest(String(value), [label]).length > 0)),
     );
     return {
       workload,
-      before: older === undefined ? null : revisionNumber(older),
-      since: older === undefined ? null : momentAt(newest, "metadata", "creationTimestamp"),
-      likeness: (older === undefined ? 0 : 100) + (isNamed ? 50 : 0) + equal + Number(isNear),
+      before: lastMatching === undefined ? null : revisionNumber(lastMatching),
+      since: lastMatching === undefined ? null : momentAt(newest, "metadata", "creationTimestamp"),
+      likeness:
+        (lastMatching === undefined ? 0 : 100) + (hasSameName ? 50 : 0) + matchingLabelCount + Number(hasSimilarLabel),
     };
   });
   return found

@@ -24,7 +24,7 @@ import { collectRun, isUnsettled, type Run } from "./runs.ts";
 import { loneFailure, spreadKeys } from "./skew.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
-const submitsWithinMs = 5 * minuteMs;
+const submissionTimeoutMs = 5 * minuteMs;
 
 export function findSparkProblem(snapshot: Snapshot, app: KubeObject): SparkProblem | null {
   if (!isUnsettled(app)) return null;
@@ -53,10 +53,10 @@ function rerunWithinCapacity(app: KubeObject): Next {
 }
 
 function imageProblem(run: Run): SparkProblem | null {
-  const stuck = (pod: KubeObject) =>
+  const findStuckContainer = (pod: KubeObject) =>
     containersOf(pod).find(({ name, waits }) => /Image/.test(waits) && name.startsWith("spark-kubernetes-"));
-  const pods = run.pods.filter(stuck);
-  const container = pods[0] && stuck(pods[0]);
+  const pods = run.pods.filter(findStuckContainer);
+  const container = pods[0] && findStuckContainer(pods[0]);
   if (container === undefined) return null;
   const { namespace, name } = nameOf(run.app);
   return {
@@ -78,9 +78,9 @@ function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
   const { min, max } = runSize(runSpecOf(app)).executors;
   const driverError = hasFailed(app) ? quotaError.exec(appError(app)) : null;
   // The driver continues with the executors that it has, and only its log shows the refusal.
-  const isShort =
+  const lacksExecutors =
     appState(app) === "RUNNING" && runningExecutorCount(app) < (max ?? Math.max(min, runningExecutorCount(app) + 1));
-  const [reported, name] = driverError ?? (isShort ? quotaError.exec(log) : null) ?? [];
+  const [reported, name] = driverError ?? (lacksExecutors ? quotaError.exec(log) : null) ?? [];
   if (reported === undefined) return null;
   return {
     slug: "spark-quota-exceeded",
@@ -113,8 +113,8 @@ function pendingProblem(snapshot: Snapshot, run: Run): SparkProblem | null {
 }
 
 /** After SIGKILL or SIGTERM, an error in the log is not why the driver ended. */
-const isStopped = ({ exitCode }: Exit): boolean => exitCode === 137 || exitCode === 143;
-const noMainClass = 101;
+const isKilledBySignal = ({ exitCode }: Exit): boolean => exitCode === 137 || exitCode === 143;
+const noMainClassExitCode = 101;
 /** Errors that a partition which is too large can cause. */
 const sizeErrors =
   /ExecutorLostFailure|OutOfMemory|MemoryError|No space left|Cannot grow|exited unexpectedly|too large/i;
@@ -123,7 +123,7 @@ const exitMeanings: ReadonlyMap<number, string> = new Map([
   [1, "the program threw an error"],
   [11, "too many executors failed"],
   [50, "an exception was not caught"],
-  [noMainClass, "the main class was not found"],
+  [noMainClassExitCode, "the main class was not found"],
   [137, "it was killed, and not for its memory"],
   [143, "it was told to stop"],
 ]);
@@ -148,20 +148,20 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
     };
   }
   const [meaning, reason] = [exitMeanings.get(exit.exitCode), findExitReason(log)];
-  const why = isStopped(exit) ? meaning : reason || meaning;
+  const why = isKilledBySignal(exit) ? meaning : reason || meaning;
   const rerunStep =
-    exit.exitCode === noMainClass || (why === reason && isLasting(reason))
+    exit.exitCode === noMainClassExitCode || (why === reason && isLasting(reason))
       ? correctFirst
       : sparkStep(app, "Re-run", "rerun");
-  const lone = sizeErrors.test(reason) ? loneFailure(log) : null;
+  const singleTaskFailure = sizeErrors.test(reason) ? loneFailure(log) : null;
   return {
     slug: "spark-driver-failed",
     pods,
-    next: [...(lone === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), rerunStep],
+    next: [...(singleTaskFailure === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), rerunStep],
     message: `The Spark driver ended with ${formatExit(exit)}${why === undefined ? "" : `: ${why}`}`,
     evidence: [
       { message: `Its state is ${appState(app)}.`, weight: 75 },
-      ...(lone === null ? [] : [{ message: `${lone} The data may be skewed.`, weight: 0 }]),
+      ...(singleTaskFailure === null ? [] : [{ message: `${singleTaskFailure} The data may be skewed.`, weight: 0 }]),
       ...(reason === ""
         ? []
         : [{ message: `${logPreface}${reason}`, weight: 15, ...(why === reason && { isInSummary: true as const }) }]),
@@ -172,7 +172,7 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
 function notSubmittedProblem(snapshot: Snapshot, { app }: Run): SparkProblem | null {
   if (
     appState(app) !== "NEW" ||
-    snapshot.at - (momentAt(app, "metadata", "creationTimestamp") ?? snapshot.at) < submitsWithinMs
+    snapshot.at - (momentAt(app, "metadata", "creationTimestamp") ?? snapshot.at) < submissionTimeoutMs
   )
     return null;
   return {

@@ -13,11 +13,12 @@ import { loneFailure, spreadKeys } from "./skew.ts";
 /** The value of SparkExitCode.OOM. */
 const jvmOutOfMemory = 52;
 /** Metaspace, direct buffers and threads are not part of the heap. */
-const heapFull = /OutOfMemoryError: (?:Java heap space|GC overhead limit|Not enough memory to build and broadcast)/;
-const otherFull = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|unable to create)/;
+const heapOomPattern =
+  /OutOfMemoryError: (?:Java heap space|GC overhead limit|Not enough memory to build and broadcast)/;
+const nonHeapOomPattern = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|unable to create)/;
 /** The driver repeats the errors of its tasks. */
 const taskError = /Lost task|most recent failure/;
-const gaveUp = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
+const executorLossPattern = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
 
 export function memoryProblem(run: Run): SparkProblem | null {
   const { app, exit, log } = run;
@@ -26,12 +27,12 @@ export function memoryProblem(run: Run): SparkProblem | null {
       message: "The kernel killed the driver (OOMKilled).",
       weight: 90,
     });
-  if (exit?.exitCode === jvmOutOfMemory && !otherFull.test(log))
+  if (exit?.exitCode === jvmOutOfMemory && !nonHeapOomPattern.test(log))
     return memoryShortage(run, "driver", "heap", {
       message: "The driver ended with exit code 52: Java's OutOfMemoryError.",
       weight: 90,
     });
-  const lines = log.split("\n").filter((line) => heapFull.test(line));
+  const lines = log.split("\n").filter((line) => heapOomPattern.test(line));
   const hasOwnError = lines.some((line) => line.startsWith("Exception in thread") && !taskError.test(line));
   const executorResult = hasOwnError && hasFailed(app) ? null : executorProblem(run, lines);
   const isDriverError = hasOwnError || (lines.length > 0 && !lines.some((line) => taskError.test(line)));
@@ -44,22 +45,22 @@ export function memoryProblem(run: Run): SparkProblem | null {
 
 function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem | null {
   const { app, exits, log } = run;
-  const killed =
+  const killedCount =
     exits.filter(({ reason }) => reason === "OOMKilled").length ||
     log.split("termination reason: OOMKilled").length - 1;
-  const full = otherFull.test(log)
+  const heapOomCount = nonHeapOomPattern.test(log)
     ? 0
     : exits.filter(({ exitCode }) => exitCode === jvmOutOfMemory).length ||
       log.split(/exited with exit code 52\b/).length - 1 ||
       Math.min(1, heapLines.filter((line) => taskError.test(line)).length);
-  const count = Math.max(killed, full);
+  const count = Math.max(killedCount, heapOomCount);
   // Spark replaces an executor and tries its tasks again, so a run often survives the loss of one.
   const isBlamed = hasFailed(app)
-    ? log === "" || gaveUp.test(log) || heapLines.some((line) => taskError.test(line))
+    ? log === "" || executorLossPattern.test(log) || heapLines.some((line) => taskError.test(line))
     : count > 1;
   if (count === 0 || !isBlamed) return null;
   const subject = count === 1 ? "An executor" : `${count} executors`;
-  return killed >= full
+  return killedCount >= heapOomCount
     ? memoryShortage(run, "executor", "overhead", {
         message: `${subject} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
         weight: 90,
@@ -76,20 +77,22 @@ function memoryShortage({ app, pods, log }: Run, role: Role, part: MemoryShortag
   const needs = role === "driver" ? "The Spark driver needs" : "Spark executors need";
   const amount =
     part === "heap" ? `more than ${sparkAmount(size.heap)} of heap` : "more memory outside the heap (overhead)";
-  const lone = role === "executor" ? loneFailure(log) : null;
+  const singleTaskFailure = role === "executor" ? loneFailure(log) : null;
   return {
     slug: `spark-${role}-${part}`,
     pods,
     short: { role, part },
     message:
-      lone === null ? `${needs} ${amount}` : `One Spark task needs ${amount}, possibly because the data is skewed`,
+      singleTaskFailure === null
+        ? `${needs} ${amount}`
+        : `One Spark task needs ${amount}, possibly because the data is skewed`,
     evidence: [
       evidence,
-      ...(lone === null ? [] : [{ message: lone, weight: 0 }]),
+      ...(singleTaskFailure === null ? [] : [{ message: singleTaskFailure, weight: 0 }]),
       { message: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
     ],
     next: [
-      ...(lone === null ? [] : [spreadKeys]),
+      ...(singleTaskFailure === null ? [] : [spreadKeys]),
       sparkStep(app, `Re-run with ${advice.amount} ${part}`, "rerun", advice.flags),
       sparkStep(app, "Sizing", "size"),
       sparkStep(app, "Driver log", "logs"),

@@ -10,8 +10,9 @@ export function loneFailure(log: string): string | null {
   const ends = log.split("\n").flatMap((line) => {
     const [, outcome, task = "", stage = "", rest = ""] = taskEnd.exec(line) ?? [];
     // Spark itself ends the other tasks of a job that it gives up.
-    const isOwn = outcome !== undefined && !/TaskKilled|unrelated to the running tasks|Result is larger/.test(rest);
-    return isOwn ? [{ isLost: outcome === "Lost", task, stage, rest }] : [];
+    const isTaskOutcome =
+      outcome !== undefined && !/TaskKilled|unrelated to the running tasks|Result is larger/.test(rest);
+    return isTaskOutcome ? [{ isLost: outcome === "Lost", task, stage, rest }] : [];
   });
   const stage = ends.findLast(({ isLost }) => isLost)?.stage;
   const stageEnds = ends.filter((end) => end.stage === stage);

@@ -16,22 +16,22 @@ const maxDurationMs = 31 * dayMs;
 /** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
 export function settleFreeze(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
   if (context.namespace !== null || context.cluster !== null) return refusePlaceFlags(args, context);
-  // A missing scope is refused later, with an example that a default end would spoil.
+  // A missing scope is refused later. No default end is added, because it would show up in that refusal's example.
   if (args.scope === undefined && args.until === undefined) return args;
   const words = (args.scope ?? "")
     .split(" ")
     .filter((word) => word !== "")
     .map(normalizeEverything);
-  const at = words.findIndex((word) => word.toLowerCase() === "for");
-  const duration = at === -1 ? null : words.slice(at + 1).join("");
+  const forIndex = words.findIndex((word) => word.toLowerCase() === "for");
+  const duration = forIndex === -1 ? null : words.slice(forIndex + 1).join("");
   if (duration !== null && args.until !== undefined)
     return withFixes(
-      [{ until: null }, { scope: words.slice(0, at).join(" ") }],
+      [{ until: null }, { scope: words.slice(0, forIndex).join(" ") }],
       refuse("bad-argument", "“for” and --until both set the end of the freeze.", "Leave one of them out."),
     );
-  const scope = scopeArg(at === -1 ? words : words.slice(0, at));
+  const scope = scopeArg(forIndex === -1 ? words : words.slice(0, forIndex));
   if (args.calendar !== undefined) return checkCalendarArgs({ ...args, ...scope }, duration);
-  const until = args.until === undefined ? endAfter(duration, context) : untilMoment(args.until, context);
+  const until = args.until === undefined ? endFromDuration(duration, context) : parseUntil(args.until, context);
   if (isRefusal(until)) return until;
   const refusal = checkFreezeEnd(until, context.now);
   if (refusal !== null) return refusal;
@@ -40,8 +40,10 @@ export function settleFreeze(args: TypedArgs, context: SettleContext): TypedArgs
 
 function refusePlaceFlags({ scope = "" }: TypedArgs, { cluster, namespace }: SettleContext): Refusal {
   const [places = "", end = ""] = scope.split(/(?=\bfor )/i).map((part) => part.trim());
-  const [wide, until] = /^for /i.test(places) ? ["", places] : [places, end];
-  const place = [cluster ?? (/^[\w-]+$/.test(wide) ? wide : "ENVIRONMENT"), namespace].filter((part) => part !== null);
+  const [widePlace, until] = /^for /i.test(places) ? ["", places] : [places, end];
+  const place = [cluster ?? (/^[\w-]+$/.test(widePlace) ? widePlace : "ENVIRONMENT"), namespace].filter(
+    (part) => part !== null,
+  );
   return withFixes(
     [{ scope: `${place.join("/")} ${until}`.trim(), cluster: null, namespace: null }],
     refuse("bad-argument", "freeze does not take --cluster or --namespace.", ""),
@@ -82,7 +84,7 @@ export function checkFreezeWindow({ from, until }: { from: number; until: number
   );
 }
 
-function endAfter(duration: string | null, { now }: SettleContext): number | Refusal {
+function endFromDuration(duration: string | null, { now }: SettleContext): number | Refusal {
   if (duration === null) return now + defaultDurationMs;
   const ms = readDuration(duration);
   return isRefusal(ms) ? ms : now + ms;
@@ -104,13 +106,13 @@ const localMoment = /^(\d{4})-(\d{2})-(\d{2})(?:T([01]\d|2[0-3]):([0-5]\d)(?::[0
 const exactMoment = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?(?:Z|[+-]\d{2}:\d{2})$/;
 
 /** `18:00` means the next such time in the requester's zone. A date without an offset is in that zone too. */
-function untilMoment(text: string, { now, zone }: SettleContext): number | Refusal {
+function parseUntil(text: string, { now, zone }: SettleContext): number | Refusal {
   if (exactMoment.test(text)) {
     const moment = Date.parse(text);
     return Number.isNaN(moment) ? refuseMoment(text) : moment;
   }
   const clock = clockTime.exec(text);
-  if (clock !== null) return nextAt(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? refuseMoment(text);
+  if (clock !== null) return nextOccurrence(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? refuseMoment(text);
   const local = localMoment.exec(text);
   if (local === null) return refuseMoment(text);
   const [year, month, day, hour, minute] = local.slice(1).map((part) => Number(part ?? 0));
@@ -118,9 +120,9 @@ function untilMoment(text: string, { now, zone }: SettleContext): number | Refus
   return localToTimestamp(date, (hour ?? 0) * 60 + (minute ?? 0), zone) ?? refuseMoment(text);
 }
 
-function nextAt(minute: number, now: number, zone: string): number | null {
-  for (const ahead of [0, 1, 2]) {
-    const moment = localToTimestamp(toZonedTime(now + ahead * dayMs, zone), minute, zone);
+function nextOccurrence(minute: number, now: number, zone: string): number | null {
+  for (const daysAhead of [0, 1, 2]) {
+    const moment = localToTimestamp(toZonedTime(now + daysAhead * dayMs, zone), minute, zone);
     if (moment !== null && moment > now) return moment;
   }
   return null;

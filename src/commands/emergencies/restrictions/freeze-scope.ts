@@ -38,41 +38,47 @@ export async function readScope(
   return isRefusal(where) ? where : { ...where, kinds, verbs };
 }
 
-const everything = ["everything", "all", "*"];
+const everythingWords = ["everything", "all", "*"];
 
 /** Parses an environment or a cluster with an optional namespace: `production`, `production/payments`, `production:payments`. */
 async function readPlace(clusters: Clusters, word: string): Promise<Place | Refusal> {
-  const [wide = "", namespace = "", ...more] = word.split(/[/:]/).filter((part, index) => part !== "" || index === 0);
+  const [environmentOrCluster = "", namespace = "", ...more] = word
+    .split(/[/:]/)
+    .filter((part, index) => part !== "" || index === 0);
   if (more.length > 0)
     return refuse(
       "bad-argument",
       `A freeze takes an environment, a cluster or a namespace, not “${word}”.`,
-      `Did you mean ${wide}/${namespace}?`,
+      `Did you mean ${environmentOrCluster}/${namespace}?`,
     );
   const all = clusters.all();
   const scope = { namespace: namespace === "" ? null : namespace };
-  if (everything.includes(wide.toLowerCase())) return { environment: null, cluster: null, ...scope };
-  const isEnvironment = all.some((info) => info.environment === wide);
-  const isCluster = all.some((info) => info.name === wide);
-  if (!isEnvironment && !isCluster) return await noSuchPlace(clusters, wide);
+  if (everythingWords.includes(environmentOrCluster.toLowerCase()))
+    return { environment: null, cluster: null, ...scope };
+  const isEnvironment = all.some((info) => info.environment === environmentOrCluster);
+  const isCluster = all.some((info) => info.name === environmentOrCluster);
+  if (!isEnvironment && !isCluster) return await refuseUnknownPlace(clusters, environmentOrCluster);
   const found = isEnvironment
-    ? { environment: wide, cluster: null, ...scope }
-    : { environment: null, cluster: wide, ...scope };
+    ? { environment: environmentOrCluster, cluster: null, ...scope }
+    : { environment: null, cluster: environmentOrCluster, ...scope };
   return (await checkNamespaceExists(clusters, found)) ?? found;
 }
 
-async function noSuchPlace(clusters: Clusters, wide: string): Promise<Refusal> {
+async function refuseUnknownPlace(clusters: Clusters, environmentOrCluster: string): Promise<Refusal> {
   const names = [...new Set(clusters.all().flatMap((info) => [info.environment, info.name as string]))];
-  const message = `Nothing was frozen: no environment or cluster is named “${wide}”.`;
-  const environments = await environmentsWith(clusters, wide);
-  const near =
-    environments.length > 0 ? environments.map((environment) => `${environment}/${wide}`) : nearest(wide, names);
-  const hint = near.length > 0 ? `Did you mean ${near.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
+  const message = `Nothing was frozen: no environment or cluster is named “${environmentOrCluster}”.`;
+  const environments = await environmentsWithNamespace(clusters, environmentOrCluster);
+  const suggestions =
+    environments.length > 0
+      ? environments.map((environment) => `${environment}/${environmentOrCluster}`)
+      : nearest(environmentOrCluster, names);
+  const hint =
+    suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose ${names.join(", ")} or everything.`;
   return refuse("no-such-cluster", message, hint);
 }
 
 /** Returns the environments whose clusters have a namespace of that name. */
-async function environmentsWith(clusters: Clusters, namespace: string): Promise<readonly string[]> {
+async function environmentsWithNamespace(clusters: Clusters, namespace: string): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const { name, environment } of clusters.all()) {
     const namespaces = await clusters.get(name)?.namespaces();
@@ -98,11 +104,11 @@ async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<R
     names.push(...namespaces);
   }
   if (names.includes(namespace)) return null;
-  const near = nearest(namespace, [...new Set(names)]);
+  const suggestions = nearest(namespace, [...new Set(names)]);
   return refuse(
     "no-such-namespace",
     `Nothing was frozen: ${place.environment ?? place.cluster} has no namespace “${namespace}”.`,
-    near.length > 0 ? `Did you mean ${near.join(" or ")}?` : "List them: `/ops get namespaces`",
+    suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : "List them: `/ops get namespaces`",
   );
 }
 
@@ -117,13 +123,13 @@ function joinPlaces(places: readonly Place[]): Pick<FreezeScope, "environments" 
   const namespaces = unique(places.map((place) => place.namespace));
   const wide = new Set(places.map((place) => JSON.stringify([place.environment, place.cluster])));
   const distinct = new Set(places.map((place) => JSON.stringify(place)));
-  const isOneShape = distinct.size === wide.size * Math.max(namespaces.length, 1);
-  const isOneSort = wide.size === Math.max(environments.length, 1) || wide.size === Math.max(clusters.length, 1);
-  const mixes = environments.length > 0 && clusters.length > 0;
+  const isFullProduct = distinct.size === wide.size * Math.max(namespaces.length, 1);
+  const hasOnePlaceType = wide.size === Math.max(environments.length, 1) || wide.size === Math.max(clusters.length, 1);
+  const mixesPlaceTypes = environments.length > 0 && clusters.length > 0;
   if (
-    isOneShape &&
-    isOneSort &&
-    !mixes &&
+    isFullProduct &&
+    hasOnePlaceType &&
+    !mixesPlaceTypes &&
     (namespaces.length === 0 || places.every((place) => place.namespace !== null))
   )
     return { environments, clusters, namespaces };
@@ -135,15 +141,16 @@ function joinPlaces(places: readonly Place[]): Pick<FreezeScope, "environments" 
 }
 
 function readVerbs(catalogue: Catalogue, names: readonly string[]): readonly string[] | Refusal {
-  const changes = catalogue.verbs.filter((verb) => verb.kind === "change").map((verb) => verb.name);
+  const changeVerbs = catalogue.verbs.filter((verb) => verb.kind === "change").map((verb) => verb.name);
   const verbs: string[] = [];
   for (const word of names) {
-    const verb = changes.find(
+    const verb = changeVerbs.find(
       (name) => name === word.toLowerCase() || name.replaceAll(" ", "-") === word.toLowerCase(),
     );
     if (verb === undefined) {
-      const near = nearest(word, changes);
-      const hint = near.length > 0 ? `Did you mean ${near.join(" or ")}?` : `Choose from ${changes.join(", ")}.`;
+      const suggestions = nearest(word, changeVerbs);
+      const hint =
+        suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Choose from ${changeVerbs.join(", ")}.`;
       return refuse("no-such-verb", `Nothing was frozen: “${word}” is not a command that changes something.`, hint);
     }
     verbs.push(verb);

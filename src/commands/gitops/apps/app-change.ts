@@ -32,19 +32,21 @@ export const appParam = target({
   summary: "the Application, Kustomization or HelmRelease",
 });
 
-const sets = { group: appKinds.argo.group, resource: "applicationsets" };
+const applicationSetKind = { group: appKinds.argo.group, resource: "applicationsets" };
 
 export const suspendableParam = target({
   kinds: appResources,
-  otherwise: [`${sets.resource}.${sets.group}`],
+  otherwise: [`${applicationSetKind.resource}.${applicationSetKind.group}`],
   scope: "object",
   summary: "the Application, ApplicationSet, Kustomization or HelmRelease",
 });
 
-export const suspendAccessRules: readonly AccessRule[] = [...Object.values(appKinds), sets].map((kind) => ({
-  ...kind,
-  verbs: ["get", "patch"],
-}));
+export const suspendAccessRules: readonly AccessRule[] = [...Object.values(appKinds), applicationSetKind].map(
+  (kind) => ({
+    ...kind,
+    verbs: ["get", "patch"],
+  }),
+);
 
 export const appAccessRules = (...verbs: readonly string[]): readonly AccessRule[] =>
   Object.values(appKinds).map((kind) => ({ ...kind, verbs }));

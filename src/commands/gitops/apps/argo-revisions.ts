@@ -35,16 +35,20 @@ export function withBadRevision(
   to: string | undefined,
 ): Draft | Refusal {
   if (isRefusal(draft)) return draft;
-  const wanted = to ?? comparedRevision(object);
+  const targetRevision = to ?? comparedRevision(object);
   const problem =
-    rolledBack(object, wanted, past ?? []) ?? (to !== undefined && hasFailed(object, to) ? "failed to sync" : null);
-  return { ...draft, risks: [...badRevisionRisks(fullName(ref), shortRevision(wanted), problem), ...draft.risks] };
+    describeRollback(object, targetRevision, past ?? []) ??
+    (to !== undefined && hasFailed(object, to) ? "failed to sync" : null);
+  return {
+    ...draft,
+    risks: [...badRevisionRisks(fullName(ref), shortRevision(targetRevision), problem), ...draft.risks],
+  };
 }
 
 /** A revision was rolled back if the sync after its last one went to a revision deployed before its first one. */
-function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]): string | null {
+function describeRollback(app: JsonObject, targetRevision: string, past: readonly PastChange[]): string | null {
   const synced = syncedRevisions(app);
-  const revision = synced.find((candidate) => isMeant(candidate, wanted));
+  const revision = synced.find((candidate) => isMeant(candidate, targetRevision));
   const next = revision === undefined ? undefined : synced[synced.lastIndexOf(revision) + 1];
   if (revision === undefined || next === undefined || synced.indexOf(next) > synced.indexOf(revision)) return null;
   const change = past.find(

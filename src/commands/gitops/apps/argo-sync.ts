@@ -46,7 +46,7 @@ export function argoDraft(
   const isAhead = commandContext.isAhead === true;
   const name = fullName(ref);
   // The patch would replace a waiting operation.
-  if (isSyncing(object) && !isAhead) return alreadySyncing(app);
+  if (isSyncing(object) && !isAhead) return refuseAlreadySyncing(app);
   if (app.windows.allows === "none" && !isAhead)
     return refuse(
       "sync-window",
@@ -56,26 +56,28 @@ export function argoDraft(
   const revisions = request.to === undefined ? comparedRevisions(app) : chosenRevision(app, request.to);
   if (isRefusal(revisions)) return revisions;
   const revision = revisions.join();
-  const isOther = request.to !== undefined && revision !== comparedRevision(object);
-  const mustSuspend = isOther && syncsByItself(object) && !isAhead;
+  const isOtherRevision = request.to !== undefined && revision !== comparedRevision(object);
+  const mustSuspend = isOtherRevision && syncsByItself(object) && !isAhead;
   const suspends = suspendable !== null && (request.for !== undefined || mustSuspend);
   const end = suspends ? planSuspension(app, suspendable, { afterMs: request.for ?? hourMs, isAhead }) : null;
   if (isRefusal(end)) return end;
-  if (mustSuspend && request.for === undefined) return wouldSyncForward(app, revision);
+  if (mustSuspend && request.for === undefined) return refuseAutoSyncRevert(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
     operation: buildOperation(object, revisions, { token, userId: commandContext.person.account.userId }),
     ...(end && fieldPatch(end.field, end.during)),
   };
-  const isUnseen = isOther && !syncedRevisions(object).includes(revision);
-  const alsoAs = [
-    ...(isOther ? asRollbacks(app) : []),
+  const isNeverSynced = isOtherRevision && !syncedRevisions(object).includes(revision);
+  const extraInvocations = [
+    ...(isOtherRevision ? equivalentRollbacks(app) : []),
     ...(end === null ? [] : [{ verb: "suspend", args: { target: exactName(app.ref) } }]),
   ];
   const message = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
     title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${formatDuration(end.afterMs)}`}`,
-    changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
+    changes: [
+      boundToSource(appPatch(app, body, deployedBy(object, isNeverSynced ? "anything" : "listed")), app, "sync"),
+    ],
     goals: [
       {
         kind: "status",
@@ -87,41 +89,42 @@ export function argoDraft(
     undo: buildUndo(app, revision),
     notes: [deploysNote(app), "If this request ends before the sync does, the bot terminates the sync."],
     highlights: [
-      ...stateLines(app, isOther),
+      ...stateLines(app, isOtherRevision),
       "All of its objects are synced, and its hooks run. Nothing is pruned.",
       ...(end === null || suspendable === null ? [] : suspensionLines(object, end, suspendable)),
       ...(app.windows.allows === "all" ? [] : [`Sync windows: ${formatWindows(app.windows)}`]),
     ],
-    alsoDecidedAs: [asApply(app), ...alsoAs],
-    risks: isOther ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
+    alsoDecidedAs: [asApply(app), ...extraInvocations],
+    risks: isOtherRevision ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
     ...(end && { end }),
   });
 }
 
-function alreadySyncing({ object, ref }: App): Refusal {
+function refuseAlreadySyncing({ object, ref }: App): Refusal {
   const [name, state] = [fullName(ref), mapAt(object, "status", "operationState")];
-  const follow = `Follow it: \`/ops apps ${name}\``;
-  if (state.phase === "Terminating") return refuse("already-so", `${appTitle(object)} is still ending a sync.`, follow);
+  const followHint = `Follow it: \`/ops apps ${name}\``;
+  if (state.phase === "Terminating")
+    return refuse("already-so", `${appTitle(object)} is still ending a sync.`, followHint);
   const command = `sync ${name} --terminate`;
   const detail = state.phase === "Running" ? safeLine(textAt(state, "message")) : "";
   return refuse(
     "already-so",
     `${appTitle(object)} is already syncing${detail && `: ${detail.replace(/\.$/, "")}`}.`,
-    `If that sync is stuck, type \`/ops ${command}\` and then repeat your command. ${follow}`,
+    `If that sync is stuck, type \`/ops ${command}\` and then repeat your command. ${followHint}`,
     [{ label: "Terminate that sync", command }],
   );
 }
 
 /** Argo CD compares only with the revision that the source names, so the effect of another revision is unknown. */
-function stateLines(app: App, isOther: boolean): readonly string[] {
+function stateLines(app: App, isOtherRevision: boolean): readonly string[] {
   const [last, differing] = [syncedRevisions(app.object).at(-1), outOfSyncLines(app)];
   const synced = last === undefined ? [] : [`Its last full sync was to ${safeLine(shortRevision(last))}.`];
-  const isInSync = !isOther && textAt(app.object, "status", "sync", "status") === "Synced";
+  const isInSync = !isOtherRevision && textAt(app.object, "status", "sync", "status") === "Synced";
   return [...synced, ...(isInSync ? ["No object is out of sync."] : differing)];
 }
 
 /** A rule can name a workload by the argument of its rollback. */
-function asRollbacks(app: App): readonly Invocation[] {
+function equivalentRollbacks(app: App): readonly Invocation[] {
   const workloads = [app.object, ...app.children.apps]
     .flatMap((object) => deployedBy(object))
     .filter(({ kind }) => kind.endsWith(".apps") || kind === "rollout.argoproj.io")
@@ -156,21 +159,23 @@ function chosenRevision({ object, ref }: App, input: string): readonly string[] 
         : `${sources.length} revisions, one for each source, with commas between them`;
     return refuse("bad-argument", `${appTitle(object)} takes ${needs}. “${input}” is not that.`, hint);
   }
-  const known = [...syncedRevisions(object), comparedRevision(object)].map((joined) => joined.split(","));
+  const knownRevisions = [...syncedRevisions(object), comparedRevision(object)].map((joined) => joined.split(","));
   const chosen = parts.map((part, index) => {
     const isChart = textAt(sources[index], "chart") !== "";
     if ((isChart ? /^v?\d+\.\d+\.\d+[\w.+-]*$/ : /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/).test(part)) return part;
     const [only, other] = new Set(
-      known.map((revision) => revision[index] ?? "").filter((revision) => isMeant(revision, part)),
+      knownRevisions.map((revision) => revision[index] ?? "").filter((revision) => isMeant(revision, part)),
     );
     if (only !== undefined && other === undefined && /^[0-9a-f]{7,}$/.test(part)) return only;
-    const wanted = isChart ? "an exact chart version" : `a full commit hash or a commit in the history of ${ref.name}`;
-    return refuse("bad-argument", `“${part}” is not ${wanted}.`, hint);
+    const expectedForm = isChart
+      ? "an exact chart version"
+      : `a full commit hash or a commit in the history of ${ref.name}`;
+    return refuse("bad-argument", `“${part}” is not ${expectedForm}.`, hint);
   });
   return chosen.find(isRefusal) ?? chosen.filter((entry) => typeof entry === "string");
 }
 
-function wouldSyncForward({ object, ref }: App, revision: string): Refusal {
+function refuseAutoSyncRevert({ object, ref }: App, revision: string): Refusal {
   const command = `sync ${fullName(ref)} --to ${revision} for 1h`;
   return refuse(
     "owner-reverts",
