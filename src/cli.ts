@@ -18,9 +18,9 @@ async function run(): Promise<number> {
   return (await import("./cli/run.ts")).run(process.argv.slice(2), process.env);
 }
 
-const runByNewer = () =>
+const runWithNewerNode = () =>
   runByPackagedNode([...(startsBuiltBot ? missingHeapFlags(process.env) : []), ...process.argv.slice(1)]);
 
 followParentSignals();
 // Exits explicitly: an SDK may leave a timer running if a socket was cut during shutdown.
-process.exit(await (isTooOld(process.versions.node) ? runByNewer() : run()));
+process.exit(await (isTooOld(process.versions.node) ? runWithNewerNode() : run()));

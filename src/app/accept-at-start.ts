@@ -31,14 +31,15 @@ export interface StartContext {
 
 export async function acceptAtStart(context: StartContext): Promise<AcceptedSettings> {
   const { store, config } = context;
-  const isByFile = (await readAcceptFile(config)) === acceptLine(config.policy.digest);
+  const hasAcceptFile = (await readAcceptFile(config)) === acceptLine(config.policy.digest);
   const accepted = await store.transact(async (tx) => {
     const before = await readAccepted(tx);
     if (before === null) return acceptFirst(tx, context);
-    if (isByFile) return accept(tx, context, { config, before, by: "somebody on the bot's machine, without approval" });
-    return isIncomplete(before.source) ? complete(tx, context, before) : adopt(tx, context, before);
+    if (hasAcceptFile)
+      return accept(tx, context, { config, before, by: "somebody on the bot's machine, without approval" });
+    return isIncomplete(before.source) ? completeSettings(tx, context, before) : adoptNewSettings(tx, context, before);
   });
-  if (isByFile) await rename(acceptFile(config), `${acceptFile(config)}.done`);
+  if (hasAcceptFile) await rename(acceptFile(config), `${acceptFile(config)}.done`);
   return accepted;
 }
 
@@ -48,7 +49,7 @@ async function acceptFirst(tx: Tx, context: StartContext): Promise<AcceptedSetti
   return first;
 }
 
-function complete(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
+function completeSettings(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
   const config = withAccepted(context.config, before, context.context);
   const by =
     "an upgrade: clusters, identity, access and limits, which are countersigned from now on, as the file has them";
@@ -56,13 +57,13 @@ function complete(tx: Tx, context: StartContext, before: AcceptedSettings): Prom
 }
 
 /** Leaves the stored policy as it is, so that a waiting request to change it keeps its votes. */
-async function adopt(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
+async function adoptNewSettings(tx: Tx, context: StartContext, before: AcceptedSettings): Promise<AcceptedSettings> {
   if (!lacksNewlyCovered(before.source) || before.adopted !== null) return before;
   const { file } = context.config;
   const adopted = newlyCoveredParts(file);
-  const whole = wholeSource({ ...before, adopted }, file);
+  const fullSource = wholeSource({ ...before, adopted }, file);
   const { policy } = withAccepted(context.config, { ...before, adopted }, context.context);
-  const inForce = Object.keys(adopted).filter((name) => whole[name] !== before.source[name]);
+  const inForce = Object.keys(adopted).filter((name) => fullSource[name] !== before.source[name]);
   await recordLoaded(tx, context, {
     policy: policy.digest,
     before: before.digest,

@@ -52,9 +52,9 @@ export function agentProviderClient(input: {
   readonly clock: Clock;
 }): ProviderClient {
   const { title, issuer, clientId } = input.identity.provider;
-  const given = { title, clientId, issuer: input.oauth.issuer ?? issuer, clientSecret: input.secret };
+  const settings = { title, clientId, issuer: input.oauth.issuer ?? issuer, clientSecret: input.secret };
   return createProviderClient(
-    validateSettings({ ...given, allowsLoopbackHttp: input.identity.allowHttpLoopback }),
+    validateSettings({ ...settings, allowsLoopbackHttp: input.identity.allowHttpLoopback }),
     input.clock,
   );
 }

@@ -25,9 +25,11 @@ export function openStatements(base: AppContext, { accountOf }: Pick<Statements,
     jwks,
     settings: () => readSection(serviceSection, base.inForce().file),
     accountsOfGithub(login) {
-      const all = listAt(base.inForce().file, pipelineSystem).flatMap((item) => Object.entries(mapAt(item, "people")));
+      const people = listAt(base.inForce().file, pipelineSystem).flatMap((item) =>
+        Object.entries(mapAt(item, "people")),
+      );
       return [
-        ...new Set(all.filter(([name]) => name.toLowerCase() === login.toLowerCase()).map(([, id]) => String(id))),
+        ...new Set(people.filter(([name]) => name.toLowerCase() === login.toLowerCase()).map(([, id]) => String(id))),
       ];
     },
   };

@@ -68,13 +68,13 @@ export async function openAuditLog({
   const restores = new Restores({ store, clock, auditChannel: (tx) => storedAuditChannel(tx, config) });
   // Record the restore before anything else.
   await restores.refresh();
-  const accepted = acceptedKeys(directory);
-  if (accepted.includes("audit.pem")) setPublicKeyAside(folder, clock.now());
+  const acceptedKeyNames = acceptedKeys(directory);
+  if (acceptedKeyNames.includes("audit.pem")) setPublicKeyAside(folder, clock.now());
   const signedBy = await store.settings.get("signing-key-id");
   const signer = openSigner({ folder, random: randomBytes, signedBy: typeof signedBy === "string" ? signedBy : null });
   // Created before anything is recorded, so that a store with records always has all its keys.
   loadOrCreateKey(directory, "secret-tags.key", randomBytes);
-  if (accepted.length > 0) await recordNewKeys(store, directory, accepted);
+  if (acceptedKeyNames.length > 0) await recordNewKeys(store, directory, acceptedKeyNames);
   return { store, signer, checkpointStore: directoryCheckpointStore(config.audit.checkpoints), restores, newestAt };
 }
 
@@ -120,7 +120,7 @@ async function postCheckpoint(
   channelId: string,
   input: { readonly note: string; readonly size: number },
 ): Promise<void> {
-  const signed = message(`Signed checkpoint of ${input.size} audit log entries`, [
+  const announcement = message(`Signed checkpoint of ${input.size} audit log entries`, [
     { kind: "text", icon: "lock", text: ["Signed checkpoint of ", code(String(input.size)), " audit log entries"] },
     { kind: "code", text: input.note },
   ]);
@@ -128,7 +128,7 @@ async function postCheckpoint(
     key: `checkpoint:${input.size}`,
     living: false,
     to: { channelId, thread: null },
-    message: signed,
+    message: announcement,
     request: null,
     lane: "audit",
   } as const;

@@ -23,7 +23,7 @@ export interface ClockWatchOptions {
 
 /** Leases, expiries and signatures depend on the time, and people notice seconds. */
 const maxSkewMs = 5_000;
-const everyMs = 1_000;
+const intervalMs = 1_000;
 
 export function watchTheClock(options: ClockWatchOptions): ClockWatch {
   const { clock, newestAt, wrongClock } = options;
@@ -37,7 +37,7 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
         lastMessage = current?.message ?? "";
         await postClockNotice(options, current).catch(() => undefined);
       }
-      await clock.wait(everyMs, stopping.signal);
+      await clock.wait(intervalMs, stopping.signal);
     }
   };
   const running = run();

@@ -27,7 +27,7 @@ interface IdentityStoreDeps {
   readonly auditChannel: string;
 }
 
-const setting = "cluster-identities";
+const settingKey = "cluster-identities";
 
 export class AcceptedClusters {
   readonly #deps: IdentityStoreDeps;
@@ -36,7 +36,7 @@ export class AcceptedClusters {
   readonly #introduced = new Set<string>();
   /** Name → the uid that this process last found to be the accepted one. */
   readonly #confirmed = new Map<string, string>();
-  #known: ClusterIdentities = new Map();
+  #identities: ClusterIdentities = new Map();
 
   constructor(identityStoreDeps: IdentityStoreDeps) {
     this.#deps = identityStoreDeps;
@@ -49,10 +49,10 @@ export class AcceptedClusters {
     const lines = [...(await readAcceptFile(config)).matchAll(/^accept cluster (\S+) (\S+)\s*$/gm)];
     await store.transact(async (tx) => {
       for (const [name, address] of addresses) {
-        const all = parseIdentities(await tx.settings.get(setting));
-        if (all.has(name)) continue;
+        const identities = parseIdentities(await tx.settings.get(settingKey));
+        if (identities.has(name)) continue;
         this.#introduced.add(name);
-        await tx.settings.set(setting, withIdentity(all, name, { address }));
+        await tx.settings.set(settingKey, withIdentity(identities, name, { address }));
       }
       const by = "somebody on the bot's machine, without approval";
       for (const [, cluster = "", uid = ""] of lines)
@@ -63,7 +63,7 @@ export class AcceptedClusters {
 
   /** Reads what is stored again, after a request or another replica changed it. */
   async refresh(): Promise<void> {
-    this.#known = parseIdentities(await this.#deps.store.settings.get(setting));
+    this.#identities = parseIdentities(await this.#deps.store.settings.get(settingKey));
   }
 
   /**
@@ -72,7 +72,7 @@ export class AcceptedClusters {
    */
   async check(answered: AnsweredCluster, beforeUse: () => Promise<void>): Promise<Refusal | null> {
     const { cluster, uid } = answered;
-    if (this.#known.get(cluster)?.uid === uid && this.#confirmed.get(cluster) === uid) return null;
+    if (this.#identities.get(cluster)?.uid === uid && this.#confirmed.get(cluster) === uid) return null;
     this.#confirmed.delete(cluster);
     const replaced = await this.#deps.store.transact((tx) => this.#compare(tx, answered));
     await this.refresh();
@@ -86,36 +86,36 @@ export class AcceptedClusters {
   async replaced(): Promise<readonly ReplacedCluster[]> {
     await this.refresh();
     return this.#names.flatMap((cluster) => {
-      const uid = this.#known.get(cluster)?.other ?? "";
-      return uid === "" ? [] : [findReplacedCluster(this.#known, { cluster, uid }, this.#names)];
+      const uid = this.#identities.get(cluster)?.other ?? "";
+      return uid === "" ? [] : [findReplacedCluster(this.#identities, { cluster, uid }, this.#names)];
     });
   }
 
   async #compare(tx: Tx, answered: AnsweredCluster): Promise<ReplacedCluster | null> {
     const { cluster, uid } = answered;
-    const all = parseIdentities(await tx.settings.get(setting));
-    const stored = all.get(cluster);
+    const identities = parseIdentities(await tx.settings.get(settingKey));
+    const stored = identities.get(cluster);
     if (stored?.uid === uid) {
-      if (stored.other !== "") await tx.settings.set(setting, withIdentity(all, cluster, { other: "" }));
+      if (stored.other !== "") await tx.settings.set(settingKey, withIdentity(identities, cluster, { other: "" }));
       return null;
     }
-    if (this.#isFirstAnswer(all, answered)) {
+    if (this.#isFirstAnswer(identities, answered)) {
       await acceptCluster(tx, { cluster, uid, by: "its first answer" }, (event) => tx.audit.append(event));
       return null;
     }
-    const replaced = findReplacedCluster(all, answered, this.#names);
+    const replaced = findReplacedCluster(identities, answered, this.#names);
     if (stored?.other === uid) return replaced;
-    await tx.settings.set(setting, withIdentity(all, cluster, { other: uid }));
+    await tx.settings.set(settingKey, withIdentity(identities, cluster, { other: uid }));
     await appendAudit(tx, replacedEvent(replaced), this.#deps.auditChannel);
     return replaced;
   }
 
-  /** Requires the stored address, or blocking a cluster's first answer would leave its name free for any other. */
-  #isFirstAnswer(all: ClusterIdentities, { cluster, uid, address }: AnsweredCluster): boolean {
-    const stored = all.get(cluster);
+  /** The address must match the stored one. Otherwise, blocking a cluster's first answer would let another take its name. */
+  #isFirstAnswer(identities: ClusterIdentities, { cluster, uid, address }: AnsweredCluster): boolean {
+    const stored = identities.get(cluster);
     if (stored?.uid !== "" || stored.address !== address) return false;
     const isNew = (name: string): boolean => this.#introduced.has(name);
-    return namesOfUid(all, uid, this.#names).every((name) => isNew(name) && isNew(cluster));
+    return namesOfUid(identities, uid, this.#names).every((name) => isNew(name) && isNew(cluster));
   }
 }
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 const commitPattern = /^(?:[0-9a-f]{40}|[0-9a-f]{64})(?:-dirty-[0-9a-f]{7})?$/;
 
 /** See .gitattributes. npm installs a repository on GitHub or GitLab from such an archive. */
-const archivedCommit = "deploy/commit.txt";
+const archivedCommitPath = "deploy/commit.txt";
 
 export const isCommit = (text: string): boolean => commitPattern.test(text);
 
@@ -16,9 +16,9 @@ export const shortCommit = (commit: string): string => commit.replace(/^([0-9a-f
 
 /** Null where it is unknown. A repository further up belongs to another project, and does not count. */
 export function detectCommit(root: string): string | null {
-  const archived = join(root, archivedCommit);
-  const filledIn = existsSync(archived) ? readFileSync(archived, "utf8").trim() : "";
-  if (isCommit(filledIn)) return filledIn;
+  const commitFile = join(root, archivedCommitPath);
+  const archivedId = existsSync(commitFile) ? readFileSync(commitFile, "utf8").trim() : "";
+  if (isCommit(archivedId)) return archivedId;
   if (!existsSync(join(root, ".git"))) return null;
   const head = git(root, ["rev-parse", "--verify", "HEAD"])?.toString().trim();
   // Untracked files don't count: `init` writes its own into a checkout.

@@ -177,8 +177,8 @@ function makeSurface(commandDeps: CommandDeps): Surface {
       ),
     openVote: (origin, choice, value, card) =>
       guard(deps, async () => {
-        const limited = await clickRate.take(origin.account.userId);
-        if (limited !== null) return limited;
+        const rateRefusal = await clickRate.take(origin.account.userId);
+        if (rateRefusal !== null) return rateRefusal;
         const voter = await lookUpClicker(deps, origin, origin.channelId);
         if (isRefusal(voter)) return voter;
         const form = await openVote(deps, voter, choice, value, card, diagnoseFor(commandDeps));
@@ -186,8 +186,8 @@ function makeSurface(commandDeps: CommandDeps): Surface {
       }),
     vote: (input) =>
       guarded(async () => {
-        const limited = await voteRate.take(input.origin.account.userId);
-        if (limited !== null) return { kind: "refusal", refusal: limited };
+        const rateRefusal = await voteRate.take(input.origin.account.userId);
+        if (rateRefusal !== null) return { kind: "refusal", refusal: rateRefusal };
         const leak = credentialRefusal("reason", credentialKinds(input.reason ?? ""));
         if (leak !== null) return reportCredential(deps, input.origin, { command: input.choice, refusal: leak });
         const voter = await lookUpClicker(deps, input.origin, null);
@@ -197,8 +197,8 @@ function makeSurface(commandDeps: CommandDeps): Surface {
       }),
     press: (origin, action, value, card) =>
       guarded(async () => {
-        const limited = await clickRate.take(origin.account.userId);
-        if (limited !== null) return { kind: "refusal", refusal: limited };
+        const rateRefusal = await clickRate.take(origin.account.userId);
+        if (rateRefusal !== null) return { kind: "refusal", refusal: rateRefusal };
         const person = await lookUpClicker(deps, origin, origin.channelId);
         if (isRefusal(person)) return { kind: "refusal", refusal: person };
         const reply = await handleCardButton(commandDeps, { person, origin, action, value, card });
@@ -247,14 +247,14 @@ async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Rep
 
 function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
   const { deps } = commandDeps;
-  const outcome = (done: JobOutcome): undefined | { readonly againAt: number } =>
+  const toJobResult = (done: JobOutcome): undefined | { readonly againAt: number } =>
     done.kind === "later" ? { againAt: done.at } : undefined;
   return {
     ...featureJobs(commandDeps),
     execute: async ({ request }, signal) =>
-      outcome(await execute(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
+      toJobResult(await execute(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
     recover: async ({ request }, signal) =>
-      outcome(await recover(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
+      toJobResult(await recover(commandDeps, request, mustLeaveAfterGrace(signal, deps.clock))),
     expire: async (job) => {
       await transition(deps, job.request, { kind: "tick" });
       return undefined;
@@ -299,8 +299,8 @@ function featureJobs(commandDeps: CommandDeps): Dispatch["jobs"] {
  */
 async function adoptOrphans(deps: Deps): Promise<void> {
   if (!deps.store.exclusive) return;
-  const held = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 1_000 });
-  for (const request of held) await transition(deps, request.id, { kind: "orphaned", runner: deps.runner });
+  const running = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 1_000 });
+  for (const request of running) await transition(deps, request.id, { kind: "orphaned", runner: deps.runner });
 }
 
 async function recordAltered(

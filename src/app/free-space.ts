@@ -6,12 +6,12 @@ import type { FreeSpace } from "./metrics/scrape.ts";
 /** Skips directories that do not exist. */
 export async function freeSpace({ dataDirectory, audit, retention }: Config): Promise<readonly FreeSpace[]> {
   const archive = retention?.archive ?? null;
-  const places = [
+  const directories = [
     { directory: "data", path: dataDirectory },
     { directory: "checkpoints", path: audit.checkpoints },
     ...(archive === null ? [] : [{ directory: "archive", path: archive }]),
   ];
-  const spaces = await Promise.all(places.map(readFreeSpace));
+  const spaces = await Promise.all(directories.map(readFreeSpace));
   return spaces.filter((space) => space !== null);
 }
 

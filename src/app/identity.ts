@@ -54,8 +54,8 @@ export async function openIdentity(
     for (const link of await store.links.all()) linkCache.keep(link);
   };
   const groups = () => base.inForce().policy.groups;
-  const ages = settings ?? withoutSignIn;
-  const people = linkedPeople(workspace.people, { linkCache, groups, clock, ...ages });
+  const maxAges = settings ?? withoutSignIn;
+  const people = linkedPeople(workspace.people, { linkCache, groups, clock, ...maxAges });
   const deps: LinkDeps = {
     store,
     clock,
@@ -68,13 +68,13 @@ export async function openIdentity(
     directChannel: workspace.directChannel,
     nudge: () => notifier.ring({ audit: 0 }),
   };
-  const options = { ...ages, direct: (person: Person) => directGroups(workspace, person) };
-  const renewWith = (signIn: RenewalsDeps["signIn"]): void => {
+  const options = { ...maxAges, direct: (person: Person) => directGroups(workspace, person) };
+  const startRenewing = (signIn: RenewalsDeps["signIn"]): void => {
     const renewals = startRenewals({ ...deps, signIn, accepted: () => base.inForce().identity });
     base.closing.add(() => renewals.stop());
   };
   if (settings === null) {
-    renewWith(null);
+    startRenewing(null);
     const identity = identityPort(deps, { ...options, signIns: null });
     return { people, identity, accountOf, routes: [], readLinks, offerStepUp: null };
   }
@@ -86,18 +86,18 @@ export async function openIdentity(
     "hand-over": handOverPurpose(signIns),
   });
   const provider = providers.company;
-  renewWith({ config: settings, provider });
+  startRenewing({ config: settings, provider });
   return {
     people,
     accountOf,
     readLinks,
     identity: identityPort(deps, { ...options, signIns: { flow, provider } }),
     offerStepUp: stepUpOffer(signIns, flow),
-    routes: signInRoutes({ flow, baseUrl: settings.baseUrl, command: config.command, faultId: faultIds(log) }),
+    routes: signInRoutes({ flow, baseUrl: settings.baseUrl, command: config.command, faultId: makeFaultLogger(log) }),
   };
 }
 
-function faultIds(log: Log): (error: unknown) => string {
+function makeFaultLogger(log: Log): (error: unknown) => string {
   return (error) => {
     const fault = randomBytes(5).toString("hex");
     log.error("sign-in page failed", { fault, error: error instanceof Error ? error : undefined });
@@ -117,23 +117,23 @@ export function identitySecrets(
   { provider, slack }: IdentityConfig,
   { identity, named }: Pick<Secrets, "identity" | "named">,
 ): IdentitySecrets {
-  const secretOf = (name: string, whose: string): string => {
+  const requireSecret = (name: string, clientTitle: string): string => {
     const value = named?.(name) ?? "";
     if (value !== "") return value;
     throw new Error(
-      `${name} is not set: set it to the client secret of ${whose} (section “identity” of the configuration).`,
+      `${name} is not set: set it to the client secret of ${clientTitle} (section “identity” of the configuration).`,
     );
   };
   return (
     identity ?? {
-      providerClientSecret: secretOf(provider.clientSecretEnv, provider.title),
-      slackClientSecret: secretOf(slack.clientSecretEnv, "Sign in with Slack"),
+      providerClientSecret: requireSecret(provider.clientSecretEnv, provider.title),
+      slackClientSecret: requireSecret(slack.clientSecretEnv, "Sign in with Slack"),
     }
   );
 }
 
 /** The person's groups from Slack and the configuration only. */
 function directGroups({ people }: Workspace, person: Person): Person["groups"] {
-  const known = people.known(person.account.userId);
-  return known === null || isRefusal(known) ? person.groups : known.groups;
+  const cached = people.known(person.account.userId);
+  return cached === null || isRefusal(cached) ? person.groups : cached.groups;
 }

@@ -29,16 +29,16 @@ export function holdLeaderLease(
 ): LeaderLease {
   const stopping = new AbortController();
   let heldByOther = false;
-  let held: { readonly since: number; readonly until: number } | null = null;
-  const current = (): typeof held => (held !== null && clock.now() < held.until - marginMs ? held : null);
+  let lease: { readonly since: number; readonly until: number } | null = null;
+  const validLease = (): typeof lease => (lease !== null && clock.now() < lease.until - marginMs ? lease : null);
   const renew = async (): Promise<void> => {
     const until = clock.now() + leaseMs;
-    const isMine = await store.transact((tx) => tx.leases.take(name, until));
-    const before = current();
-    if (isMine && before === null) log.info("leader lease acquired", { leaderLease: name });
-    if (!isMine && held !== null) log.warn("leader lease lost to another replica", { leaderLease: name });
-    heldByOther = !isMine;
-    held = isMine ? { since: before?.since ?? clock.now(), until } : null;
+    const isAcquired = await store.transact((tx) => tx.leases.take(name, until));
+    const before = validLease();
+    if (isAcquired && before === null) log.info("leader lease acquired", { leaderLease: name });
+    if (!isAcquired && lease !== null) log.warn("leader lease lost to another replica", { leaderLease: name });
+    heldByOther = !isAcquired;
+    lease = isAcquired ? { since: before?.since ?? clock.now(), until } : null;
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
@@ -49,12 +49,12 @@ export function holdLeaderLease(
   };
   const running = run();
   return {
-    heldSince: () => current()?.since ?? null,
+    heldSince: () => validLease()?.since ?? null,
     isHeldByOther: () => heldByOther,
     async stop() {
       stopping.abort();
       await running;
-      held = null;
+      lease = null;
       await store.transact((tx) => tx.leases.free(name)).catch(() => undefined);
     },
   };

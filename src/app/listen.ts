@@ -90,7 +90,7 @@ export async function serveRoutes({ config, closing }: AppContext, answer: HttpH
     closing.add(() => server.close());
     return server.port;
   } catch (error) {
-    const what = "can't listen on the address of “http”, which sign-in pages and the webhook need";
-    throw new Error(`${what}: ${host}:${port}`, { cause: error });
+    const problem = "can't listen on the address of “http”, which sign-in pages and the webhook need";
+    throw new Error(`${problem}: ${host}:${port}`, { cause: error });
   }
 }

@@ -43,17 +43,21 @@ export function openConfigured(
   config: Config,
   { secrets, clock, log, accessTargets, openBroker }: Omit<LiveSystemsSettings, "inForce" | "accountOf">,
 ): Omit<LiveSystems, "follow" | "close"> {
-  const known = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
-  const opened = openSystems(known, config, secretLookup(secrets), openBroker);
-  const named = (name: string) => opened.all.filter((system) => system.name === name);
+  const definitions = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
+  const opened = openSystems(definitions, config, secretLookup(secrets), openBroker);
+  const systemsNamed = (name: string) => opened.all.filter((system) => system.name === name);
   return {
     systems: opened,
-    onCall: openOnCall(config.onCall, (name) => named(name).find(({ shifts }) => shifts !== null)?.shifts ?? null, {
-      clock,
-      log,
-    }),
+    onCall: openOnCall(
+      config.onCall,
+      (name) => systemsNamed(name).find(({ shifts }) => shifts !== null)?.shifts ?? null,
+      {
+        clock,
+        log,
+      },
+    ),
     accessTargets: accessTargets ?? {
-      get: (name) => named(name).find(({ members }) => members !== null)?.members ?? null,
+      get: (name) => systemsNamed(name).find(({ members }) => members !== null)?.members ?? null,
     },
   };
 }

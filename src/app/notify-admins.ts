@@ -26,7 +26,7 @@ export async function adminNotifier(
   const channelId = await adminChannel(base, workspace, store);
   return async (events) => {
     try {
-      await store.transact((tx) => put(tx, events, { channelId, now: base.clock.now() }));
+      await store.transact((tx) => queueNotification(tx, events, { channelId, now: base.clock.now() }));
       base.notifier.ring({ audit: 0 });
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
@@ -47,7 +47,7 @@ async function adminChannel(
   return requiredChannelId({ store, log, lookUp }, notifyChannel);
 }
 
-async function put(
+async function queueNotification(
   tx: Tx,
   events: readonly HealthEvent[],
   { channelId, now }: { readonly channelId: string; readonly now: number },
@@ -70,15 +70,15 @@ async function put(
 
 /** Renders one message to the admins that lists the components that went down or recovered. */
 export function healthMessage(events: readonly HealthEvent[]): Message {
-  const named = (kind: HealthEvent["kind"]): string =>
+  const formatTitles = (kind: HealthEvent["kind"]): string =>
     events
       .filter((event) => event.kind === kind)
       .map((event) => event.part.title)
       .join(", ");
-  const [away, back] = [named("away"), named("back")];
+  const [down, recovered] = [formatTitles("away"), formatTitles("back")];
   const summary = [
-    ...(away === "" ? [] : [`Not working: ${away}.`]),
-    ...(back === "" ? [] : [`Working again: ${back}.`]),
+    ...(down === "" ? [] : [`Not working: ${down}.`]),
+    ...(recovered === "" ? [] : [`Working again: ${recovered}.`]),
   ].join(" ");
   return message(summary, events.map(renderEvent));
 }

@@ -73,7 +73,7 @@ export async function openDispatch(
   await acceptedClusters.start(clusters.addresses());
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = following;
-  const rules = (): Policy => inForce().policy;
+  const currentPolicy = (): Policy => inForce().policy;
   const people = peopleWithOnCall(withDelegations(identity.people, { store: record.store, clock }), onCall, clock);
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
@@ -89,7 +89,7 @@ export async function openDispatch(
       renderer,
       config,
       inForce,
-      policy: rules,
+      policy: currentPolicy,
       verbs,
       features,
       clusters: withExpiredGroupsHint({ config }, operations.tracedClusters(clusters)),
@@ -100,7 +100,7 @@ export async function openDispatch(
       temporary: [
         () => haltThings(record),
         () => delegationThings({ store: record.store, clock }),
-        () => freezeThings({ store: record.store, clock, log, policy: rules, freezesNow }),
+        () => freezeThings({ store: record.store, clock, log, policy: currentPolicy, freezesNow }),
         () => effectThings(systems.all),
       ],
       linkTo: (place) => permalink(workspace.reached.home, place),
@@ -111,7 +111,7 @@ export async function openDispatch(
       freezesNow,
       runner: base.runner,
       nudge: () => notifier.ring({ audit: 0 }),
-      clusterNamesOf: options.clusterNamesOf ?? clusterNamesIn(config),
+      clusterNamesOf: options.clusterNamesOf ?? makeClusterNamesLookup(config),
       accessTargets,
       systems,
       effects: {
@@ -156,11 +156,11 @@ export async function openDispatch(
  * Gives a linked person's user and groups in a cluster as impersonation sends them, for use in role bindings. Null for
  * a person who is not signed in, and if the cluster's configuration maps nobody.
  */
-function clusterNamesIn(config: Config): (person: Person, cluster: string) => ClusterNames | null {
+function makeClusterNamesLookup(config: Config): (person: Person, cluster: string) => ClusterNames | null {
   return (person, name) => {
     const mapping = config.clusters.find((cluster) => cluster.name === name)?.impersonation;
     if (person.link === undefined || mapping === undefined) return null;
-    const who = mapCaller(name, mapping, { kind: "person", person, role: null });
-    return who === null || isRefusal(who) ? null : { user: who.user, groups: who.groups };
+    const identity = mapCaller(name, mapping, { kind: "person", person, role: null });
+    return identity === null || isRefusal(identity) ? null : { user: identity.user, groups: identity.groups };
   };
 }

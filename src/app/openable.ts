@@ -51,13 +51,17 @@ export async function checkOpenable(
 
 /** The bot does not start with a channel that it can't see. Returns why, or null. */
 export async function checkNewChannels(
-  offered: Config,
+  proposed: Config,
   inForce: Config,
   people: Pick<Directory, "channelId">,
 ): Promise<string | null> {
-  const needed = ({ channels, operations }: Config) => [channels.approvals, channels.audit, operations.notifyChannel];
-  for (const name of needed(offered)) {
-    const id = name === null || needed(inForce).includes(name) ? "" : await people.channelId(name);
+  const requiredChannels = ({ channels, operations }: Config) => [
+    channels.approvals,
+    channels.audit,
+    operations.notifyChannel,
+  ];
+  for (const name of requiredChannels(proposed)) {
+    const id = name === null || requiredChannels(inForce).includes(name) ? "" : await people.channelId(name);
     if (isRefusal(id)) return `${id.message} ${id.hint}`;
   }
   return null;

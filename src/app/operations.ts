@@ -52,14 +52,14 @@ export interface Operations {
   /**
    * Call when everything is open: starts the health checks and readiness. Returns the port, or null if it was in use.
    */
-  serving(parts: Served): Promise<number | null>;
+  serving(parts: RunningComponents): Promise<number | null>;
   /** Call after a change that affects health. Resolves after the components were checked again. */
   checkAgain(): Promise<void>;
   /** Marks the bot as not ready. */
   stopping(): void;
 }
 
-interface Served {
+interface RunningComponents {
   readonly store: Store;
   readonly workspace: Workspace;
   readonly clusters: OpenClusters;
@@ -93,7 +93,7 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
   const health: Health = { parts: () => watch?.parts() ?? [] };
   const answers: Answers = {
     "/readyz": (query) => readiness({ notServing, parts: health.parts() }, query),
-    "/metrics": () => metricsNow(metrics, sources),
+    "/metrics": () => metricsResponse(metrics, sources),
   };
   const listening = listenForOperations({
     host: config.operations.host,
@@ -107,22 +107,22 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
     metrics.close();
   });
   const last: LastSeen = { commitFailed: false, traffic: initialTraffic(clock.now()) };
-  const operationsOf = (config: Config, tracing: OpenTracing | null): Operations => ({
+  const buildOperations = (config: Config, tracing: OpenTracing | null): Operations => ({
     health,
     paths: [healthPath, ...Object.keys(answers)],
     spans: tracing ?? noSpans,
-    ...instruments(metrics, tracing, { last, clock }),
+    ...makeInstruments(metrics, tracing, { last, clock }),
     startWaits(why) {
       if (isStarting) notServing = { message: `The bot is starting and waits for Slack: ${why}.`, since: startedAt };
     },
     async serving(parts) {
       sources = metricSources({ ...base, config }, parts, { health, last });
-      const probes = probesFor({ ...base, config }, parts, { sources, last });
+      const probes = buildHealthProbes({ ...base, config }, parts, { sources, last });
       watch = watchHealth({ probes, clock, log, notify: await adminNotifier({ ...base, config }, parts) });
-      const watching = watch;
-      closing.add(() => watching.stop());
+      const healthWatch = watch;
+      closing.add(() => healthWatch.stop());
       // Nothing is known about the components before the first round of checks.
-      void watching.checkNow().then(() => {
+      void healthWatch.checkNow().then(() => {
         if (isStarting) notServing = null;
         isStarting = false;
       });
@@ -136,7 +136,7 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
       isStarting = false;
     },
   });
-  return async (accepted) => operationsOf(accepted, await openConfiguredTracing({ ...base, config: accepted }));
+  return async (accepted) => buildOperations(accepted, await openConfiguredTracing({ ...base, config: accepted }));
 }
 
 type Instruments = Pick<
@@ -145,7 +145,7 @@ type Instruments = Pick<
 >;
 
 /** The wrappers that add metrics and tracing, so that the components need not know about them. */
-function instruments(
+function makeInstruments(
   metrics: Metrics,
   tracing: OpenTracing | null,
   { last, clock }: { readonly last: LastSeen; readonly clock: Clock },
@@ -202,7 +202,7 @@ async function openConfiguredTracing({
   return tracing;
 }
 
-async function metricsNow(metrics: Metrics, sources: Sources | null): Promise<WebResponse> {
+async function metricsResponse(metrics: Metrics, sources: Sources | null): Promise<WebResponse> {
   if (sources !== null) await scrape(metrics, sources);
   return { status: 200, headers: { "content-type": metrics.contentType }, body: await metrics.text() };
 }
@@ -212,7 +212,11 @@ interface Observations {
   readonly last: LastSeen;
 }
 
-function metricSources({ clock, config, log }: AppContext, parts: Served, { health, last }: Observations): Sources {
+function metricSources(
+  { clock, config, log }: AppContext,
+  parts: RunningComponents,
+  { health, last }: Observations,
+): Sources {
   const { store, clusters, jobs, checkpointer, connection } = parts;
   const listensSince = clock.now();
   let lostBefore = 0;
@@ -231,16 +235,16 @@ function metricSources({ clock, config, log }: AppContext, parts: Served, { heal
     freeSpace: () => freeSpace(config),
     newlyLostLines: () => {
       const lost = log.lost?.() ?? 0;
-      const newly = lost - lostBefore;
+      const newlyLost = lost - lostBefore;
       lostBefore = lost;
-      return newly;
+      return newlyLost;
     },
   };
 }
 
-function probesFor(
+function buildHealthProbes(
   { clock, config, database }: AppContext,
-  { store, workspace, clusters, jobs, checkpointer, connection, systems, refusing }: Served,
+  { store, workspace, clusters, jobs, checkpointer, connection, systems, refusing }: RunningComponents,
   { sources, last }: { readonly sources: Sources; readonly last: LastSeen },
 ) {
   const isAlone = connection.mode === "http" && database === null;

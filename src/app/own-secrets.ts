@@ -6,22 +6,22 @@ import type { Secrets } from "./base.ts";
 
 /** Also finds the secrets that a caller gave by value, under their usual variables. */
 export function secretLookup(secrets: Partial<Secrets>): Lookup {
-  const given = new Map([
+  const byVariable = new Map([
     ["SLACK_BOT_TOKEN", secrets.botToken],
     ["SLACK_APP_TOKEN", secrets.appToken],
     ["SLACK_SIGNING_SECRET", secrets.signingSecret],
     ["DATABASE_URL", secrets.databaseUrl],
   ]);
-  return (variable) => secrets.named?.(variable) ?? given.get(variable) ?? undefined;
+  return (variable) => secrets.named?.(variable) ?? byVariable.get(variable) ?? undefined;
 }
 
 /** Throws `OwnSecretError`, naming the variable. */
 export function mustKeepOwnSecrets(config: Config, secrets: Partial<Secrets>): void {
-  const named = secretLookup(secrets);
-  const own = createOwnSecrets(config, named);
+  const lookUp = secretLookup(secrets);
+  const ownSecrets = createOwnSecrets(config, lookUp);
   const check = (key: string, variable: string | null | undefined, to?: Receiver): void => {
     if (typeof variable !== "string") return;
-    unlessOwn(own, { variable, value: named(variable) ?? "", ...(to && { to }) }, `${variable}, of ${key},`);
+    unlessOwn(ownSecrets, { variable, value: lookUp(variable) ?? "", ...(to && { to }) }, `${variable}, of ${key},`);
   };
   check("identity.provider", config.identity?.provider.clientSecretEnv, "provider");
   check("identity.slack", config.identity?.slack.clientSecretEnv, "slack");

@@ -67,7 +67,7 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
   let config = withAccepted(settings.config, accepted, settings.context);
   const { started = config } = settings;
   let announcedDigest: Digest | null = null;
-  const offered = (): Promise<Config | Refusal> => readOffered(settings, config);
+  const offered = (): Promise<Config | Refusal> => readOfferedConfig(settings, config);
   const policy: AcceptedPolicy = {
     config: () => config,
     restartRefusal: () => checkRestartNeeded(started, config),
@@ -79,9 +79,9 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       }),
       isSame: (source, text) => areSameParts(wholeSource({ ...accepted, source }, settings.config.file), text.source),
       offered: async () => {
-        const read = await offered();
-        if ("kind" in read) return read;
-        return toPolicyText(isSamePolicy(read, config) ? config : read);
+        const fileConfig = await offered();
+        if ("kind" in fileConfig) return fileConfig;
+        return toPolicyText(isSamePolicy(fileConfig, config) ? config : fileConfig);
       },
     },
     async refresh() {
@@ -90,23 +90,26 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
     },
     async takeAcceptance() {
       const line = await readAcceptFile(settings.config);
-      const read = line === "" ? null : await offered();
-      if (read === null || "kind" in read || line !== acceptLine(read.policy.digest)) return;
-      await acceptAtStart({ ...settings, config: read });
+      const fileConfig = line === "" ? null : await offered();
+      if (fileConfig === null || "kind" in fileConfig || line !== acceptLine(fileConfig.policy.digest)) return;
+      await acceptAtStart({ ...settings, config: fileConfig });
     },
     async checkFile() {
-      const read = await offered();
-      if ("kind" in read)
-        return settings.log.warn("the configuration file was refused", { why: read.message, fix: read.hint });
-      const { digest } = read.policy;
-      if (isSamePolicy(read, config) || digest === announcedDigest) return;
+      const fileConfig = await offered();
+      if ("kind" in fileConfig)
+        return settings.log.warn("the configuration file was refused", {
+          why: fileConfig.message,
+          fix: fileConfig.hint,
+        });
+      const { digest } = fileConfig.policy;
+      if (isSamePolicy(fileConfig, config) || digest === announcedDigest) return;
       announcedDigest = digest;
-      const differs = configDifferences(config.policySource, read.policySource).join("; ");
+      const differs = configDifferences(config.policySource, fileConfig.policySource).join("; ");
       settings.log.warn("the configuration file differs from the accepted settings", {
         differs,
-        accept: acceptText(read),
+        accept: acceptText(fileConfig),
       });
-      const offer = { offered: digest, source: read.policySource, inForce: config };
+      const offer = { offered: digest, source: fileConfig.policySource, inForce: config };
       await settings.store.transact((tx) => recordOffered(tx, settings, offer));
       settings.onQueued();
     },
@@ -119,17 +122,17 @@ function toPolicyText(config: Config): PolicyText {
   return { digest: config.policy.digest, source: config.policySource, rules: config.policy.rules.length };
 }
 
-async function readOffered(
+async function readOfferedConfig(
   { reread, checkOpenable }: AcceptedPolicySettings,
   inForce: Config,
 ): Promise<Config | Refusal> {
   const hint =
     "Fix the file; countersign policy check shows every error. Until then the current policy stays in force.";
   try {
-    const read = reread();
-    if (isConfigErrors(read)) return refuse("policy-unreadable", firstErrors(read), hint);
-    const why = await checkOpenable(read, inForce);
-    if (why === null) return read;
+    const fileConfig = reread();
+    if (isConfigErrors(fileConfig)) return refuse("policy-unreadable", formatFirstErrors(fileConfig), hint);
+    const why = await checkOpenable(fileConfig, inForce);
+    if (why === null) return fileConfig;
     const fix =
       "Correct that. The bot sees a new variable only after a restart. Until then the current policy stays in force.";
     return refuse("policy-unreadable", `The configuration file can't be applied: ${why}`, fix);
@@ -139,11 +142,11 @@ async function readOffered(
   }
 }
 
-const errorsShown = 5;
+const maxErrorsShown = 5;
 
-function firstErrors(errors: ConfigErrors): string {
-  const shown = renderConfigErrors({ ...errors, errors: errors.errors.slice(0, errorsShown) });
-  const more = errors.errors.length - errorsShown;
+function formatFirstErrors(errors: ConfigErrors): string {
+  const shown = renderConfigErrors({ ...errors, errors: errors.errors.slice(0, maxErrorsShown) });
+  const more = errors.errors.length - maxErrorsShown;
   return `The configuration file has errors, so none of it was applied:\n${shown}${more > 0 ? `\nand ${more} more` : ""}`;
 }
 
@@ -161,7 +164,7 @@ async function recordOffered(
   await appendAudit(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
 }
 
-const keysShown = 4;
+const maxKeysShown = 4;
 
 /** Refuses changes while accepted settings need a restart: two issuers or impersonation mappings can't apply at once. */
 export function checkRestartNeeded(started: Config, accepted: Config): Refusal | null {
@@ -172,10 +175,10 @@ export function checkRestartNeeded(started: Config, accepted: Config): Refusal |
     normalizedSettings(accepted.policySource),
   ).map(({ path }) => path);
   if (keys.length === 0) return null;
-  const more = keys.length > keysShown ? ` and ${keys.length - keysShown} more` : "";
+  const more = keys.length > maxKeysShown ? ` and ${keys.length - maxKeysShown} more` : "";
   return refuse(
     "starting-anew",
-    `Changes are refused until the bot has restarted to apply new settings (${keys.slice(0, keysShown).join(", ")}${more}).`,
+    `Changes are refused until the bot has restarted to apply new settings (${keys.slice(0, maxKeysShown).join(", ")}${more}).`,
     "It restarts by itself: try again in a few seconds. If it does not, its admin must restart it.",
   );
 }

@@ -86,8 +86,8 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
       if (isRefusal(question)) return question;
       if (commandContext !== undefined) return withIncidents(deps, question, typedIn(commandContext, command.verb));
       // Without a context, another verb is simulating this for its own answer, so nobody typed the command.
-      const { typed: _, ...part } = question;
-      return withIncidents(deps, part);
+      const { typed: _, ...untyped } = question;
+      return withIncidents(deps, untyped);
     },
     decide: (question) => decideNow(deps, question),
     explain: (decision) => explain(decision),
@@ -104,28 +104,28 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
 /**
  * Explains which approvals a request needs and why. The current decision is added only if it differs and still matters.
  */
-function becauseLines(request: Request, decision: Decision | Refusal): readonly string[] {
+function explainApprovals(request: Request, decision: Decision | Refusal): readonly string[] {
   if (isApprovedWithRun(request))
     return [`It is step “${request.under.step}” of ${request.under.request}, and was approved there.`];
   if (request.undoes?.isByBreakGlass === true)
     return [`It is the undo of ${request.undoes.request}, and the use of break-glass there covers it.`];
   if (request.undoes !== undefined) return [`It is the undo of ${request.undoes.request}, and was approved there.`];
   const { requirement, rules } = request;
-  const over = isOver(request);
-  const needs = over ? "It needed" : "It needs";
+  const hasEnded = isOver(request);
+  const needs = hasEnded ? "It needed" : "It needs";
   const need =
     requirement === null
       ? [`${needs} no approvals.`]
-      : [`${needs} ${formatInitialNeed(requirement.need)}.`, ...(over ? [] : formatApprovalDemands(requirement))];
-  if (isRefusal(decision)) return over ? need : [...need, decision.message];
+      : [`${needs} ${formatInitialNeed(requirement.need)}.`, ...(hasEnded ? [] : formatApprovalDemands(requirement))];
+  if (isRefusal(decision)) return hasEnded ? need : [...need, decision.message];
   const [headline = "", ...tree] = explain(decision, { rules: "deciding" });
-  if (requirement === null) return over ? need : [...need, headline, ...tree];
-  const isTheSame =
+  if (requirement === null) return hasEnded ? need : [...need, headline, ...tree];
+  const isSameDecision =
     decision.kind === "approvals" &&
     formatNeed(decision.requirement.need) === formatNeed(requirement.need) &&
     decision.rules.join() === rules.join();
-  if (isTheSame) return [...need, ...tree];
-  return over ? need : [...need, `By the current policy: ${headline}`, ...tree];
+  if (isSameDecision) return [...need, ...tree];
+  return hasEnded ? need : [...need, `By the current policy: ${headline}`, ...tree];
 }
 
 /** An unreadable request shows why it can't be read. */
@@ -144,10 +144,10 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
     pruned: (id) => deps.store.requests.pruned(id),
     async list(filter) {
       const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
-      const byAgent = all.find(({ requester }) => requester.agent !== undefined);
-      const held = byAgent === undefined ? null : await haltNow(deps, byAgent.requester);
+      const agentRequest = all.find(({ requester }) => requester.agent !== undefined);
+      const agentsHalt = agentRequest === undefined ? null : await haltNow(deps, agentRequest.requester);
       return all.map((request) =>
-        asHalted(withStatusText(request), request.requester.agent === undefined ? halted : held),
+        asHalted(withStatusText(request), request.requester.agent === undefined ? halted : agentsHalt),
       );
     },
     verdict: (request, reader) => verdictFor(deps, request, reader),
@@ -156,7 +156,7 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
       if (request.isUnreadable === true) return unreadable(request);
       const waiting = await findMissingApprovals(deps.people, request, reader);
       const decision = await decideAgain(deps, request, request.plan);
-      return { ...waiting, because: becauseLines(request, decision).join("\n") };
+      return { ...waiting, because: explainApprovals(request, decision).join("\n") };
     },
     async cancel(id, by, reason) {
       const calledOff = await callOffUndo(deps, id, { by, reason });

@@ -54,17 +54,17 @@ export function openPruning(
         await pruner.finish(signal);
         return { againAt: startedAt + hourMs };
       }
-      const done = await pruner.prune(signal);
+      const result = await pruner.prune(signal);
       notifier.ring({ audit: 0 });
       const level = inForce().retention === null ? "debug" : "info";
-      if (done.kind === "kept") log[level]("pruning skipped", { why: done.why });
+      if (result.kind === "kept") log[level]("pruning skipped", { why: result.why });
       else
         log.info("old audit log content pruned", {
-          records: done.records,
-          requests: done.requests,
-          others: done.others,
+          records: result.records,
+          requests: result.requests,
+          others: result.others,
         });
-      return { againAt: clock.now() + (done.kind === "kept" ? hourMs : dayMs) };
+      return { againAt: clock.now() + (result.kind === "kept" ? hourMs : dayMs) };
     },
   };
 }

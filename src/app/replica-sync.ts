@@ -19,7 +19,7 @@ export interface ReplicaSyncOptions {
 }
 
 /** A change on one replica reaches the others within two seconds. Copies older than ten seconds block changes. */
-const everyMs = 1_000;
+const intervalMs = 1_000;
 const maxAgeMs = 10_000;
 
 /** For a process that is alone with its store. */
@@ -39,7 +39,7 @@ export async function startReplicaSync({ store, clock, log, again }: ReplicaSync
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
-      await clock.wait(everyMs, stopping.signal);
+      await clock.wait(intervalMs, stopping.signal);
       if (stopping.signal.aborted) return;
       await poll().catch((error: unknown) => {
         log.warn("could not read changes of other replicas", {

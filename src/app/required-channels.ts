@@ -15,7 +15,7 @@ export async function requiredChannelId({ store, log, lookUp }: LookupContext, n
   const storedId = textAt(await store.settings.get("channel-ids"), name);
   const found = await lookUp(name);
   if (!isRefusal(found)) {
-    if (found !== storedId && found !== name) await remember(store, name, found);
+    if (found !== storedId && found !== name) await storeChannelId(store, name, found);
     return found;
   }
   if (storedId === "" || isRefusal(await lookUp(storedId))) throw new Error(`${found.message} ${found.hint}`);
@@ -23,7 +23,7 @@ export async function requiredChannelId({ store, log, lookUp }: LookupContext, n
   return storedId;
 }
 
-function remember(store: Store, name: string, id: string): Promise<void> {
+function storeChannelId(store: Store, name: string, id: string): Promise<void> {
   return store.transact(async (tx) => {
     await tx.settings.set("channel-ids", { ...mapAt(await tx.settings.get("channel-ids")), [name]: id });
   });

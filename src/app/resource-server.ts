@@ -14,12 +14,15 @@ import {
 import type { TokenDeps } from "./agent-tokens.ts";
 import type { AppContext } from "./base.ts";
 
-const off = plainResponse(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
+const disabledResponse = plainResponse(
+  404,
+  "Agents are not enabled: the bot's configuration has no section “agents”.\n",
+);
 
 /** Calls nothing yet. While no `agents` are in force, every answer is 404. */
 export function openResourceServer(base: TokenDeps & Pick<AppContext, "inForce">): ResourceServer {
   let opened: { readonly settings: string; readonly tokens: AccessTokens } | null = null;
-  const inForce = (): ProtectedResource | null => {
+  const currentResource = (): ProtectedResource | null => {
     const { agents, identity } = base.inForce();
     if (agents === null || identity === null) return null;
     // The caches of keys and answers last as long as the settings stay the same.
@@ -28,15 +31,15 @@ export function openResourceServer(base: TokenDeps & Pick<AppContext, "inForce">
     const issuer = agents.oauth.issuer ?? identity.provider.issuer;
     return { resource: resourceUrl(identity.baseUrl), issuer, agents, tokens: opened.tokens };
   };
-  const ifEnabled = <T>(answer: (at: ProtectedResource) => T): T | WebResponse => {
-    const at = inForce();
-    return at === null ? off : answer(at);
+  const ifEnabled = <T>(answer: (resource: ProtectedResource) => T): T | WebResponse => {
+    const resource = currentResource();
+    return resource === null ? disabledResponse : answer(resource);
   };
   return {
     routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => ifEnabled(metadataResponse) })),
     authenticate: async (headers, query = new URLSearchParams()) =>
-      ifEnabled((at) => authenticateBearer(at, { headers, query })),
-    lacksScope: (scope) => ifEnabled((at) => insufficientScope(at, scope)),
+      ifEnabled((resource) => authenticateBearer(resource, { headers, query })),
+    lacksScope: (scope) => ifEnabled((resource) => insufficientScope(resource, scope)),
   };
 }
 

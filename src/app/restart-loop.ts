@@ -33,10 +33,10 @@ export async function runWithRestarts(open: () => Promise<BotRun>, log: Log): Pr
     }
   };
   watchRun(current);
-  const end = async (how: "stop" | "leave"): Promise<void> => {
+  const end = async (method: "stop" | "leave"): Promise<void> => {
     isStopping = true;
     await restarting;
-    await current[how]();
+    await current[method]();
   };
   return {
     get port() {

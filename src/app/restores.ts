@@ -112,7 +112,7 @@ export class Restores implements AcceptableRestores {
   }
 }
 
-/** Its id is the value that accepts the log, so `accept log` and `accept restore` are the same for it. */
+/** Builds the restore for a detected loss. Its id also accepts the log, so `accept log` and `accept restore` are equivalent. */
 export function detectedRestore(loss: LogLoss, head: AuditRecord | null, at: number): StoreRestore {
   const [id, takenAt, entries] = [acceptanceValueFor(loss.why), head?.at ?? 0, (head?.seq ?? -1) + 1];
   return { id, at, takenAt, entries, head: head?.hash ?? "", isDetected: true, loss };

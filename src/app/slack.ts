@@ -21,10 +21,10 @@ export interface Workspace {
 /** Waits until Slack answers. Throws if Slack rejects the token, or if the bot can't see a configured channel. */
 export async function openWorkspace(base: AppContext, waits: WaitListener, store: Store): Promise<Workspace> {
   const { config, clock, log } = base;
-  const retrying = { clock, log, waits };
+  const retryOptions = { clock, log, waits };
   const pictures = openPictures(clock);
   base.closing.add(() => pictures.close());
-  const reached = await openSlackSession(slackSettings(base, pictures), retrying);
+  const reached = await openSlackSession(slackSettings(base, pictures), retryOptions);
   const people = makeDirectory({
     api: reached.clients.lookup,
     home: reached.home,
@@ -37,11 +37,11 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
       return new Set([...restrictingGroups(policy)].flatMap((name) => groupsBelow(policy.groups, name)));
     },
   });
-  const lookUp = (name: string) => untilAnswered(retrying, () => people.channelId(name));
-  const idOf = (name: string): Promise<string> => requiredChannelId({ store, log, lookUp }, name);
-  const approvals = await idOf(config.channels.approvals);
+  const lookUp = (name: string) => untilAnswered(retryOptions, () => people.channelId(name));
+  const findChannelId = (name: string): Promise<string> => requiredChannelId({ store, log, lookUp }, name);
+  const approvals = await findChannelId(config.channels.approvals);
   const directChannel = directChannels(reached.clients.lookup);
-  const audit = await idOf(config.channels.audit);
+  const audit = await findChannelId(config.channels.audit);
   // The audit channel is quiet, unless approvals happen there too and people must be notified.
   const quietChannel = audit === approvals ? null : audit;
   return {

@@ -60,8 +60,8 @@ export async function startBot(options: BotOptions): Promise<Bot> {
     const opened = await openRun({ ...options, config, reread });
     // A restart reads the file again for the parts that need no approval. A file with errors is ignored.
     const restartNeeded = opened.restartNeeded.then(() => {
-      const read = reread();
-      config = isConfigErrors(read) ? config : read;
+      const fileConfig = reread();
+      config = isConfigErrors(fileConfig) ? config : fileConfig;
     });
     return { ...opened, restartNeeded };
   };
@@ -99,15 +99,15 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     notifier: makeWriteNotifier(),
     ...(openProviders === undefined ? {} : { openProviders }),
   };
-  let started = config;
+  let startConfig = config;
   try {
     const finishOperations = openOperations(base);
     const opened = await openAuditLog(base);
     // Use the accepted channels and collector from the start, so that an unapproved file can't redirect anything.
-    started = await configAtStart(opened.store, config, loadContext);
-    const starting = { ...base, config: started };
-    mustKeepOwnSecrets(started, secrets);
-    const operations = await finishOperations(started);
+    startConfig = await configAtStart(opened.store, config, loadContext);
+    const starting = { ...base, config: startConfig };
+    mustKeepOwnSecrets(startConfig, secrets);
+    const operations = await finishOperations(startConfig);
     const record = { ...opened, store: guardedStore(operations.measuredStore(opened.store)) };
     const workspace = await openWorkspace(starting, operations.startWaits, record.store);
     const { audit } = workspace.channels;
@@ -118,7 +118,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     closing.add(() => clockWatch.stop());
     acceptedPolicy = await openPolicy({
       ...acceptedPolicySettings(base, options, { store: record.store, workspace }),
-      started,
+      started: startConfig,
       ...(options.postsWelcome && { onFirstStart: (tx) => putWelcome(tx, config, workspace.channels.approvals) }),
     });
     const context = { ...base, config: base.inForce() };
@@ -128,7 +128,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     return await openBot(context, { ...parts, policy: acceptedPolicy });
   } catch (error) {
     await closing.close();
-    throw withRecoveryHint(error, recoveryHint(config, started));
+    throw withRecoveryHint(error, recoveryHint(config, startConfig));
   }
 }
 
@@ -178,7 +178,7 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     openBroker: opening.options.openBroker,
   });
   base.closing.add(() => liveSystems.close());
-  const start = makePendingRestart(base, record.store);
+  const pendingRestart = makePendingRestart(base, record.store);
   const configureFeatures = async (): Promise<void> => {
     for (const feature of features)
       await feature.onConfig?.({ ...base, store: record.store, systems: liveSystems.systems });
@@ -192,7 +192,7 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     await Promise.all([policy.refresh(), acceptedClusters.refresh()]);
     liveSystems.follow();
     await configureFeatures();
-    if (policy.restartRefusal() !== null) start.whenIdle();
+    if (policy.restartRefusal() !== null) pendingRestart.whenIdle();
   };
   const settings = async (): Promise<void> => {
     const wasWaiting = record.restores.waiting() !== null;
@@ -246,12 +246,12 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace, joins });
   const { handling } = dispatch;
   const context = { ...base, handling, resourceServer: openResourceServer(base), accountOf: identity.accountOf };
-  const served = features.flatMap((feature) => feature.serve?.(context) ?? []);
-  const endpoints = served.flatMap(({ endpoint }) => endpoint ?? []);
-  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((api) => api.routes)];
-  const routed = makeRouter(routes, base.log);
+  const featureApis = features.flatMap((feature) => feature.serve?.(context) ?? []);
+  const endpoints = featureApis.flatMap(({ endpoint }) => endpoint ?? []);
+  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...featureApis.flatMap((api) => api.routes)];
+  const router = makeRouter(routes, base.log);
   const answer: HttpHandler = (request, response) =>
-    endpoints.some((endpoint) => endpoint.answer(request, response)) || routed(request, response);
+    endpoints.some((endpoint) => endpoint.answer(request, response)) || router(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const needsSlot = base.database !== null && workspace.reached.mode === "socket";
   const slot = needsSlot ? await takeSocketSlot({ ...base, store: record.store }) : null;
@@ -291,7 +291,7 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     port,
     operationsPort,
     ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
-    restartNeeded: start.restartNeeded,
+    restartNeeded: pendingRestart.restartNeeded,
     handOverKubeconfig,
     queue: () => jobs.queue(),
     reload: () => policy.checkFile(),

@@ -9,20 +9,20 @@ export interface SteadyClock extends Clock {
 /** Reading the uptime reads a file. Once a second is enough, since a suspended machine makes no calls. */
 const uptimeEveryMs = 1_000;
 /** A smaller difference between the two clocks is only their resolution. */
-const suspendedFromMs = 500;
+const minSuspendMs = 500;
 
 export function steadyClock(machine: MachineClock): SteadyClock {
-  const began = { wall: machine.now(), monotonic: machine.monotonic(), uptime: machine.uptime() };
+  const start = { wall: machine.now(), monotonic: machine.monotonic(), uptime: machine.uptime() };
   let suspendedMs = 0;
-  let checkedAt = began.monotonic;
+  let checkedAt = start.monotonic;
   const now = (): number => {
     const monotonic = machine.monotonic();
     if (monotonic - checkedAt >= uptimeEveryMs) {
       checkedAt = monotonic;
-      const slept = machine.uptime() - began.uptime - (monotonic - began.monotonic);
-      if (slept - suspendedMs > suspendedFromMs) suspendedMs = slept;
+      const sleptMs = machine.uptime() - start.uptime - (monotonic - start.monotonic);
+      if (sleptMs - suspendedMs > minSuspendMs) suspendedMs = sleptMs;
     }
-    return Math.round(began.wall + (monotonic - began.monotonic) + suspendedMs);
+    return Math.round(start.wall + (monotonic - start.monotonic) + suspendedMs);
   };
   return { now, wait: (ms, signal) => machine.wait(ms, signal), skewMs: () => machine.now() - now() };
 }

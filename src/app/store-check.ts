@@ -37,31 +37,31 @@ export async function headOfRightStore(stores: Stores): Promise<AuditHead | null
 /** Says where the history is and what to do; null if this is the right store. */
 export async function checkRightStore({ config, database }: CheckedStore): Promise<string | null> {
   const { dataDirectory: directory } = config;
-  const moved = movedTo(directory);
-  if (database === null) return moved === null ? null : movedText(config, moved);
+  const movedLocation = movedTo(directory);
+  if (database === null) return movedLocation === null ? null : movedText(config, movedLocation);
   if ((await database.head()) !== null) return null;
-  if (moved !== null) return emptyText(directory, moved, database.where);
+  if (movedLocation !== null) return formatEmptyDatabase(directory, movedLocation, database.where);
   const fileHead = storedHead(directory);
-  return fileHead === null ? null : toBeMovedText(directory, fileHead, database.where);
+  return fileHead === null ? null : formatMigrationNeeded(directory, fileHead, database.where);
 }
 
 export function movedText({ dataDirectory, database }: Stores["config"], where: string): string {
-  return `The store of ${dataDirectory} is in ${where}: set ${database.urlEnv} to the address of that database, then restart. ${wayBack(dataDirectory)}`;
+  return `The store of ${dataDirectory} is in ${where}: set ${database.urlEnv} to the address of that database, then restart. ${formatUndoHint(dataDirectory)}`;
 }
 
-function wayBack(directory: string): string {
+function formatUndoHint(directory: string): string {
   if (hasStore(directory)) return "To use the store.db that is there instead, remove store.moved.";
-  const before = movedFile(directory);
-  if (before === null) return startEmptyHint;
-  return `To go back to the state before the migration, rename ${before} there to store.db and remove store.moved.`;
+  const backupFile = movedFile(directory);
+  if (backupFile === null) return startEmptyHint;
+  return `To go back to the state before the migration, rename ${backupFile} there to store.db and remove store.moved.`;
 }
 
-function toBeMovedText(directory: string, { size }: AuditHead, where: string): string {
+function formatMigrationNeeded(directory: string, { size }: AuditHead, where: string): string {
   return `${directory} holds ${size} audit log entries, and the database ${where} is empty. To copy them there: countersign migrate-to-postgres. ${startEmptyHint}`;
 }
 
-function emptyText(directory: string, moved: string, where: string): string {
-  return `The store of ${directory} is in ${moved}, but the database ${where} is empty: set the address of the right one. ${startEmptyHint}`;
+function formatEmptyDatabase(directory: string, movedLocation: string, where: string): string {
+  return `The store of ${directory} is in ${movedLocation}, but the database ${where} is empty: set the address of the right one. ${startEmptyHint}`;
 }
 
 const startEmptyHint =

@@ -51,7 +51,7 @@ export function wholeSource(
   return lacksNewlyCovered(source) ? mergeParts(adopted ?? newlyCoveredParts(file), source) : source;
 }
 
-/** Combines the file's free keys with the accepted settings. Throws if they don't fit. */
+/** Combines the file's keys that need no approval with the accepted settings. Throws if they don't fit. */
 export function withAccepted(file: Config, accepted: AcceptedSettings, context: LoadContext): Config {
   const config = withPolicy(file, wholeSource(accepted, file.file), context);
   if (isConfigErrors(config))
@@ -91,13 +91,13 @@ function acceptHint({ policy }: Config): string {
 
 /** The id of the accepted audit channel, without asking Slack; null if no bot has looked it up yet. */
 export async function storedAuditChannel(
-  from: Parameters<typeof readAccepted>[0],
+  store: Parameters<typeof readAccepted>[0],
   file: Config,
 ): Promise<string | null> {
-  const accepted = await readAccepted(from);
+  const accepted = await readAccepted(store);
   const config = accepted === null ? file : withPolicy(file, wholeSource(accepted, file.file), loadContext);
   const name = (isConfigErrors(config) ? file : config).channels.audit;
-  return textAt(await from.settings.get("channel-ids"), name) || (/^[CG][A-Z0-9]+$/.test(name) ? name : null);
+  return textAt(await store.settings.get("channel-ids"), name) || (/^[CG][A-Z0-9]+$/.test(name) ? name : null);
 }
 
 /** What the admin can do if the accepted configuration does not open; null if it equals the file. */

@@ -6,16 +6,23 @@ import { matchesAnyWildcard } from "../core/text/glob.ts";
 
 export function putWelcome(tx: Tx, config: Config, channelId: string): Promise<void> {
   const to = { channelId, thread: null };
-  return tx.outbox.put({ key: "welcome", living: false, to, message: welcome(config), request: null, lane: "story" });
+  return tx.outbox.put({
+    key: "welcome",
+    living: false,
+    to,
+    message: welcomeMessage(config),
+    request: null,
+    lane: "story",
+  });
 }
 
-function welcome({ identity, policy }: Config): Message {
+function welcomeMessage({ identity, policy }: Config): Message {
   const allowsRollback = policy.rules.some(
     ({ effect, match }) =>
       effect.kind !== "deny" &&
       (match.verbs.length > 0 ? matchesAnyWildcard(match.verbs, "rollback") : match.verbKinds.includes("change")),
   );
-  const tries = [
+  const suggestions = [
     ...(identity ? [["login", "links your Slack account to your company account."]] : []),
     ["status", "shows what is unhealthy."],
     ["diagnose NAME", "says why a workload is failing."],
@@ -26,7 +33,9 @@ function welcome({ identity, policy }: Config): Message {
   const title = "Countersign is running. Three things to try";
   return message(title, [
     { kind: "heading", text: title },
-    ...tries.map(([command, message]) => ({ kind: "text", text: [code(`/ops ${command}`), ` ${message}`] }) as const),
+    ...suggestions.map(
+      ([command, message]) => ({ kind: "text", text: [code(`/ops ${command}`), ` ${message}`] }) as const,
+    ),
     {
       kind: "buttons",
       buttons: [

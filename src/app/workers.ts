@@ -31,15 +31,15 @@ export function startWorkers(
   const { store } = record;
   const lease = database === null ? permanentLease(clock) : holdLeaderLease("outbox", { store, clock, log });
   closing.add(() => lease.stop());
-  const marks: OutboxStore = {
+  const outboxStore: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
     isOutdated: (row) => isOutdatedAsk(store, row, clock.now()),
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),
-    markSent: async (ids, sent, how) => {
-      await store.outbox.markSent(ids, sent, how);
-      if (!how.isNew) return;
+    markSent: async (ids, sent, options) => {
+      await store.outbox.markSent(ids, sent, options);
+      if (!options.isNew) return;
       await dispatch.sent(sent).catch((error: unknown) =>
         log.error("could not record a posted card", {
           key: sent.key,
@@ -48,10 +48,10 @@ export function startWorkers(
       );
     },
   };
-  const outbox = startOutbox(workspace.reached, marks, lease, { pace, joins, isAlone: database === null });
+  const outbox = startOutbox(workspace.reached, outboxStore, lease, { pace, joins, isAlone: database === null });
   closing.add(() => outbox.stop());
   notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
-  const all = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
-  const handlers = heldAfterRestore(all, record.restores, clock);
+  const allHandlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
+  const handlers = heldAfterRestore(allHandlers, record.restores, clock);
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

@@ -45,7 +45,7 @@ interface AcceptanceFile {
 
 /** `file` is renamed to `.done` when it is used. */
 export function fileAcceptance({ file, checkpointStore, clock, restores }: AcceptanceFile): Acceptance {
-  const waiting = (): StoreRestore | null => restores?.waiting() ?? null;
+  const waitingRestore = (): StoreRestore | null => restores?.waiting() ?? null;
   const markDone = (): Promise<void> => rename(file, `${file}.done`);
   const acceptsValue = (line: string, value: string): boolean =>
     line === acceptanceLine(value) || line === acceptanceLine(value, { halts: true });
@@ -53,22 +53,22 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
   let acceptedWithLog: string | null = null;
   return {
     hint(why) {
-      const restore = waiting();
+      const restore = waitingRestore();
       if (restore !== null) return restoreHint(restore);
       return `After a restore this is normal, otherwise it may be tampering. Admin: run countersign audit verify. To accept the log as it is, run \`${acceptCommand(`log ${acceptanceValueFor(why)}`)}\``;
     },
     async take(why) {
-      const [line, restore] = [await readAcceptanceLine(file), waiting()];
+      const [line, restore] = [await readAcceptanceLine(file), waitingRestore()];
       const acceptsRestore = restore !== null && acceptsValue(line, restore.id);
       if (!acceptsRestore && !acceptsValue(line, acceptanceValueFor(why))) return null;
-      const aside = await checkpointStore.abandon(clock.now());
+      const abandonedPath = await checkpointStore.abandon(clock.now());
       // The file stays until the restore is accepted too, so that a crash in between needs no second command.
       if (acceptsRestore || restore?.isDetected === true) acceptedWithLog = line;
       else await markDone();
-      return aside;
+      return abandonedPath;
     },
     async takeRestore() {
-      const restore = waiting();
+      const restore = waitingRestore();
       if (restore === null) return;
       const line = await readAcceptanceLine(file);
       if (!acceptsValue(line, restore.id) && line !== acceptedWithLog) return;
@@ -76,7 +76,7 @@ export function fileAcceptance({ file, checkpointStore, clock, restores }: Accep
       acceptedWithLog = null;
       await markDone();
     },
-    isRestoring: () => waiting() !== null,
+    isRestoring: () => waitingRestore() !== null,
     noticeLoss: async (loss) => restores?.noticeLoss(loss),
   };
 }

@@ -21,8 +21,8 @@ export class BlockTree {
   /** Its leaves are the roots of full blocks. */
   readonly #blocks = new MerkleTree();
   /** By block number, least recently used first. */
-  readonly #open = new BoundedMap<number, MerkleTree>(maxOpenBlocks);
-  #last = new MerkleTree();
+  readonly #openBlocks = new BoundedMap<number, MerkleTree>(maxOpenBlocks);
+  #lastBlock = new MerkleTree();
 
   /** `blocks`: the roots of the blocks that it starts with. */
   constructor(read: ReadLeaves, blocks: readonly Buffer[] = []) {
@@ -31,7 +31,7 @@ export class BlockTree {
   }
 
   get size(): number {
-    return this.#blocks.size * blockRecords + this.#last.size;
+    return this.#blocks.size * blockRecords + this.#lastBlock.size;
   }
 
   /** The roots of the first whole blocks. */
@@ -40,15 +40,15 @@ export class BlockTree {
   }
 
   append(leaf: Uint8Array): void {
-    this.#last.append(leaf);
-    if (this.#last.size < blockRecords) return;
-    this.#blocks.append(this.#last.root());
-    this.#open.setNewest(this.#blocks.size - 1, this.#last);
-    this.#last = new MerkleTree();
+    this.#lastBlock.append(leaf);
+    if (this.#lastBlock.size < blockRecords) return;
+    this.#blocks.append(this.#lastBlock.root());
+    this.#openBlocks.setNewest(this.#blocks.size - 1, this.#lastBlock);
+    this.#lastBlock = new MerkleTree();
   }
 
   root(): Buffer {
-    return this.#rootOver(this.#blocks.size, this.#last.size === 0 ? null : this.#last.root());
+    return this.#rootOver(this.#blocks.size, this.#lastBlock.size === 0 ? null : this.#lastBlock.root());
   }
 
   /** The root over the first `size` leaves. Throws `LogAlteredError`. */
@@ -70,9 +70,9 @@ export class BlockTree {
   }
 
   async #block(number: number): Promise<MerkleTree> {
-    if (number === this.#blocks.size) return this.#last;
-    const block = this.#open.get(number) ?? (await this.#readBlock(number));
-    this.#open.setNewest(number, block);
+    if (number === this.#blocks.size) return this.#lastBlock;
+    const block = this.#openBlocks.get(number) ?? (await this.#readBlock(number));
+    this.#openBlocks.setNewest(number, block);
     return block;
   }
 

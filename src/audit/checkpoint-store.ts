@@ -15,15 +15,15 @@ export interface CheckpointStore {
 }
 
 /** The number of records per folder, so that no folder grows without limit. */
-const perFolder = 100_000;
-const folderName = /^[0-9]{12}$/;
-const fileName = /^([0-9]{12})\.checkpoint$/;
+const recordsPerFolder = 100_000;
+const folderNamePattern = /^[0-9]{12}$/;
+const fileNamePattern = /^([0-9]{12})\.checkpoint$/;
 
 export function directoryCheckpointStore(directory: string): CheckpointStore {
   const folders = async () =>
-    (await readdir(directory).catch(emptyIfMissing)).filter((name) => folderName.test(name)).sort();
+    (await readdir(directory).catch(emptyIfMissing)).filter((name) => folderNamePattern.test(name)).sort();
   const files = async (folder: string) =>
-    (await readdir(join(directory, folder))).filter((name) => fileName.test(name)).sort();
+    (await readdir(join(directory, folder))).filter((name) => fileNamePattern.test(name)).sort();
   return {
     latest: () =>
       withErrorContext(`the checkpoint directory ${directory} can't be read`, async () => {
@@ -45,16 +45,16 @@ export function directoryCheckpointStore(directory: string): CheckpointStore {
       }
     },
     async abandon(at) {
-      const aside = join(directory, `abandoned-${new Date(at).toISOString().replaceAll(":", "-")}`);
-      await mkdir(aside, { recursive: true });
-      for (const folder of await folders()) await rename(join(directory, folder), join(aside, folder));
-      return aside;
+      const abandonedPath = join(directory, `abandoned-${new Date(at).toISOString().replaceAll(":", "-")}`);
+      await mkdir(abandonedPath, { recursive: true });
+      for (const folder of await folders()) await rename(join(directory, folder), join(abandonedPath, folder));
+      return abandonedPath;
     },
   };
 }
 
 export function checkpointFile(directory: string, size: number): string {
-  return join(directory, digits(Math.floor(size / perFolder)), `${digits(size)}.checkpoint`);
+  return join(directory, zeroPad(Math.floor(size / recordsPerFolder)), `${zeroPad(size)}.checkpoint`);
 }
 
 /** Adds the path and a readable reason, which system errors often lack. */
@@ -85,6 +85,6 @@ function emptyIfMissing(error: unknown): string[] {
   throw error;
 }
 
-function digits(count: number): string {
+function zeroPad(count: number): string {
   return String(count).padStart(12, "0");
 }

@@ -32,7 +32,7 @@ export function openCheckpoint(note: string, verifier: Verifier): OpenedCheckpoi
     case "bad-signature":
       return { kind: "bad", why: `its signature is not by ${verifier.name}+${verifier.id}` };
     case "signed": {
-      const checkpoint = parse(opened.text);
+      const checkpoint = parseCheckpoint(opened.text);
       if (checkpoint === null) return { kind: "bad", why: "its text is not a checkpoint" };
       if (checkpoint.origin !== verifier.name)
         return { kind: "bad", why: `it belongs to another log (${checkpoint.origin})` };
@@ -44,7 +44,7 @@ export function openCheckpoint(note: string, verifier: Verifier): OpenedCheckpoi
 }
 
 /** Extension lines are allowed and ignored. */
-function parse(text: string): Checkpoint | null {
+function parseCheckpoint(text: string): Checkpoint | null {
   const [origin, size, base64, ...rest] = text.slice(0, -1).split("\n");
   if (origin === undefined || origin === "" || size === undefined || base64 === undefined) return null;
   if (rest.includes("") || !/^(0|[1-9][0-9]{0,15})$/.test(size)) return null;

@@ -28,14 +28,14 @@ export interface CheckpointerOptions {
 }
 
 /** The longest time between two rounds. */
-const everyMs = 60_000;
-const everyRecords = 100;
+const intervalMs = 60_000;
+const recordsPerCheckpoint = 100;
 /** The wait after a failed round. */
 const retryMs = 5_000;
 /** If no checkpoint can be saved for this long, changes are refused. */
 const maxUnsavedMs = 300_000;
 /** The pause after each page of the background re-read. It limits that read to a tenth of one core. */
-const restMs = 100;
+const pagePauseMs = 100;
 
 export interface SignedCheckpoint {
   readonly note: string;
@@ -65,10 +65,10 @@ export class Checkpointer {
   #signed: VerifiedCheckpoint | null = null;
   #announcedAt = Number.NEGATIVE_INFINITY;
   #failing: { readonly since: number; readonly why: string } | null = null;
-  #vouchedAt: number | null = null;
+  #verifiedAt: number | null = null;
   #running: Promise<void> | null = null;
   #loop: Promise<void> = Promise.resolve();
-  #unsigned = 0;
+  #unsignedCount = 0;
   #keyIsRecorded = false;
   /** The store was found to have lost records, and no round has begun since. */
   #needsRecheck = false;
@@ -88,14 +88,14 @@ export class Checkpointer {
   /** Checks the log against the checkpoint store once, then keeps signing. Resolves after the first check. */
   async start(): Promise<void> {
     await this.check();
-    this.#loop = this.#everyMinute();
+    this.#loop = this.#checkPeriodically();
     this.#rereading = this.#reread();
   }
 
   /** Counts committed records; a hundred make a checkpoint due. */
   appended(count: number): void {
-    this.#unsigned += count;
-    if (this.#unsigned >= everyRecords && !this.#stop.signal.aborted) void this.check();
+    this.#unsignedCount += count;
+    if (this.#unsignedCount >= recordsPerCheckpoint && !this.#stop.signal.aborted) void this.check();
   }
 
   /** Reports that the store lost records. Changes are refused until a person accepts the log. */
@@ -107,7 +107,7 @@ export class Checkpointer {
 
   /** The newest checkpoint's size, and when the log was last found intact and fully signed; null before that. */
   vouched(): { readonly size: number; readonly at: number | null } {
-    return { size: this.#signed?.size ?? 0, at: this.#vouchedAt };
+    return { size: this.#signed?.size ?? 0, at: this.#verifiedAt };
   }
 
   /** Why changes are refused now, or null. Reads still work. */
@@ -119,10 +119,10 @@ export class Checkpointer {
   logRefusal(): Refusal | null {
     const status = this.#status;
     if (status.kind === "unchecked" || this.#needsRecheck)
-      return unavailable("the audit log is still being verified", "Try again in a few seconds.");
+      return auditUnavailable("the audit log is still being verified", "Try again in a few seconds.");
     if (status.kind !== "refused") return null;
     const { kind, why } = status.mismatch;
-    return unavailable(why, kind === "forked" ? this.#options.acceptance.hint(why) : hints[kind]);
+    return auditUnavailable(why, kind === "forked" ? this.#options.acceptance.hint(why) : mismatchHints[kind]);
   }
 
   /** Why the log is locked; null if it is not, or is still being verified. */
@@ -137,7 +137,7 @@ export class Checkpointer {
     // If `since` is in the future, the clock was set back and the elapsed time is unknown.
     const unsavedMs = this.#options.clock.now() - since;
     if (unsavedMs >= 0 && unsavedMs < maxUnsavedMs) return null;
-    return unavailable(
+    return auditUnavailable(
       `no checkpoint was saved for five minutes (${why})`,
       "Tell the bot's admin: runbook CountersignCheckpointOld.",
     );
@@ -171,10 +171,10 @@ export class Checkpointer {
     await this.check();
   }
 
-  async #everyMinute(): Promise<void> {
+  async #checkPeriodically(): Promise<void> {
     const { clock } = this.#options;
     while (!this.#stop.signal.aborted) {
-      await clock.wait(this.#failing === null ? everyMs : retryMs, this.#stop.signal);
+      await clock.wait(this.#failing === null ? intervalMs : retryMs, this.#stop.signal);
       if (!this.#stop.signal.aborted) await this.check();
     }
   }
@@ -187,7 +187,7 @@ export class Checkpointer {
     while (!this.#isCacheLoaded && !signal.aborted) await clock.wait(retryMs, signal);
     const { unread } = this.#tree;
     if (unread === 0) return;
-    const rest = (): Promise<void> => clock.wait(restMs, signal);
+    const rest = (): Promise<void> => clock.wait(pagePauseMs, signal);
     const rereadTree = new LogTree(retryingLog(store, { clock, log, signal }), signer, { rest, signal });
     try {
       const why = await rereadTree.readAgain();
@@ -207,22 +207,22 @@ export class Checkpointer {
   async #round(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      this.#unsigned = 0;
+      this.#unsignedCount = 0;
       if (this.#needsRecheck) this.#status = { kind: "unchecked" };
       this.#needsRecheck = false;
       // The order matters: the log is read last, so it holds whatever another replica signs meanwhile. And a known key
       // always has its checkpoint.
       const keyId = await this.#options.store.settings.get("signing-key-id");
-      const outside = await this.#options.checkpointStore.latest();
-      const finding = await this.#findMismatch({ keyId, note: outside });
-      if (finding === null) await this.#sign();
+      const stored = await this.#options.checkpointStore.latest();
+      const mismatch = await this.#findMismatch({ keyId, note: stored });
+      if (mismatch === null) await this.#sign();
       else {
-        await this.#refuse(finding);
-        await this.#resumeIfAccepted(finding);
+        await this.#refuse(mismatch);
+        await this.#resumeIfAccepted(mismatch);
       }
       if (this.#status.kind === "sound") await this.#options.acceptance.takeRestore();
       this.#failing = null;
-      if (this.#status.kind === "sound") this.#vouchedAt = clock.now();
+      if (this.#status.kind === "sound") this.#verifiedAt = clock.now();
     } catch (error) {
       const why = errorMessage(error);
       this.#failing = { since: this.#failing?.since ?? clock.now(), why };
@@ -231,18 +231,18 @@ export class Checkpointer {
   }
 
   /** Why nothing may be signed, or null. */
-  async #findMismatch(outside: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
-    const altered = await this.#read();
+  async #findMismatch(stored: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
+    const altered = await this.#readLog();
     if (altered !== null) return { kind: "altered", why: altered };
-    let finding = await this.#compare(outside);
+    let mismatch = await this.#compare(stored);
     // Cached roots that no checkpoint covers count only once their records are read.
     if (this.#tree.unread > (this.#signed?.size ?? 0)) {
       const why = await this.#tree.readAgain();
       if (why !== null) return { kind: "altered", why };
-      finding = await this.#compare(outside);
+      mismatch = await this.#compare(stored);
     }
     const lost = this.#lostReason();
-    if (finding !== null) return finding;
+    if (mismatch !== null) return mismatch;
     if (lost !== null) return { kind: "forked", why: lost, loss: { why: lost, signed: null, key: lost } };
     // Checked after the key: a log signed with another key may go on, with its prunings, once a person accepts it.
     const unaccepted = this.#tree.unaccepted();
@@ -250,7 +250,7 @@ export class Checkpointer {
   }
 
   /** Why the log is broken, or null. */
-  async #read(): Promise<string | null> {
+  async #readLog(): Promise<string | null> {
     const { store, signer } = this.#options;
     if (!this.#isCacheLoaded) {
       const cached = parseCachedTree(await store.settings.get("log-tree"), signer);
@@ -306,7 +306,7 @@ export class Checkpointer {
   #announce(note: string, size: number): void {
     const { clock, log, tell } = this.#options;
     const sinceMs = clock.now() - this.#announcedAt;
-    if (sinceMs >= 0 && sinceMs < everyMs) return;
+    if (sinceMs >= 0 && sinceMs < intervalMs) return;
     this.#announcedAt = clock.now();
     tell(note, size).catch((error: unknown) => {
       log.warn("checkpoint could not be posted to the audit channel", {
@@ -331,10 +331,10 @@ export class Checkpointer {
   /** A person can accept only a forked log, never an altered one or another installation's. */
   async #resumeIfAccepted({ kind, why }: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
-    const aside = kind === "forked" ? await acceptance.take(why) : null;
-    if (aside === null) return;
-    log.warn("audit log accepted as it is by a person", { why, aside });
-    const details = { setting: "audit-log", why, abandoned: aside };
+    const abandonedPath = kind === "forked" ? await acceptance.take(why) : null;
+    if (abandonedPath === null) return;
+    log.warn("audit log accepted as it is by a person", { why, aside: abandonedPath });
+    const details = { setting: "audit-log", why, abandoned: abandonedPath };
     await store.transact(async (tx) => {
       await tx.audit.append(buildEvent({ code: "setting.changed", details }));
       await tx.settings.set("signing-key-id", null);
@@ -348,14 +348,14 @@ export class Checkpointer {
   }
 }
 
-const hints = {
+const mismatchHints = {
   altered:
     "Nobody can accept an altered log. Admin: run countersign audit verify, keep all files, and restore a backup that verifies.",
   another:
     "The checkpoints in audit.checkpoints belong to another log. Check that dataDirectory, the database and audit.checkpoints belong together. For a new installation, set audit.checkpoints to an empty directory.",
 };
 
-function unavailable(message: string, hint: string): Refusal {
+function auditUnavailable(message: string, hint: string): Refusal {
   return refuse("audit-unavailable", `All changes are refused: ${message}.`, hint);
 }
 

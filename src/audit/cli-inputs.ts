@@ -61,7 +61,7 @@ export class Inputs {
 
   async checkpoints(): Promise<readonly string[]> {
     if (this.#flags.checkpoints !== undefined) return readCheckpoints(this.#flags.checkpoints);
-    const exported = await this.#exported();
+    const exported = await this.#exportedCheckpoint();
     const directory = this.#defaults.checkpoints;
     if (directory === null) {
       if (exported.length > 0) return exported;
@@ -73,7 +73,7 @@ export class Inputs {
   }
 
   /** The checkpoint that `export` wrote next to the log. */
-  async #exported(): Promise<readonly string[]> {
+  async #exportedCheckpoint(): Promise<readonly string[]> {
     if (this.#flags.log === undefined) return [];
     return readFile(`${this.#flags.log}.checkpoint`, "utf8").then((note) => [note], emptyIfMissing);
   }

@@ -14,7 +14,7 @@ import { type Lines, verifyLog } from "./verify.ts";
 
 /** Verifies and searches in one pass, so the answer is about exactly the lines that were verified. */
 export async function searchLines(inputs: Inputs, words: string, flags: Flags): Promise<CliResult> {
-  const question = { words, ...limits(flags, Date.now()) };
+  const question = { words, ...parseLimits(flags, Date.now()) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const records = new RecordIndex();
   const verdict = await verifyLog({ lines: collectLines(inputs.lines(), records), checkpoints, verifier });
@@ -24,14 +24,14 @@ export async function searchLines(inputs: Inputs, words: string, flags: Flags): 
   return { output: `${answer}\n${verdict.message}\n`, exitCode: verdict.ok ? 0 : 1 };
 }
 
-function limits({ since, until, limit = "200" }: Flags, now: number): Omit<AuditQuestion, "words"> {
+function parseLimits({ since, until, limit = "200" }: Flags, now: number): Omit<AuditQuestion, "words"> {
   const count = Number(limit);
   if (!Number.isSafeInteger(count) || count < 1)
     throw new AuditUsageError(`--limit must be a number from 1 up, not “${limit}”`);
-  return { limit: count, ...ago("since", since, now), ...ago("until", until, now) };
+  return { limit: count, ...parseTimeFlag("since", since, now), ...parseTimeFlag("until", until, now) };
 }
 
-function ago(name: "since" | "until", text: string | undefined, now: number): Partial<AuditQuestion> {
+function parseTimeFlag(name: "since" | "until", text: string | undefined, now: number): Partial<AuditQuestion> {
   if (text === undefined) return {};
   const span = readDuration(text);
   if (isRefusal(span)) throw new AuditUsageError(`--${name}: ${span.message} ${span.hint}`);
@@ -50,11 +50,11 @@ async function* collectLines(lines: Lines, records: RecordIndex): AsyncGenerator
 /** Returns null for a pruned or invalid record. Verification reports those. */
 function parseRecord(line: string): AuditRecord | null {
   try {
-    const read: unknown = JSON.parse(line);
-    if (!isJsonObject(read) || typeof read.code !== "string" || !isJsonObject(read.details)) return null;
-    const { question, ...details } = read.details;
+    const parsed: unknown = JSON.parse(line);
+    if (!isJsonObject(parsed) || typeof parsed.code !== "string" || !isJsonObject(parsed.details)) return null;
+    const { question, ...details } = parsed.details;
     const places = listAt(question, "places");
-    return { ...read, details: { ...details, question: { places } } } as unknown as AuditRecord;
+    return { ...parsed, details: { ...details, question: { places } } } as unknown as AuditRecord;
   } catch {
     return null;
   }
@@ -77,7 +77,7 @@ class RecordIndex {
     const requestIds = requests ?? (request === undefined ? null : [request]);
     const candidates = requestIds === null ? this.#all : requestIds.flatMap((id) => this.#byRequest.get(id) ?? []);
     const found: AuditRecord[] = [];
-    for (let index = this.#before(candidates, beforeSeq) - 1; index >= 0 && found.length < limit; index -= 1) {
+    for (let index = this.#countBefore(candidates, beforeSeq) - 1; index >= 0 && found.length < limit; index -= 1) {
       const record = candidates[index];
       if (record === undefined || record.at < since || record.at > until) continue;
       if (codes === undefined || codes.includes(record.code)) found.push(record);
@@ -86,7 +86,7 @@ class RecordIndex {
   }
 
   /** How many records come before that sequence number. They are in log order. */
-  #before(candidates: readonly AuditRecord[], seq = Number.POSITIVE_INFINITY): number {
+  #countBefore(candidates: readonly AuditRecord[], seq = Number.POSITIVE_INFINITY): number {
     let [from, until] = [0, candidates.length];
     while (from < until) {
       const middle = (from + until) >> 1;

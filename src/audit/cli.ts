@@ -55,8 +55,8 @@ async function verify(inputs: Inputs): Promise<CliResult> {
   const lines = inputs.lines();
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const verdict = await verifyLog({ lines, checkpoints, verifier });
-  const bad = verdict.firstBad === null ? "" : `First bad entry: ${verdict.firstBad}\n`;
-  return { output: `${verdict.message}\n${bad}`, exitCode: verdict.ok ? 0 : 1 };
+  const firstBadLine = verdict.firstBad === null ? "" : `First bad entry: ${verdict.firstBad}\n`;
+  return { output: `${verdict.message}\n${firstBadLine}`, exitCode: verdict.ok ? 0 : 1 };
 }
 
 async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {

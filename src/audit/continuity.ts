@@ -40,7 +40,7 @@ export async function findCheckpoint({
   const ownKeyId = `${signer.name}+${signer.id}`;
   if (keyId !== null && keyId !== ownKeyId) {
     const why = `the audit log was signed with key ${String(keyId)}, but the bot's key is ${ownKeyId}`;
-    return forkedByKey(why, note, tree.size);
+    return keyMismatch(why, note, tree.size);
   }
   if (note === null)
     return keyId === null
@@ -53,7 +53,7 @@ export async function findCheckpoint({
   if (opened.kind === "bad") {
     const isFromAnotherLog = keyId === null || openNote(note, signer).kind === "unsigned";
     const why = `the last checkpoint in the external checkpoint store is invalid: ${opened.why}`;
-    if (isFromAnotherLog && isRestoring === true) return forkedByKey(why, note, tree.size);
+    if (isFromAnotherLog && isRestoring === true) return keyMismatch(why, note, tree.size);
     return { kind: isFromAnotherLog ? "another" : "forked", why };
   }
   const why = await describeFork(tree, opened.checkpoint);
@@ -66,7 +66,7 @@ export async function findCheckpoint({
 const toLoss = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
 
 /** The bot's key can't verify the checkpoint, so its size is used only to make the refusal stricter. */
-function forkedByKey(why: string, note: string | null, entries: number): LogMismatch {
+function keyMismatch(why: string, note: string | null, entries: number): LogMismatch {
   const size = Number(note?.split("\n")[1]);
   return { kind: "forked", why, ...(note !== null && size > entries && { loss: toLoss(why, note, size) }) };
 }

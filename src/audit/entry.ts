@@ -47,34 +47,34 @@ export function parseEntry(line: string, position: LogPosition): Entry {
   const pruned = prunedLinePattern.exec(line);
   if (pruned !== null) {
     const [, leaf = "", seq] = pruned;
-    const bad = checkPosition(Number(seq), position);
-    return bad ?? { kind: "pruned", leaf: Buffer.from(leaf, "hex") };
+    const badPosition = checkPosition(Number(seq), position);
+    return badPosition ?? { kind: "pruned", leaf: Buffer.from(leaf, "hex") };
   }
-  const record = parse(line);
-  if (record === null) return badAt(position, "is not an audit log entry");
+  const record = parseRecord(line);
+  if (record === null) return badEntry(position, "is not an audit log entry");
   return checkRecord(record, line, position) ?? { kind: "whole", record, leaf: leafHash(line) };
 }
 
 function checkRecord(record: AuditRecord, line: string, position: LogPosition): Entry | null {
-  const bad = checkPosition(record.seq, position);
-  if (bad !== null) return bad;
+  const badPosition = checkPosition(record.seq, position);
+  if (badPosition !== null) return badPosition;
   const follows = position.previous === null || record.previous === position.previous;
-  if (!follows) return badAt(position, "does not follow the entry before it");
+  if (!follows) return badEntry(position, "does not follow the entry before it");
   const rehashed = tryRehash(record);
-  if (rehashed === null || rehashed.hash !== record.hash) return badAt(position, "does not match its own hash");
-  return rehashed.line === line ? null : badAt(position, "is not in canonical form");
+  if (rehashed === null || rehashed.hash !== record.hash) return badEntry(position, "does not match its own hash");
+  return rehashed.line === line ? null : badEntry(position, "is not in canonical form");
 }
 
 function checkPosition(seq: unknown, position: LogPosition): Entry | null {
   if (seq === position.seq) return null;
-  return badAt(position, `is in the place of number ${position.seq}, but has number ${String(seq)}`);
+  return badEntry(position, `is in the place of number ${position.seq}, but has number ${String(seq)}`);
 }
 
-function badAt({ seq }: LogPosition, message: string): Entry {
+function badEntry({ seq }: LogPosition, message: string): Entry {
   return { kind: "bad", why: `Entry ${seq} ${message}` };
 }
 
-function parse(line: string): AuditRecord | null {
+function parseRecord(line: string): AuditRecord | null {
   try {
     const value: unknown = JSON.parse(line);
     return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as AuditRecord) : null;

@@ -19,17 +19,17 @@ export async function* linesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   for await (const chunk of chunks) {
     let from = 0;
     for (let at = chunk.indexOf(newline); at !== -1; at = chunk.indexOf(newline, from)) {
-      yield joinText([...open, chunk.subarray(from, at)]);
+      yield decodeLine([...open, chunk.subarray(from, at)]);
       open = [];
       from = at + 1;
     }
     if (from < chunk.length) open.push(Buffer.from(chunk.subarray(from)));
   }
-  if (open.length > 0) yield joinText(open);
+  if (open.length > 0) yield decodeLine(open);
 }
 
 /** A copy may have gained CRLF line ends. No record ends in a carriage return. */
-function joinText(parts: readonly Uint8Array[]): string {
+function decodeLine(parts: readonly Uint8Array[]): string {
   return Buffer.concat(parts).toString("utf8").replace(/\r$/, "");
 }
 

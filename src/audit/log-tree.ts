@@ -40,7 +40,7 @@ export class LogTree {
   /** The number of records taken from the cache without reading them; 0 once the log was read from its start. */
   #unread = 0;
   /** The ends of the newest full blocks, for the cache. */
-  #ends: LogPosition[] = [];
+  #blockEnds: LogPosition[] = [];
   #hasCaughtUp = false;
 
   constructor(store: LogSource, verifier: Verifier, throttle: ReadThrottle = { rest: async () => undefined }) {
@@ -67,31 +67,31 @@ export class LogTree {
 
   /** Starts from a cached tree. Call it before anything is read. */
   resumeFrom(cached: CachedTree): void {
-    this.#begin(cached);
+    this.#resetTo(cached);
   }
 
-  /** The tree to cache for the first `vouched` records; null if that adds nothing since the last call. */
-  toCache(vouched: number): CachedTree | null {
-    const end = this.#ends.findLast(({ seq }) => seq <= vouched);
+  /** The tree to cache for the first `signedCount` records; null if that adds nothing since the last call. */
+  toCache(signedCount: number): CachedTree | null {
+    const end = this.#blockEnds.findLast(({ seq }) => seq <= signedCount);
     if (end === undefined) return null;
-    this.#ends = this.#ends.filter(({ seq }) => seq > end.seq);
+    this.#blockEnds = this.#blockEnds.filter(({ seq }) => seq > end.seq);
     return { blocks: this.#tree.blocks(end.seq / blockRecords), previous: end.previous };
   }
 
   /** Reads the new records. If the log does not hold what was read before, it is read again from its start. */
   async catchUp(): Promise<CatchUpResult> {
     const before = this.#tree.size;
-    const wasSeen = this.#hasCaughtUp;
+    const wasReadBefore = this.#hasCaughtUp;
     this.#hasCaughtUp = true;
     const why = await this.#readNewRecords();
     if (why === null) return { kind: "whole" };
     const altered = before === 0 ? why : await this.readAgain();
     if (altered !== null) return { kind: "altered", why: altered };
     // The cache did not match, and this process has not seen the log before.
-    if (!wasSeen) return { kind: "whole" };
-    const now = this.#tree.size;
-    const left = now < before ? `it holds ${now}` : "its last entries have changed";
-    return { kind: "went-back", why: `the audit log held ${before} entries, and ${left}` };
+    if (!wasReadBefore) return { kind: "whole" };
+    const size = this.#tree.size;
+    const change = size < before ? `it holds ${size}` : "its last entries have changed";
+    return { kind: "went-back", why: `the audit log held ${before} entries, and ${change}` };
   }
 
   /** Reports pruned records that only another, unaccepted key covers; null if there are none. */
@@ -101,17 +101,17 @@ export class LogTree {
 
   /** Forgets what was read and reads the log from its start. Returns why the log is broken, or null. */
   readAgain(): Promise<string | null> {
-    this.#begin({ blocks: [], previous: chainStart });
+    this.#resetTo({ blocks: [], previous: chainStart });
     this.#acceptedAt = -1;
     return this.#readNewRecords();
   }
 
-  #begin(cached: CachedTree): void {
+  #resetTo(cached: CachedTree): void {
     this.#unread = treeSize(cached);
     this.#tree = new BlockTree(this.#readLeaves, cached.blocks);
     this.#position = { seq: this.#unread, previous: cached.previous };
     this.#coverage = this.#newCoverage();
-    this.#ends = [];
+    this.#blockEnds = [];
   }
 
   /** Reads the new records and returns why the log is broken, or null. Reads page by page, so that others can run. */
@@ -119,7 +119,7 @@ export class LogTree {
     for (;;) {
       const stored = await this.#store.audit.lines({ afterSeq: this.#tree.size - 1, limit: pageSize });
       for (const { line } of stored) {
-        const problem = await this.#take(line);
+        const problem = await this.#processLine(line);
         if (problem !== null) return problem;
       }
       if (stored.length < pageSize) return this.#coverage.uncoveredByAny()?.why ?? this.#compareWithHead();
@@ -129,20 +129,20 @@ export class LogTree {
   }
 
   /** Synchronous, except for the few records that are about other records. */
-  #take(line: string): string | null | Promise<string | null> {
+  #processLine(line: string): string | null | Promise<string | null> {
     const { seq } = this.#position;
     const entry = parseEntry(line, this.#position);
     if (entry.kind === "bad") return `entry ${seq} of the audit log is missing or was altered`;
     this.#tree.append(entry.leaf);
     this.#position = positionAfter(this.#position, entry);
-    if (this.#position.seq % blockRecords === 0) this.#ends.push(this.#position);
+    if (this.#position.seq % blockRecords === 0) this.#blockEnds.push(this.#position);
     if (entry.kind === "whole" && entry.record.code === "restore.accepted") this.#acceptedAt = seq;
-    if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#read(entry.record) : null;
+    if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#checkRecord(entry.record) : null;
     this.#coverage.lacks(seq);
     return null;
   }
 
-  async #read(record: AuditRecord): Promise<string | null> {
+  async #checkRecord(record: AuditRecord): Promise<string | null> {
     if (record.code === "setting.changed" && record.details.setting === "audit-log") this.#acceptedAt = record.seq;
     try {
       return (await this.#coverage.read(record))?.why ?? null;

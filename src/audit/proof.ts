@@ -22,7 +22,7 @@ export type CheckedProof =
 
 /** Whether the proof shows that the line (an exported record, without its newline) is in the log. */
 export function checkTlogProof(proof: string, line: string, verifier: Verifier): CheckedProof {
-  const parsed = parse(proof);
+  const parsed = parseProof(proof);
   if (parsed === null) return { kind: "not-proved", why: "the file is not a proof (tlog-proof)" };
   const opened = openCheckpoint(parsed.note, verifier);
   if (opened.kind === "bad") return { kind: "not-proved", why: `the proof's checkpoint is invalid: ${opened.why}` };
@@ -40,7 +40,7 @@ interface ParsedProof {
   readonly note: string;
 }
 
-function parse(proof: string): ParsedProof | null {
+function parseProof(proof: string): ParsedProof | null {
   const end = proof.indexOf("\n\n");
   if (end < 0) return null;
   const [first, ...lines] = proof.slice(0, end).split("\n");

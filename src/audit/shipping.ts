@@ -44,8 +44,8 @@ export interface Shipment {
   readonly arrived: (batch: Pick<Batch, "first" | "last">, refused: RefusedRecords | null) => void;
 }
 
-const batchRecords = 500;
-const batchBytes = 1_000_000;
+const maxBatchRecords = 500;
+const maxBatchBytes = 1_000_000;
 
 /**
  * Returns how many records were sent. A batch that arrived before its position was saved is sent again (at least once).
@@ -74,7 +74,7 @@ export async function ship({ lines, after, sink, arrived }: Shipment): Promise<n
     if (seq <= after) continue;
     records.push({ seq, record, line });
     bytes += Buffer.byteLength(line);
-    if (records.length >= batchRecords || bytes >= batchBytes) await flush();
+    if (records.length >= maxBatchRecords || bytes >= maxBatchBytes) await flush();
   }
   if (seq < after)
     throw new Error(

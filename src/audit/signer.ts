@@ -19,13 +19,13 @@ export interface SignerFiles {
  * it is the origin of every checkpoint. Throws when the two files do not belong together.
  */
 export function openSigner({ folder, random, signedBy = null }: SignerFiles): Signer {
-  const { secret, open } = filesIn(folder);
+  const { secret, open } = keyFiles(folder);
   // The public key is written last. If it is missing, the first start was interrupted and nothing is signed yet. If it
   // exists, a new key would differ from the one that verifiers know.
   const make = existsSync(open) ? throwMissingKey : newKey;
   const privateKey = createPrivateKey(readOrCreateFile(secret, { mode: 0o600, make }));
   const verifier = parseVkey(
-    readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }),
+    readOrCreateFile(open, { mode: 0o644, make: () => buildVkey(privateKey, { random, signedBy }) }),
   );
   if (verifier === null || !isKeyName(verifier.name))
     throw new Error(`${open} is not a vkey: restore it from the saved keys`);
@@ -37,12 +37,12 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
 
 /** Used when the private key is permanently lost. The public key still verifies old signatures, so it is renamed and kept. */
 export function setPublicKeyAside(folder: string, now: number): void {
-  const { secret, open } = filesIn(folder);
+  const { secret, open } = keyFiles(folder);
   if (existsSync(secret) || !existsSync(open)) return;
   renameSync(open, `${open}.until-${new Date(now).toISOString().replaceAll(":", "-")}`);
 }
 
-function filesIn(folder: string): { readonly secret: string; readonly open: string } {
+function keyFiles(folder: string): { readonly secret: string; readonly open: string } {
   return { secret: join(folder, "audit.pem"), open: join(folder, "audit.vkey") };
 }
 
@@ -54,7 +54,7 @@ function newKey(): string {
   return generateKeyPairSync("ed25519").privateKey.export({ format: "pem", type: "pkcs8" }).toString();
 }
 
-function vkeyFor(privateKey: KeyObject, { random, signedBy }: Omit<Required<SignerFiles>, "folder">): string {
+function buildVkey(privateKey: KeyObject, { random, signedBy }: Omit<Required<SignerFiles>, "folder">): string {
   const publicKey = createPublicKey(privateKey);
   const [name = "", id] = signedBy?.split("+") ?? [];
   const former = isKeyName(name) ? createVerifier(name, publicKey) : null;

@@ -12,21 +12,21 @@ export interface Inclusion {
 /** True only if the leaf is at that index of the tree with that root. */
 export function verifyInclusion({ leaf, index, size, proof, root }: Inclusion): boolean {
   if (!isCount(index) || !isCount(size) || index >= size || ![leaf, root, ...proof].every(isHash)) return false;
-  let at = BigInt(index);
+  let node = BigInt(index);
   let last = BigInt(size) - 1n;
   let hash: Uint8Array = leaf;
   for (const step of proof) {
     if (last === 0n) return false;
-    if ((at & 1n) === 1n || at === last) {
+    if ((node & 1n) === 1n || node === last) {
       hash = nodeHash(step, hash);
-      while ((at & 1n) === 0n && at !== 0n) {
-        at >>= 1n;
+      while ((node & 1n) === 0n && node !== 0n) {
+        node >>= 1n;
         last >>= 1n;
       }
     } else {
       hash = nodeHash(hash, step);
     }
-    at >>= 1n;
+    node >>= 1n;
     last >>= 1n;
   }
   return last === 0n && isSame(hash, root);
@@ -51,27 +51,27 @@ export function verifyConsistency({ from, to, fromRoot, toRoot, proof }: Consist
   const path = isPowerOfTwo(from) ? [fromRoot, ...proof] : [...proof];
   const first = path.shift();
   if (first === undefined) return false;
-  let at = BigInt(from) - 1n;
+  let node = BigInt(from) - 1n;
   let last = BigInt(to) - 1n;
-  while ((at & 1n) === 1n) {
-    at >>= 1n;
+  while ((node & 1n) === 1n) {
+    node >>= 1n;
     last >>= 1n;
   }
   let older: Uint8Array = first;
   let newer: Uint8Array = first;
   for (const step of path) {
     if (last === 0n) return false;
-    if ((at & 1n) === 1n || at === last) {
+    if ((node & 1n) === 1n || node === last) {
       older = nodeHash(step, older);
       newer = nodeHash(step, newer);
-      while ((at & 1n) === 0n && at !== 0n) {
-        at >>= 1n;
+      while ((node & 1n) === 0n && node !== 0n) {
+        node >>= 1n;
         last >>= 1n;
       }
     } else {
       newer = nodeHash(newer, step);
     }
-    at >>= 1n;
+    node >>= 1n;
     last >>= 1n;
   }
   return last === 0n && isSame(older, fromRoot) && isSame(newer, toRoot);
@@ -99,9 +99,9 @@ export class Frontier {
   }
 
   root(): Buffer {
-    const narrow = this.#peaks.at(-1);
-    if (narrow === undefined) return emptyRoot;
-    return this.#peaks.slice(0, -1).reduceRight((right, left) => nodeHash(left, right), narrow);
+    const smallestPeak = this.#peaks.at(-1);
+    if (smallestPeak === undefined) return emptyRoot;
+    return this.#peaks.slice(0, -1).reduceRight((right, left) => nodeHash(left, right), smallestPeak);
   }
 }
 

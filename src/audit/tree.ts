@@ -138,9 +138,9 @@ export class Row {
   readonly #pieces: Buffer[] = [];
 
   push(node: Uint8Array): void {
-    const place = this.count % nodesPerPiece;
-    if (place === 0) this.#pieces.push(Buffer.alloc(nodesPerPiece * hashBytes));
-    this.#pieces.at(-1)?.set(node, place * hashBytes);
+    const offset = this.count % nodesPerPiece;
+    if (offset === 0) this.#pieces.push(Buffer.alloc(nodesPerPiece * hashBytes));
+    this.#pieces.at(-1)?.set(node, offset * hashBytes);
     this.count += 1;
   }
 

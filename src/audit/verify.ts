@@ -58,8 +58,8 @@ export async function verifyAgainst(
     verifier,
   );
   for await (const line of lines) {
-    const bad = await walk.step(line);
-    if (bad !== null) return bad;
+    const failure = await walk.step(line);
+    if (failure !== null) return failure;
   }
   return walk.end();
 }
@@ -71,10 +71,10 @@ export class Walk {
   /** All leaves are kept, at 32 bytes a record, because a pruning refers to leaves long before it. */
   readonly #leaves = new Row();
   readonly #coverage: Coverage;
-  #place = firstPosition;
+  #position = firstPosition;
   #lastPruned = -1;
-  #next = 0;
-  #vouched = 0;
+  #nextAnchor = 0;
+  #coveredCount = 0;
 
   constructor(anchors: readonly Checkpoint[], verifier: Verifier) {
     this.#anchors = anchors;
@@ -85,10 +85,10 @@ export class Walk {
   step(line: string): Verdict | null | Promise<Verdict | null> {
     const atStart = this.#frontier.size === 0 ? this.#checkAnchors() : null;
     if (atStart !== null) return atStart;
-    const { seq } = this.#place;
-    const entry = parseEntry(line, this.#place);
+    const { seq } = this.#position;
+    const entry = parseEntry(line, this.#position);
     if (entry.kind === "bad") return this.#failure(seq, `${entry.why}.`);
-    this.#place = positionAfter(this.#place, entry);
+    this.#position = positionAfter(this.#position, entry);
     this.#frontier.append(entry.leaf);
     this.#leaves.push(entry.leaf);
     if (entry.kind === "pruned") {
@@ -109,18 +109,18 @@ export class Walk {
   }
 
   end(): Verdict {
-    return this.#checkAnchors() ?? this.#tooShort() ?? this.#checkPrunedContent() ?? this.#whole();
+    return this.#checkAnchors() ?? this.#checkLength() ?? this.#checkPrunedContent() ?? this.#success();
   }
 
-  #tooShort(): Verdict | null {
+  #checkLength(): Verdict | null {
     const size = this.#frontier.size;
-    const beyond = this.#anchors[this.#next];
-    if (beyond !== undefined) {
-      const from = this.#vouched;
-      const other = from < size ? `, and entries from ${from} on may have been replaced` : "";
+    const unreached = this.#anchors[this.#nextAnchor];
+    if (unreached !== undefined) {
+      const from = this.#coveredCount;
+      const replacedNote = from < size ? `, and entries from ${from} on may have been replaced` : "";
       return this.#failure(
         from,
-        `The log ends after ${size} entries, but a signed checkpoint covers ${beyond.size}${other}.`,
+        `The log ends after ${size} entries, but a signed checkpoint covers ${unreached.size}${replacedNote}.`,
       );
     }
     if (this.#anchors.length === 0)
@@ -135,14 +135,14 @@ export class Walk {
   #checkPrunedContent(): Verdict | null {
     const uncovered = this.#coverage.uncovered();
     if (uncovered !== null) return this.#uncovered(uncovered);
-    if (this.#lastPruned < this.#vouched) return null;
-    return this.#failure(this.#vouched, `Entry ${this.#lastPruned} was pruned, and no checkpoint covers it.`);
+    if (this.#lastPruned < this.#coveredCount) return null;
+    return this.#failure(this.#coveredCount, `Entry ${this.#lastPruned} was pruned, and no checkpoint covers it.`);
   }
 
-  #whole(): Verdict {
+  #success(): Verdict {
     const size = this.#frontier.size;
     const pruned = this.#coverage.pruned;
-    const tail = size - this.#vouched;
+    const tail = size - this.#coveredCount;
     const { length } = this.#anchors;
     const coveredText = counted(length, "signed checkpoint covers them", "signed checkpoints cover them");
     const message =
@@ -171,21 +171,27 @@ export class Walk {
   #checkAnchors(): Verdict | null {
     const size = this.#frontier.size;
     for (;;) {
-      const anchor = this.#anchors[this.#next];
+      const anchor = this.#anchors[this.#nextAnchor];
       if (anchor === undefined || anchor.size !== size) return null;
       if (!this.#frontier.root().equals(anchor.root)) {
-        const from = this.#vouched;
+        const from = this.#coveredCount;
         const where = size - from > 1 ? `one of the entries ${from} to ${size - 1}` : `entry ${from}`;
         return this.#failure(from, `The log does not match its checkpoint of ${size} entries: ${where} was replaced.`);
       }
-      this.#vouched = size;
-      this.#next += 1;
+      this.#coveredCount = size;
+      this.#nextAnchor += 1;
     }
   }
 
   #failure(firstBad: number | null, message: string): Verdict {
     const { size } = this.#frontier;
-    return verdict({ records: size, checkpoints: this.#anchors.length, vouched: this.#vouched, firstBad, message });
+    return verdict({
+      records: size,
+      checkpoints: this.#anchors.length,
+      vouched: this.#coveredCount,
+      firstBad,
+      message,
+    });
   }
 }
 

@@ -18,8 +18,8 @@ export function auditView(input: {
     async search(question) {
       const list: ListRecords = (filter) => input.store.audit.list(filter);
       const found = await searchRecords(list, question);
-      const isCut = found.kind !== "nothing" && (found.kind === "story" || found.isMore);
-      const kept = isCut ? null : await keptSince(list, "records", question.since);
+      const isPartial = found.kind !== "nothing" && (found.kind === "story" || found.isMore);
+      const kept = isPartial ? null : await keptSince(list, "records", question.since);
       return kept === null ? found : { ...found, kept };
     },
     async verify() {

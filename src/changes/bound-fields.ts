@@ -35,24 +35,24 @@ export function asApproved(change: Change, approved: readonly Change[] = []): Ch
 
 /** Any other field may hold a password, as Helm values and addresses do. */
 const plainFields = /\.(?:image|path|targetRevision|chart|version|namespace|targetNamespace|project|schedule)$/;
-const inValues = /\.(?:values|valuesObject|substitute|sparkConf|hadoopConf)\b/;
+const valuesPathPattern = /\.(?:values|valuesObject|substitute|sparkConf|hadoopConf)\b/;
 
 /** Lists how the bound fields differ between two plans, one line for each field. */
-export function boundDifferences(was: ObjectChange, is: ObjectChange): readonly string[] {
-  const fields = (is.bound?.fields ?? []).flatMap((field) => {
+export function boundDifferences(oldChange: ObjectChange, newChange: ObjectChange): readonly string[] {
+  const fields = (newChange.bound?.fields ?? []).flatMap((field) => {
     const sideOf = (change: BeforeState): JsonObject => {
       const value = valueAt(change, field);
       return value === undefined ? {} : { value };
     };
-    return fieldDifferences(sideOf(was), sideOf(is)).map(({ path: inner, before, after }) => {
+    return fieldDifferences(sideOf(oldChange), sideOf(newChange)).map(({ path: inner, before, after }) => {
       const path = `${field}${inner.slice("value".length)}`;
       const isPlain =
-        plainFields.test(path) && !inValues.test(path) && [before, after].every((v) => typeof v !== "object");
+        plainFields.test(path) && !valuesPathPattern.test(path) && [before, after].every((v) => typeof v !== "object");
       return isPlain ? `${path}: ${briefValue(before)} → ${briefValue(after)}` : `${path} changed`;
     });
   });
-  const facts = Object.entries(was.bound?.facts ?? {})
-    .filter(([name, value]) => is.bound?.facts?.[name] !== value)
-    .map(([name, value]) => `${name}: ${value} → ${briefValue(is.bound?.facts?.[name])}`);
+  const facts = Object.entries(oldChange.bound?.facts ?? {})
+    .filter(([name, value]) => newChange.bound?.facts?.[name] !== value)
+    .map(([name, value]) => `${name}: ${value} → ${briefValue(newChange.bound?.facts?.[name])}`);
   return [...fields, ...facts];
 }

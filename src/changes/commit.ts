@@ -28,12 +28,12 @@ export function commitView(change: CommitChange): ChangeView {
   const all = committedObjects(change);
   const meaning = commitMeaning(change);
   const lines = () => [...files.flatMap(fileLines), ...objects.flatMap(objectLines), ...waitingLines(change)];
-  const content = (under: DigestContext): Json => ({
+  const content = (context: DigestContext): Json => ({
     ...meaning,
-    apps: apps.map((app) => ({ ...app, app: identityFields(app.app, under.identities) })),
-    objects: objects.map((object) => objectView(object).content(under)),
+    apps: apps.map((app) => ({ ...app, app: identityFields(app.app, context.identities) })),
+    objects: objects.map((object) => objectView(object).content(context)),
     // The apps' fingerprints already cover the content of the waiting objects.
-    waiting: waiting.objects.map(({ object }) => identityFields(object, under.identities)),
+    waiting: waiting.objects.map(({ object }) => identityFields(object, context.identities)),
   });
   return {
     name,
@@ -48,7 +48,7 @@ export function commitView(change: CommitChange): ChangeView {
       content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
       summary: "the files, or what the apps render from them, changed",
     }),
-    places: (where) => all.flatMap((object) => objectView(object).places(where)),
+    places: (context) => all.flatMap((object) => objectView(object).places(context)),
     content,
     risks: () => [],
   };
@@ -66,8 +66,8 @@ export const commitTitle = ({ delivery, branch, repository }: CommitChange): str
 
 /** Formats a file's diff without the indentation that all its lines share, so that they fit a phone. */
 export function fileLines({ path, diff }: FileChange): readonly string[] {
-  const shared = Math.min(...diff.map((line) => Math.max(0, line.slice(1).search(/[^ ]/))));
-  return [path, ...diff.map((line) => `${line[0]} ${line.slice(1 + shared)}`)].map(visible);
+  const indent = Math.min(...diff.map((line) => Math.max(0, line.slice(1).search(/[^ ]/))));
+  return [path, ...diff.map((line) => `${line[0]} ${line.slice(1 + indent)}`)].map(visible);
 }
 
 export function commitLines({ waiting: { commits, objects } }: CommitChange): readonly string[] {

@@ -70,15 +70,15 @@ export function effectView(change: EffectChange): EffectView {
 /** Lists each value that is sent with its old value, then the other known old values. */
 export function effectLines(change: EffectChange, formatValue: typeof valueText): readonly string[] {
   const { input, before } = redactedSides(change);
-  const was = isJsonObject(before) ? before : {};
+  const oldValues = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {
-    const old = was[key];
+    const old = oldValues[key];
     const isSame = old === undefined || canonicalJson(old) === canonicalJson(value);
     return `${visible(key)}: ${isSame ? "" : `${formatValue(old)} → `}${formatValue(value)}`;
   });
-  const others = Object.entries(was).filter(([key]) => !Object.hasOwn(input, key));
-  const whole = isJsonObject(before) || before === null ? [] : [["it", before] as const];
-  return [...sent, ...[...others, ...whole].map(([key, value]) => `${visible(key)} is ${formatValue(value)}`)];
+  const others = Object.entries(oldValues).filter(([key]) => !Object.hasOwn(input, key));
+  const scalarBefore = isJsonObject(before) || before === null ? [] : [["it", before] as const];
+  return [...sent, ...[...others, ...scalarBefore].map(([key, value]) => `${visible(key)} is ${formatValue(value)}`)];
 }
 
 export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, changes: readonly PlannedChange[]): Json {
@@ -93,7 +93,7 @@ export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, chang
 function membershipView(change: HeldMembership & MembershipTransition): EffectView {
   const { target, role, member, before, after } = change;
   const name = `membership of ${role} on ${target} for ${member.id}`;
-  const named = { kind: "membership", ...change, member: { ...member } } as const;
+  const content = { kind: "membership", ...change, member: { ...member } } as const;
   const becomes = before === after ? "stays" : after ? "becomes" : "is no longer";
   const message = `${member.name} ${becomes} a member of ${role} on ${target}.`;
   return {
@@ -108,7 +108,7 @@ function membershipView(change: HeldMembership & MembershipTransition): EffectVi
     lines: () => [`is ${before} and becomes ${after}`],
     call: () => null,
     places: () => [{ cluster: target, environment: "", namespace: null, kind: "membership", name: role, labels: {} }],
-    content: () => ({ ...named, member: member.id }),
+    content: () => ({ ...content, member: member.id }),
     risks: () => [{ kind: "membership-change", level: "medium", says: message, object: "" }],
   };
 }

@@ -17,7 +17,7 @@ export function operationLabel({ operation, call }: Pick<ObjectChange, "operatio
 const maxValueLength = 160;
 
 export function valueText(value: unknown): string {
-  const text = wholeValue(value);
+  const text = fullValueText(value);
   return text.length > maxValueLength
     ? `${text.slice(0, maxValueLength)}… (${text.length} characters, whole in the attached diff)`
     : text;
@@ -25,11 +25,11 @@ export function valueText(value: unknown): string {
 
 /** Truncates a value for a line that has no attached diff to refer to. */
 export function briefValue(value: unknown): string {
-  const text = wholeValue(value);
+  const text = fullValueText(value);
   return text.length > 120 ? `${text.slice(0, 120)}…` : text;
 }
 
-function wholeValue(value: unknown): string {
+function fullValueText(value: unknown): string {
   if (value === undefined) return "(absent)";
   return visible(typeof value === "string" && value !== "" ? value : JSON.stringify(value));
 }
@@ -50,6 +50,6 @@ export function operationLine({
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }): string | null {
-  const [was, is] = [before, after].map((op) => (op === undefined ? "(absent)" : formatOperation(op)));
-  return was === null || is === null ? null : `operation: ${was} → ${is}`;
+  const [oldText, newText] = [before, after].map((op) => (op === undefined ? "(absent)" : formatOperation(op)));
+  return oldText === null || newText === null ? null : `operation: ${oldText} → ${newText}`;
 }

@@ -15,8 +15,8 @@ export interface InvocationWithIntent extends Invocation {
   readonly intent: VerbTraits["intent"];
 }
 
-/** Any other change of an object is what `apply` could do. */
-const narrowIntents: readonly InvocationWithIntent["intent"][] = [
+/** Intents that make one specific change. Any other change of an object counts as `apply`. */
+const specificIntents: readonly InvocationWithIntent["intent"][] = [
   "rollback",
   "restart",
   "scale",
@@ -27,7 +27,7 @@ const narrowIntents: readonly InvocationWithIntent["intent"][] = [
   "grant",
 ];
 
-export const countsAsApply = (intent: InvocationWithIntent["intent"]): boolean => !narrowIntents.includes(intent);
+export const countsAsApply = (intent: InvocationWithIntent["intent"]): boolean => !specificIntents.includes(intent);
 
 export function impliedByPlan(
   { changes, typedObjects = [] }: Pick<Plan, "changes" | "typedObjects">,
@@ -43,7 +43,7 @@ export function impliedByPlan(
     environment: environmentOf(object.cluster),
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
-  const byCalls = objects.flatMap((change) => {
+  const callQuestions = objects.flatMap((change) => {
     const others = commandsFor(change, command.intent, typed).filter((cmd) => !isAskedFor(cmd, command));
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map(({ verb, args }) => ({
@@ -53,7 +53,7 @@ export function impliedByPlan(
     }));
   });
   // What happens to a Rollout's pods counts as happening to the Deployment in its workloadRef.
-  const byDeployments = typedObjects.flatMap((deployment) => {
+  const deploymentQuestions = typedObjects.flatMap((deployment) => {
     const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
     if (change === undefined) return [];
     const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
@@ -63,7 +63,7 @@ export function impliedByPlan(
       places,
     }));
   });
-  return [...withTypedPlaces(byCalls, command, typed.map(placeOfTyped)), ...byDeployments];
+  return [...withTypedPlaces(callQuestions, command, typed.map(placeOfTyped)), ...deploymentQuestions];
 }
 
 /** Whether the typed command has this verb, and names no other object or values. `*=IMAGE` covers every container. */
@@ -105,19 +105,19 @@ export function commandsFor(
   const where = { cluster: object.cluster, ...(object.namespace === null ? {} : { namespace: object.namespace }) };
   const isApply = operation === "create" ? intent !== "grant" : countsAsApply(intent);
   const commands: Invocation[] = isApply ? [{ verb: "apply", args: where }] : [];
-  const changed = (...path: readonly string[]): Json | undefined => {
+  const changedValue = (...path: readonly string[]): Json | undefined => {
     const value = at(after ?? undefined, ...path);
     return before === null || value === at(before, ...path) ? undefined : (value ?? false);
   };
-  const replicas = changed("spec", "replicas");
+  const replicas = changedValue("spec", "replicas");
   if (typeof replicas === "number") commands.push({ verb: "scale", args: { target, replicas: String(replicas) } });
-  const isPaused = changed("spec", "paused");
+  const isPaused = changedValue("spec", "paused");
   if (isPaused !== undefined) commands.push({ verb: isPaused === true ? "pause" : "resume", args: { target } });
-  const isCordoned = changed("spec", "unschedulable");
+  const isCordoned = changedValue("spec", "unschedulable");
   if (isCordoned !== undefined) commands.push({ verb: isCordoned === true ? "cordon" : "uncordon", args: { target } });
   // A rollback restores a pod template that ran before, so a release freeze must not block it.
   if (intent === "rollback") return commands;
-  if (changed("spec", "template", "metadata", "annotations", restartedAt) || changed("spec", "restartAt"))
+  if (changedValue("spec", "template", "metadata", "annotations", restartedAt) || changedValue("spec", "restartAt"))
     commands.push({ verb: "restart", args: { target } });
   const images = newImages(change, typedObjects);
   if (images.length > 0) commands.push({ verb: "set image", args: { target, images: images.join(" ") } });

@@ -40,10 +40,11 @@ function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
 function invertCommit(change: CommitChange, { before, after, hooks }: RenderedParts): Inverse | string {
   if (change.waiting.objects.length > 0)
     return "Its sync also deploys what waits in Git, and the undo would leave that.";
-  const lasting = change.objects.find(
+  const irreversible = change.objects.find(
     ({ operation, object }) => operation !== "update" || object.kind.kind === "Secret",
   );
-  if (lasting !== undefined) return `It also writes ${fullName(lasting.object)}, which the bot can't restore exactly.`;
+  if (irreversible !== undefined)
+    return `It also writes ${fullName(irreversible.object)}, which the bot can't restore exactly.`;
   const objects = change.objects.map((object) => ({ ...object, before: object.after, after: object.before }));
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
   const summary = commitSummary(change);
@@ -113,9 +114,9 @@ export const ownedUndoDigest = ({ verb, args }: Invocation, change: PlannedChang
 export function differenceFromInverse(original: PlannedChange, planned: PlannedChange): string | null {
   const inverse = invertChange(original);
   if (typeof inverse === "string") return inverse;
-  const now = boundParts(planned);
+  const plannedParts = boundParts(planned);
   const differing = boundParts(inverse.change).find(
-    ([, part], index) => digestOf(part) !== digestOf(now[index]?.[1] ?? null),
+    ([, part], index) => digestOf(part) !== digestOf(plannedParts[index]?.[1] ?? null),
   );
   return differing?.[0] ?? null;
 }

@@ -8,11 +8,11 @@ import { fieldDifferences } from "../kubernetes/diff.ts";
 import { boundContent } from "./bound-fields.ts";
 import type { DigestContext, Identities } from "./change-view.ts";
 
-export function objectContent(change: PreviewedChange, under: DigestContext): Json {
+export function objectContent(change: PreviewedChange, context: DigestContext): Json {
   const { call } = change;
   return {
     kind: "object",
-    object: identityFields(change.object, under.identities),
+    object: identityFields(change.object, context.identities),
     operation: change.operation,
     ...(change.statusFields === undefined ? {} : { status: mapAt(change.before, "status") }),
     ...boundContent(change),
@@ -22,7 +22,7 @@ export function objectContent(change: PreviewedChange, under: DigestContext): Js
       query: call.query,
       contentType: call.contentType,
       guard: call.guard,
-      body: bodyWithHashedSecrets(change, under.key),
+      body: bodyWithHashedSecrets(change, context.key),
     },
     fields: approvedFields(change),
     ...(change.awaits === undefined ? {} : { awaits: change.awaits }),
@@ -31,8 +31,8 @@ export function objectContent(change: PreviewedChange, under: DigestContext): Js
 
 /** Each field that changes, with its value before and after. */
 export function approvedFields({ before, after, overwrites }: PreviewedChange): readonly JsonObject[] {
-  const from = overwrites === undefined ? before : withEmptyAnnotation(before, overwrites);
-  return fieldDifferences(from, after).map((field) => ({
+  const baseline = overwrites === undefined ? before : withEmptyAnnotation(before, overwrites);
+  return fieldDifferences(baseline, after).map((field) => ({
     path: field.path,
     before: field.before ?? null,
     after: field.after ?? null,

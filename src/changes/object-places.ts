@@ -34,9 +34,9 @@ export function objectPlace(object: ObjectRef): Omit<Place, "labels" | "environm
  */
 function replicaCounts({ object, before, after }: PlacedChange): Pick<Place, "replicas"> {
   const count = (state: KubeObject | null) => executorsAskedBy(object.kind, state) ?? requestedPodCount(state);
-  const [first, then] = [count(before), count(after)];
-  if (first === null && then === null) return {};
-  return { replicas: { before: first ?? 0, after: then ?? 0 } };
+  const [countBefore, countAfter] = [count(before), count(after)];
+  if (countBefore === null && countAfter === null) return {};
+  return { replicas: { before: countBefore ?? 0, after: countAfter ?? 0 } };
 }
 
 function requestedPodCount(object: KubeObject | null): number | null {

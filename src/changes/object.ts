@@ -22,7 +22,7 @@ export function objectView(change: PreviewedChange): ChangeView {
     call: () => ({ content: { ...call, query: { ...call.query } }, summary: `${call.method} ${call.path}` }),
     places: ({ environmentOf, namespace = object.namespace }) =>
       placesOfChange({ ...change, object: { ...object, namespace } }, environmentOf(object.cluster)),
-    content: (under) => objectContent(change, under),
+    content: (context) => objectContent(change, context),
     holdsSecrets: holdsSecrets(change),
     risks: () => [],
   };

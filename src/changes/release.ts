@@ -39,7 +39,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
     lines,
     call: () => ({ content: meaning, summary: `helm ${action} at revision ${from.revision}` }),
     places: ({ environmentOf }) => change.places.map((place) => ({ ...place, environment: environmentOf(cluster) })),
-    content: (under) => ({ ...meaning, objects: objects.map((object) => objectView(object).content(under)) }),
+    content: (context) => ({ ...meaning, objects: objects.map((object) => objectView(object).content(context)) }),
     risks: () => [],
   };
 }

@@ -50,11 +50,11 @@ export function withoutSecrets(change: RunbookChange): RunbookChange {
 
 /** Leaves out what changes by itself: what the steps would do today, and whether a disruption budget blocks them. */
 export function approvedContent({ steps, ...change }: RunbookChange): JsonObject {
-  const lasting = steps.map(({ today: _, asks: __, alsoAsks: ___, risks, ...step }) => ({
+  const stableSteps = steps.map(({ today: _, asks: __, alsoAsks: ___, risks, ...step }) => ({
     ...step,
     risks: risks.filter((risk) => risk !== "pdb-blocks"),
   }));
-  return { ...change, steps: lasting } as unknown as JsonObject;
+  return { ...change, steps: stableSteps } as unknown as JsonObject;
 }
 
 /**

@@ -6,13 +6,15 @@ import { fieldDifferences } from "../kubernetes/diff.ts";
 /** Whether the change only suspends an app or an ApplicationSet, or withdraws a sync. */
 export function onlyStopsSyncing(before: JsonObject | null, after: JsonObject | null): boolean {
   if (before === null || after === null) return false;
-  const stops: Readonly<Record<string, (value: Json | undefined) => boolean>> = {
+  const stopChecks: Readonly<Record<string, (value: Json | undefined) => boolean>> = {
     operation: (value) => value === undefined,
     "spec.suspend": (value) => value === true,
     "spec.syncPolicy.automated": (value) => value === undefined,
     "spec.syncPolicy.automated.enabled": (value) => value === false,
   };
-  return fieldDifferences(before, after).every(({ path, before: was, after: is }) =>
-    /^spec\.ignoreApplicationDifferences(\[\d+\])?$/.test(path) ? was === undefined : stops[path]?.(is) === true,
+  return fieldDifferences(before, after).every(({ path, before: oldValue, after: newValue }) =>
+    /^spec\.ignoreApplicationDifferences(\[\d+\])?$/.test(path)
+      ? oldValue === undefined
+      : stopChecks[path]?.(newValue) === true,
   );
 }

@@ -15,13 +15,13 @@ export interface TakenOption {
 export function takeOption(argv: readonly string[], ...names: readonly string[]): TakenOption {
   const rest: string[] = [];
   const values: string[] = [];
-  for (let at = 0; at < argv.length; at += 1) {
-    const word = argv[at] ?? "";
+  for (let index = 0; index < argv.length; index += 1) {
+    const word = argv[index] ?? "";
     const assigned = names.find((name) => name.startsWith("--") && word.startsWith(`${name}=`));
     if (assigned !== undefined) values.push(word.slice(assigned.length + 1));
     else if (names.includes(word)) {
-      at += 1;
-      const value = argv[at];
+      index += 1;
+      const value = argv[index];
       if (value === undefined) throw new UsageError(`${word} needs a value.`);
       values.push(value);
     } else rest.push(word);

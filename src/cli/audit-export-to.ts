@@ -21,13 +21,13 @@ export async function exportTo(argv: readonly string[], lines: () => Lines, env:
   if (to === undefined) throw new UsageError("export --to needs a destination.");
   if (state === undefined)
     throw new UsageError("export --to needs --state FILE: the file that remembers what was sent.");
-  const { last: after, refused: before = [] } = readState(state, to);
+  const { last: after, refused: earlierRefused = [] } = readState(state, to);
   const sink = await openSink(to, ca, env);
   try {
     const refused: RejectedBatch[] = [];
     const arrived: Shipment["arrived"] = ({ first, last }, rejected) => {
       if (rejected !== null) refused.push({ first, last, ...rejected });
-      writeState(state, { to, last, refused: [...before, ...refused].slice(-maxRejectedBatches) });
+      writeState(state, { to, last, refused: [...earlierRefused, ...refused].slice(-maxRejectedBatches) });
     };
     const sent = await ship({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
     const message = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;

@@ -73,12 +73,12 @@ async function syslogSink(url: URL, ca: string | null): Promise<LogSink> {
   const isTls = url.protocol === "syslog+tls:";
   const port = Number(url.port || (isTls ? "6514" : "601"));
   const connection = await connectSyslog({ host: url.hostname.replace(/^\[|\]$/g, ""), port, isTls, ca });
-  const from = { host: hostname() };
+  const origin = { host: hostname() };
   return {
     title: `syslog at ${url.host}`,
     send: async ({ records }) => {
       const messages = records.map(({ seq, record, line }) =>
-        frameMessage(record === null ? prunedMessage(seq, line, from) : syslogMessage(record, line, from)),
+        frameMessage(record === null ? prunedMessage(seq, line, origin) : syslogMessage(record, line, origin)),
       );
       await connection.write(messages.join(""));
       return null;

@@ -22,7 +22,7 @@ import { withPins } from "./store-pins.ts";
 
 export const audit: CliRun = async (argv, env) => {
   const { value: configFlag, rest } = takeOption(argv, "--config");
-  const fileConfig = configFor(
+  const fileConfig = readConfigIfNeeded(
     rest,
     configFile(configFlag, env),
     configFlag !== undefined || env.COUNTERSIGN_CONFIG !== undefined,
@@ -81,7 +81,7 @@ async function printPrunable(argv: readonly string[], config: Config | null): Pr
 const noDefaults: AuditCliDefaults = { lines: null, checkpoints: null, key: null };
 
 /** An external verifier has no configuration, and needs none if every file is named. */
-function configFor(argv: readonly string[], file: string, isNamed: boolean): Config | null {
+function readConfigIfNeeded(argv: readonly string[], file: string, isNamed: boolean): Config | null {
   const hasFlag = (name: string) => argv.some((word) => word === name || word.startsWith(`${name}=`));
   if (argv[0] === "prune") return readConfig(file);
   const { value: log } = takeOption(argv, "--log");

@@ -47,7 +47,7 @@ export const demo: CliRun = async (argv, env) => {
     return 1;
   }
   process.stdout.write(started.welcome);
-  const why = await Promise.race([interrupted(), started.ended]);
+  const why = await Promise.race([waitForSignal(), started.ended]);
   const exitTimer = setTimeout(() => process.exit(1), stopTimeoutMs);
   await started.stop();
   clearTimeout(exitTimer);
@@ -60,7 +60,7 @@ export const demo: CliRun = async (argv, env) => {
 };
 
 /** The handlers stay installed: a shell and npm may both forward one Ctrl-C, and the second must not abort the shutdown. */
-function interrupted(): Promise<"signal"> {
+function waitForSignal(): Promise<"signal"> {
   return new Promise((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => resolve("signal"));
   });

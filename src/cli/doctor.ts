@@ -236,7 +236,7 @@ type RunChecksOptions = Required<Pick<DoctorOptions, "env" | "skip" | "uses">> &
 
 async function runChecks(file: Config, options: RunChecksOptions): Promise<void> {
   const hasStore = !options.skip.includes("store");
-  const { database, findings } = hasStore ? databaseFor(file, options.env) : { database: null, findings: [] };
+  const { database, findings } = hasStore ? resolveDatabase(file, options.env) : { database: null, findings: [] };
   options.tell(findings);
   const secrets = { named: (name: string) => options.env[name] };
   const trusted = hasStore ? await trustedConfig({ config: file, database, secrets }, options) : file;
@@ -302,7 +302,7 @@ function ownSecretProblem(config: Config, secrets: CheckContext["secrets"]): str
   }
 }
 
-function databaseFor(
+function resolveDatabase(
   config: Config,
   env: NodeJS.ProcessEnv,
 ): { readonly database: NamedDatabase | null; readonly findings: readonly Finding[] } {
@@ -341,10 +341,10 @@ async function connectSlack(config: Config, auth: SlackProbeResult, env: NodeJS.
   return { auth, open: { api, uncached: clients.outbox, directory } };
 }
 
-const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
+const levelLabels = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
 
 function formatFinding({ level, what, saw, fix }: Finding): string {
-  const first = `${marks[level]}  ${what}: ${saw}\n`;
+  const first = `${levelLabels[level]}  ${what}: ${saw}\n`;
   return fix === "" ? first : `${first}      → ${fix}\n`;
 }
 

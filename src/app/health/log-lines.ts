@@ -14,26 +14,26 @@ export function healthLogLines(
   before: ReadonlyMap<string, ComponentState>,
   { known, events }: HealthUpdate,
 ): readonly HealthLogLine[] {
-  const changed = [...known].flatMap(([key, now]) => {
-    if (componentCatalog[now.kind].toleratesShortOutage) return [];
-    const was = before.get(key);
-    if (now.stops === (was?.stops ?? false)) return [];
-    return [now.stops ? outageLine(now, now) : recoveryLine(now, was?.since ?? now.since)];
+  const changed = [...known].flatMap(([key, state]) => {
+    if (componentCatalog[state.kind].toleratesShortOutage) return [];
+    const previous = before.get(key);
+    if (state.stops === (previous?.stops ?? false)) return [];
+    return [state.stops ? outageLine(state, state) : recoveryLine(state, previous?.since ?? state.since)];
   });
-  const lasting = events.filter(
+  const delayedEvents = events.filter(
     ({ part }) => componentCatalog[part.kind].toleratesShortOutage || !componentCatalog[part.kind].blocksChanges,
   );
-  return [...changed, ...lasting.map(toLogLine)];
+  return [...changed, ...delayedEvents.map(toLogLine)];
 }
 
 function toLogLine(event: HealthEvent): HealthLogLine {
   return event.kind === "away" ? outageLine(event.part, event) : recoveryLine(event.part, event.since);
 }
 
-type Part = Pick<HealthEvent["part"], "kind" | "name">;
+type Component = Pick<HealthEvent["part"], "kind" | "name">;
 
 function outageLine(
-  part: Part,
+  part: Component,
   { problem, since }: { readonly problem: string | null; readonly since: number },
 ): HealthLogLine {
   const { blocksChanges, alert } = componentCatalog[part.kind];
@@ -44,10 +44,10 @@ function outageLine(
   return { level, message: blocksChanges ? "all changes are refused" : "component is down", fields };
 }
 
-function recoveryLine(part: Part, since: number): HealthLogLine {
-  const back = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
-  const message = componentCatalog[part.kind].blocksChanges ? "changes are allowed again" : back;
+function recoveryLine(part: Component, since: number): HealthLogLine {
+  const recoveryMessage = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
+  const message = componentCatalog[part.kind].blocksChanges ? "changes are allowed again" : recoveryMessage;
   return { level: "info", message, fields: { ...componentFields(part), since: new Date(since).toISOString() } };
 }
 
-const componentFields = ({ kind, name }: Part) => ({ part: kind, ...(name === "" ? {} : { name }) });
+const componentFields = ({ kind, name }: Component) => ({ part: kind, ...(name === "" ? {} : { name }) });

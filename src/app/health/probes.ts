@@ -35,11 +35,11 @@ export interface ProbeSources {
 }
 
 /** Much longer than a sweep of the jobs or a round of the outbox, but shorter than users will wait. */
-const lateMs = 60_000;
+const maxJobDelayMs = 60_000;
 /** Time for the queue to open, or to reconnect after an outage. */
-const queueLateMs = 10_000;
+const maxQueueDownMs = 10_000;
 /** Audit log lines are rate-limited, so some waiting is normal. */
-const messagesLateMs = 120_000;
+const maxMessageDelayMs = 120_000;
 /** A broken watch reopens within seconds. */
 const staleMs = 30_000;
 
@@ -69,12 +69,12 @@ export function buildProbes(sources: ProbeSources, clusters: readonly string[]):
     },
     jobs: async () => {
       const oldest = await sources.oldestDueJob();
-      if (oldest === null || clock.now() - oldest <= lateMs) return null;
+      if (oldest === null || clock.now() - oldest <= maxJobDelayMs) return null;
       return "Changes, expirations and reminders are late. None is lost.";
     },
     messages: async () => {
       const { oldestCreatedAt } = await sources.store.outbox.backlog();
-      if (oldestCreatedAt === null || clock.now() - oldestCreatedAt <= messagesLateMs) return null;
+      if (oldestCreatedAt === null || clock.now() - oldestCreatedAt <= maxMessageDelayMs) return null;
       return "Cards and answers are late. They are sent in order when Slack accepts them.";
     },
     systems: sources.systems,
@@ -113,7 +113,7 @@ function formatHalt(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhal
 
 /** Without the queue, jobs are still found in the store; between replicas it only takes a little longer. */
 function checkQueue(queue: QueueState, now: number): string | null {
-  if (queue.kind !== "away" || now - queue.since <= queueLateMs) return null;
+  if (queue.kind !== "away" || now - queue.since <= maxQueueDownMs) return null;
   return `${queue.what} is down (${queue.says}). Jobs start some seconds later; none is lost.`;
 }
 

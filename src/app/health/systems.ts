@@ -11,13 +11,13 @@ export interface CheckedServer {
 }
 
 /** Most systems limit how often they may be called. */
-const everyMs = 60_000;
+const intervalMs = 60_000;
 
 /** `systems` is called for each round, because an accepted configuration may have changed them. */
 export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clock): () => string | null {
   let failing: readonly string[] = [];
   let lastProbe: { readonly at: number; isDone: boolean } | null = null;
-  const ask = async (): Promise<void> => {
+  const checkServers = async (): Promise<void> => {
     const found = await Promise.all(
       systems().map(async ({ called, examine }) => {
         const isHealthy = await examine().then(
@@ -30,10 +30,10 @@ export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clo
     failing = found.flat();
   };
   return () => {
-    if (lastProbe === null || (lastProbe.isDone && clock.now() - lastProbe.at >= everyMs)) {
+    if (lastProbe === null || (lastProbe.isDone && clock.now() - lastProbe.at >= intervalMs)) {
       const probe = { at: clock.now(), isDone: false };
       lastProbe = probe;
-      void ask().finally(() => {
+      void checkServers().finally(() => {
         probe.isDone = true;
       });
     }

@@ -10,14 +10,14 @@ export interface Traffic {
 }
 
 /** Slack sends an event within seconds, and retries after a minute (docs.slack.dev/apis/events-api). */
-const comesWithinMs = 120_000;
+const eventTimeoutMs = 120_000;
 /** The event for a post may arrive before the response to that post. */
-const soonerMs = 10_000;
+const earlyEventMs = 10_000;
 
 export const initialTraffic = (now: number): Traffic => ({ postedAt: null, heardAt: now, unheardSince: null });
 
 export function afterPost({ heardAt, unheardSince }: Traffic, now: number): Traffic {
-  const isAnswered = now >= heardAt && now - heardAt <= soonerMs;
+  const isAnswered = now >= heardAt && now - heardAt <= earlyEventMs;
   return { heardAt, postedAt: now, unheardSince: unheardSince ?? (isAnswered ? null : now) };
 }
 
@@ -27,5 +27,5 @@ export function afterInbound({ postedAt }: Traffic, now: number): Traffic {
 
 /** Whether an expected event from Slack is overdue. */
 export function isEventOverdue({ unheardSince }: Traffic, now: number): boolean {
-  return unheardSince !== null && now - unheardSince > comesWithinMs;
+  return unheardSince !== null && now - unheardSince > eventTimeoutMs;
 }

@@ -39,9 +39,9 @@ export interface WatchOptions {
   readonly log: Log;
 }
 
-const everyMs = 5_000;
+const intervalMs = 5_000;
 /** Used until all components have been healthy once, because somebody is waiting for readiness. */
-const everyMsAtStart = 1_000;
+const startIntervalMs = 1_000;
 /** A component whose check takes longer counts as down. */
 const checkTimeoutMs = 4_000;
 /** More than twice the number of components. Older unsent events are out of date. */
@@ -51,16 +51,16 @@ const maxUnsent = 200;
 export function watchHealth(options: WatchOptions): HealthWatch {
   const { clock, log } = options;
   const stopping = new AbortController();
-  let known: ReadonlyMap<string, ComponentState> = new Map();
+  let states: ReadonlyMap<string, ComponentState> = new Map();
   let unsent: readonly HealthEvent[] = [];
   let activeRound: Promise<void> | null = null;
   let wasHealthy = false;
 
-  async function round(): Promise<void> {
+  async function runRound(): Promise<void> {
     const results = await runProbes(options, stopping.signal);
-    const update = updateHealth(known, results, clock.now());
-    for (const { level, message, fields } of healthLogLines(known, update)) log[level](message, fields);
-    known = update.known;
+    const update = updateHealth(states, results, clock.now());
+    for (const { level, message, fields } of healthLogLines(states, update)) log[level](message, fields);
+    states = update.known;
     unsent = [...unsent, ...update.events].slice(-maxUnsent);
     if (unsent.length === 0 || stopping.signal.aborted) return;
     const batch = unsent;
@@ -75,7 +75,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   }
 
   const checkNow = (): Promise<void> => {
-    activeRound ??= round().finally(() => {
+    activeRound ??= runRound().finally(() => {
       activeRound = null;
     });
     return activeRound;
@@ -84,14 +84,14 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       await checkNow();
-      wasHealthy ||= [...known.values()].every((part) => part.problem === null);
-      await clock.wait(wasHealthy ? everyMs : everyMsAtStart, stopping.signal);
+      wasHealthy ||= [...states.values()].every((part) => part.problem === null);
+      await clock.wait(wasHealthy ? intervalMs : startIntervalMs, stopping.signal);
     }
   }
 
   const running = run();
   return {
-    parts: () => [...known.values()],
+    parts: () => [...states.values()],
     checkNow,
     async checkAgain() {
       await activeRound;
@@ -107,16 +107,16 @@ export function watchHealth(options: WatchOptions): HealthWatch {
 /** All checks start together, so they share one deadline. */
 async function runProbes({ probes, clock, log }: WatchOptions, stopping: AbortSignal): Promise<readonly CheckResult[]> {
   const deadline = new AbortController();
-  const late = clock
+  const timeout = clock
     .wait(checkTimeoutMs, AbortSignal.any([deadline.signal, stopping]))
     .then(() => "The check got no answer.");
   // Without a given reason, `abort` would create an Error each time.
-  return Promise.all(probes.map((probe) => runProbe(probe, late, log))).finally(() => deadline.abort("over"));
+  return Promise.all(probes.map((probe) => runProbe(probe, timeout, log))).finally(() => deadline.abort("over"));
 }
 
-async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult> {
+async function runProbe(probe: Probe, timeout: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult> {
   try {
-    return toCheckResult(probe, await Promise.race([probe.check(), late]));
+    return toCheckResult(probe, await Promise.race([probe.check(), timeout]));
   } catch (error) {
     log.debug("health check of a component failed", {
       part: probe.kind,

@@ -32,7 +32,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
       },
     },
     async transact(work, reads) {
-      const from = stopwatch();
+      const startedAt = stopwatch();
       let records: AuditRecord[] = [];
       try {
         const value = await store.transact((tx) => {
@@ -40,8 +40,8 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
           records = [];
           return work(recordingTx(tx, records));
         }, reads);
-        metrics.observe("countersign_commit_seconds", (stopwatch() - from) / 1_000);
-        for (const record of records) count(metrics, record);
+        metrics.observe("countersign_commit_seconds", (stopwatch() - startedAt) / 1_000);
+        for (const record of records) countRecord(metrics, record);
         watch.committed?.();
         if (records.length > 0) watch.recorded?.(records);
         return value;
@@ -65,7 +65,7 @@ function recordingTx(tx: Tx, records: AuditRecord[]): Tx {
   return { ...tx, audit: { ...tx.audit, append } };
 }
 
-function count(metrics: Metrics, record: AuditRecord): void {
+function countRecord(metrics: Metrics, record: AuditRecord): void {
   const { code, outcome, details } = record;
   metrics.count("countersign_audit_events_total", { code, outcome });
   if (code !== "execution.ended") return;

@@ -9,24 +9,24 @@ export type Stopwatch = () => number;
 type Kind = "command" | "ready" | "vote" | "form" | "button" | "home";
 
 export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: Stopwatch): Surface {
-  const timed = async <T>(kind: Kind, work: Promise<T>, isRefused: (done: T) => boolean): Promise<T> => {
-    const from = stopwatch();
-    const done = await work;
-    metrics.observe("countersign_answer_seconds", (stopwatch() - from) / 1_000, { surface: kind });
-    const outcome = isRefused(done) ? "refused" : "ok";
+  const timed = async <T>(kind: Kind, work: Promise<T>, isRefused: (result: T) => boolean): Promise<T> => {
+    const startedAt = stopwatch();
+    const result = await work;
+    metrics.observe("countersign_answer_seconds", (stopwatch() - startedAt) / 1_000, { surface: kind });
+    const outcome = isRefused(result) ? "refused" : "ok";
     metrics.count("countersign_answers_total", { surface: kind, outcome });
-    return done;
+    return result;
   };
-  const refused = (reply: Reply): boolean => reply.kind === "refusal";
+  const isRefusalReply = (reply: Reply): boolean => reply.kind === "refusal";
   return {
     ready(input) {
       const reply = surface.ready(input);
-      return reply === null ? null : timed("ready", reply, refused);
+      return reply === null ? null : timed("ready", reply, isRefusalReply);
     },
-    command: (input) => timed("command", surface.command(input), refused),
+    command: (input) => timed("command", surface.command(input), isRefusalReply),
     openVote: (...args) => timed("form", surface.openVote(...args), isRefusal),
-    vote: (input) => timed("vote", surface.vote(input), refused),
-    press: (...args) => timed("button", surface.press(...args), refused),
+    vote: (input) => timed("vote", surface.vote(input), isRefusalReply),
+    press: (...args) => timed("button", surface.press(...args), isRefusalReply),
     home: (account) => timed("home", surface.home(account), isRefusal),
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     answerPosted: (...args) => surface.answerPosted(...args),

@@ -3,7 +3,7 @@ import { type Family, families } from "./families.ts";
 
 /** `processMetrics` comes from `processFamilies`. */
 export function metricsPage(processMetrics: readonly { readonly name: string; readonly help: string }[]): string {
-  const own = Object.entries(families) as readonly (readonly [string, Family])[];
+  const botMetrics = Object.entries(families) as readonly (readonly [string, Family])[];
   const lines = [
     "# Metrics",
     "",
@@ -14,7 +14,7 @@ export function metricsPage(processMetrics: readonly { readonly name: string; re
     "",
     "## The bot's own",
     "",
-    ...own.flatMap(([name, family]) => section(name, family)),
+    ...botMetrics.flatMap(([name, family]) => renderSection(name, family)),
     "## The process's",
     "",
     'As prom-client tells them, each with the label `program="countersign"`, since `job` is whatever the release or the scrape is called.',
@@ -27,7 +27,7 @@ export function metricsPage(processMetrics: readonly { readonly name: string; re
   return lines.join("\n");
 }
 
-function section(name: string, { kind, help, labels = {}, buckets }: Family): readonly string[] {
+function renderSection(name: string, { kind, help, labels = {}, buckets }: Family): readonly string[] {
   const labelLines = Object.entries(labels).map(([label, values]) => `- \`${label}\`: ${values}.`);
   const bounds = buckets === undefined ? [] : [`Buckets up to ${buckets.join(", ")}.`, ""];
   return [

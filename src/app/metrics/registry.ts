@@ -2,19 +2,19 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { type Family, type FamilyName, families } from "./families.ts";
 
-type Named<Kind extends Family["kind"]> = {
+type MetricName<Kind extends Family["kind"]> = {
   [Name in FamilyName]: (typeof families)[Name]["kind"] extends Kind ? Name : never;
 }[FamilyName];
 
 type Labels = Readonly<Record<string, string>>;
 
 export interface Metrics {
-  count(name: Named<"counter">, labels?: Labels, by?: number): void;
-  set(name: Named<"gauge">, value: number, labels?: Labels): void;
+  count(name: MetricName<"counter">, labels?: Labels, by?: number): void;
+  set(name: MetricName<"gauge">, value: number, labels?: Labels): void;
   /** Clears the gauge for all labels. */
-  forget(name: Named<"gauge">): void;
+  forget(name: MetricName<"gauge">): void;
   /** In seconds. */
-  observe(name: Named<"histogram">, seconds: number, labels?: Labels): void;
+  observe(name: MetricName<"histogram">, seconds: number, labels?: Labels): void;
   readonly contentType: string;
   text(): Promise<string>;
   /** Removes all metrics from the registry. */
@@ -42,7 +42,7 @@ export function makeMetrics(): Metrics {
         family.kind satisfies never;
     }
   }
-  const all = Registry.merge([registry, processRegistry()]);
+  const merged = Registry.merge([registry, processRegistry()]);
   return {
     count: (name, labels = {}, by = 1) => counters.get(name)?.inc(labels, by),
     set: (name, value, labels = {}) => gauges.get(name)?.set(labels, value),
@@ -53,24 +53,24 @@ export function makeMetrics(): Metrics {
     },
     observe: (name, seconds, labels) =>
       labels === undefined ? histograms.get(name)?.observe(seconds) : histograms.get(name)?.observe(labels, seconds),
-    contentType: all.contentType,
-    text: () => all.metrics(),
-    close: () => all.clear(),
+    contentType: merged.contentType,
+    text: () => merged.metrics(),
+    close: () => merged.clear(),
   };
 }
 
 /** Every Node program exports these names, and `job` varies by release or scrape, so this label marks them as ours. */
 const processLabel = { program: "countersign" };
 
-let measured: Registry | null = null;
+let cachedProcessRegistry: Registry | null = null;
 
 /** Created once: prom-client can't stop its timer and GC observer, so each restart would leak one of each. */
 function processRegistry(): Registry {
-  if (measured !== null) return measured;
-  measured = new Registry();
+  if (cachedProcessRegistry !== null) return cachedProcessRegistry;
+  cachedProcessRegistry = new Registry();
   // Sample the event loop's lag every 20 ms. A finer resolution costs more than it is worth.
-  collectDefaultMetrics({ register: measured, labels: processLabel, eventLoopMonitoringPrecision: 20 });
-  return measured;
+  collectDefaultMetrics({ register: cachedProcessRegistry, labels: processLabel, eventLoopMonitoringPrecision: 20 });
+  return cachedProcessRegistry;
 }
 
 /** The names and help texts of prom-client's process metrics, in the installed version. */

@@ -41,7 +41,7 @@ export interface FreeSpace {
 }
 
 /** A scraper usually waits ten seconds. A store that hangs must not keep it from getting the other metrics. */
-const sourceWithinMs = 1_500;
+const sourceTimeoutMs = 1_500;
 
 type GaugeName = Parameters<Metrics["set"]>[0];
 
@@ -63,7 +63,7 @@ export async function scrape(metrics: Metrics, sources: Sources): Promise<void> 
   ]);
 }
 
-type Age = (at: number | null) => number;
+type AgeInSeconds = (at: number | null) => number;
 
 const jobGauges = [
   "countersign_jobs",
@@ -75,7 +75,7 @@ const messageGauges = ["countersign_outbox_messages", "countersign_outbox_oldest
 const diskGauges = ["countersign_disk_free_bytes", "countersign_disk_free_files"] as const;
 const recordGauges = ["countersign_audit_records", "countersign_audit_head_age_seconds"] as const;
 
-function scrapeConnections(metrics: Metrics, sources: Sources, age: Age): void {
+function scrapeConnections(metrics: Metrics, sources: Sources, age: AgeInSeconds): void {
   metrics.set("countersign_slack_sockets", sources.sockets().length);
   metrics.set("countersign_slack_app_sockets", sources.appSockets() ?? 0);
   metrics.set("countersign_slack_connected_seconds", age(sources.connectedSince()));
@@ -107,7 +107,7 @@ async function scrapeRequests(metrics: Metrics, { store }: Sources): Promise<voi
     metrics.set("countersign_requests", await store.requests.count({ states: [state] }), { state });
 }
 
-async function scrapeJobs(metrics: Metrics, sources: Sources, age: Age): Promise<void> {
+async function scrapeJobs(metrics: Metrics, sources: Sources, age: AgeInSeconds): Promise<void> {
   const { all, due, running, oldestDueAt } = await sources.jobs();
   metrics.set("countersign_jobs", all);
   metrics.set("countersign_jobs_due", due);
@@ -115,13 +115,13 @@ async function scrapeJobs(metrics: Metrics, sources: Sources, age: Age): Promise
   metrics.set("countersign_jobs_oldest_due_seconds", age(oldestDueAt));
 }
 
-async function scrapeMessages(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
+async function scrapeMessages(metrics: Metrics, { store }: Sources, age: AgeInSeconds): Promise<void> {
   const { count, oldestCreatedAt } = await store.outbox.backlog();
   metrics.set("countersign_outbox_messages", count);
   metrics.set("countersign_outbox_oldest_seconds", age(oldestCreatedAt));
 }
 
-async function scrapeAuditLog(metrics: Metrics, { store }: Sources, age: Age): Promise<void> {
+async function scrapeAuditLog(metrics: Metrics, { store }: Sources, age: AgeInSeconds): Promise<void> {
   const head = await store.audit.head();
   metrics.set("countersign_audit_records", head === null ? 0 : head.seq + 1);
   metrics.set("countersign_audit_head_age_seconds", age(head?.at ?? null));
@@ -136,10 +136,10 @@ async function scrapeDisks(metrics: Metrics, { freeSpace }: Sources): Promise<vo
 
 async function finishesInTime(clock: Clock, work: Promise<void>): Promise<boolean> {
   const deadline = new AbortController();
-  const late = clock.wait(sourceWithinMs, deadline.signal).then(() => false);
+  const timeout = clock.wait(sourceTimeoutMs, deadline.signal).then(() => false);
   const done = work.then(
     () => true,
     () => false,
   );
-  return Promise.race([done, late]).finally(() => deadline.abort());
+  return Promise.race([done, timeout]).finally(() => deadline.abort());
 }

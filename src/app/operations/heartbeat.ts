@@ -5,7 +5,7 @@ function monotonicMs(): bigint {
   return process.hrtime.bigint() / 1_000_000n;
 }
 
-const everyMs = 500;
+const intervalMs = 500;
 
 export interface Heartbeat {
   readonly memory: SharedArrayBuffer;
@@ -15,10 +15,10 @@ export interface Heartbeat {
 /** Beats whenever the calling thread's event loop runs its timers. It does not keep the process alive. */
 export function startHeartbeat(): Heartbeat {
   const memory = new SharedArrayBuffer(8);
-  const word = new BigInt64Array(memory);
-  const beat = (): void => void Atomics.store(word, 0, monotonicMs());
+  const lastBeat = new BigInt64Array(memory);
+  const beat = (): void => void Atomics.store(lastBeat, 0, monotonicMs());
   beat();
-  const timer = setInterval(beat, everyMs).unref();
+  const timer = setInterval(beat, intervalMs).unref();
   return { memory, stop: () => clearInterval(timer) };
 }
 

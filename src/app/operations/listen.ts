@@ -52,7 +52,7 @@ export async function listenForOperations(options: ListenOptions): Promise<Opera
         log.warn("health checks and metrics are off: can't listen on their port", { host, port, why: message.why });
         return started.resolve(null);
       case "ask":
-        return void answerOne(answers, message, log).then((response) => reply(message.id, response));
+        return void answerRequest(answers, message, log).then((response) => reply(message.id, response));
     }
   });
   worker.on("error", (error) => log.error("health check thread crashed", { error }));
@@ -71,7 +71,7 @@ export async function listenForOperations(options: ListenOptions): Promise<Opera
   };
 }
 
-async function answerOne(
+async function answerRequest(
   answers: Answers,
   { path, query }: { readonly path: string; readonly query: string },
   log: Log,

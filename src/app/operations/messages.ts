@@ -13,17 +13,17 @@ export interface ListenerOptions {
   readonly paths: readonly string[];
 }
 
-/** To the main loop. */
+/** A message from the listener to the main loop. */
 export type FromListener =
   | { readonly kind: "listening"; readonly port: number }
   | { readonly kind: "not-listening"; readonly why: string }
   | { readonly kind: "ask"; readonly id: number; readonly path: string; readonly query: string };
 
-/** To the listener. */
+/** A message from the main loop to the listener. */
 export interface ToListener {
   readonly id: number;
   readonly response: WebResponse;
 }
 
-/** The thread answers this one by itself. */
+/** The listener's thread answers this path without the main loop. */
 export const healthPath = "/healthz";

@@ -21,7 +21,7 @@ export function readiness({ notServing, parts }: ReadinessState, query: URLSearc
   const isLeftOut = (part: ComponentHealth): boolean =>
     excluded.has(part.kind) ||
     excluded.has(componentName(part)) ||
-    (isUnderRecord(part) && excluded.has("record")) ||
+    (isExcludedWithRecord(part) && excluded.has("record")) ||
     (part.kind === "token" && excluded.has("messages"));
   const notReady = [
     ...(notServing === null ? [] : [{ part: "process", ...notServing }]),
@@ -55,7 +55,7 @@ export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[]
     }));
 }
 
-const isUnderRecord = ({ kind }: ComponentHealth): boolean =>
+const isExcludedWithRecord = ({ kind }: ComponentHealth): boolean =>
   kind === "restore" || kind === "checkpoints" || kind === "clock" || kind === "restart";
 
 const toIso = (at: number): string => new Date(at).toISOString();

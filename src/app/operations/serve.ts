@@ -37,7 +37,7 @@ const plainResponse = (status: number, body: string): WebResponse => ({
   body,
 });
 
-function health(options: ListenerOptions): WebResponse {
+function healthResponse(options: ListenerOptions): WebResponse {
   const ageMs = beatAgeMs(options.beat);
   if (ageMs <= options.hungAfterMs) return plainResponse(200, "ok\n");
   return plainResponse(503, `the main loop has been blocked for ${Math.round(ageMs / 1_000)} s\n`);
@@ -49,7 +49,7 @@ function timeoutResponse(options: ListenerOptions): WebResponse {
   return { status: 503, headers: { "content-type": "application/json" }, body: `${JSON.stringify({ notReady })}\n` };
 }
 
-function take(id: number): ServerResponse | null {
+function takePendingResponse(id: number): ServerResponse | null {
   const pending = waiting.get(id);
   if (pending === undefined) return null;
   clearTimeout(pending.timer);
@@ -65,8 +65,8 @@ function forward(options: ListenerOptions, path: string, query: string, response
   lastId += 1;
   const id = lastId;
   const timer = setTimeout(() => {
-    const late = take(id);
-    if (late !== null) send(late, timeoutResponse(options));
+    const timedOut = takePendingResponse(id);
+    if (timedOut !== null) send(timedOut, timeoutResponse(options));
   }, options.answerWithinMs);
   waiting.set(id, { response, timer });
   post({ kind: "ask", id, path, query });
@@ -76,7 +76,7 @@ function answer(options: ListenerOptions, request: IncomingMessage, response: Se
   request.resume();
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
   if (request.method !== "GET") send(response, plainResponse(405, "only GET is allowed\n"));
-  else if (path === healthPath) send(response, health(options));
+  else if (path === healthPath) send(response, healthResponse(options));
   else if (options.paths.includes(path)) forward(options, path, query, response);
   else send(response, plainResponse(404, "not found\n"));
 }
@@ -95,6 +95,6 @@ export function serve(options: ListenerOptions): Server {
 
 /** Sends the main loop's answer to a forwarded request. */
 export function onMainLoopAnswer({ id, response }: ToListener): void {
-  const client = take(id);
+  const client = takePendingResponse(id);
   if (client !== null) send(client, response);
 }

@@ -24,7 +24,7 @@ export async function findBot(dataDirectory: string): Promise<RunningBot | null>
   if (!fitsSocket(path)) return null;
   let status: ControlStatus;
   try {
-    status = (await ask(path, "/status")) as ControlStatus;
+    status = (await requestJson(path, "/status")) as ControlStatus;
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (code === "ENOENT" || code === "ECONNREFUSED") return null;
@@ -36,22 +36,22 @@ export async function findBot(dataDirectory: string): Promise<RunningBot | null>
   }
   return {
     status,
-    auditLog: () => auditLog(path),
-    proving: async () => (await ask(path, "/audit/proving")) as ProofBasis | null,
-    prunable: async () => (await ask(path, "/audit/prunable")) as Prunable,
-    takeAcceptances: async () => void (await ask(path, "/accept", "POST")),
+    auditLog: () => streamAuditLog(path),
+    proving: async () => (await requestJson(path, "/audit/proving")) as ProofBasis | null,
+    prunable: async () => (await requestJson(path, "/audit/prunable")) as Prunable,
+    takeAcceptances: async () => void (await requestJson(path, "/accept", "POST")),
   };
 }
 
-async function ask(path: string, url: string, method = "GET"): Promise<unknown> {
-  const response = await open(path, url, method);
+async function requestJson(path: string, url: string, method = "GET"): Promise<unknown> {
+  const response = await sendRequest(path, url, method);
   const body = await text(response);
   if (response.statusCode !== 200) throw new Error(`the running bot answered ${url} with ${response.statusCode ?? 0}`);
   return JSON.parse(body);
 }
 
-async function* auditLog(path: string): AsyncGenerator<Uint8Array> {
-  const response = await open(path, "/audit/lines");
+async function* streamAuditLog(path: string): AsyncGenerator<Uint8Array> {
+  const response = await sendRequest(path, "/audit/lines");
   if (response.statusCode !== 200)
     throw new Error("the running bot could not read its audit log: see the bot's own log");
   try {
@@ -61,7 +61,7 @@ async function* auditLog(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-function open(path: string, url: string, method = "GET"): Promise<IncomingMessage> {
+function sendRequest(path: string, url: string, method = "GET"): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const call = request({ socketPath: path, path: url, method, agent: false }, (response) => {
       call.setTimeout(0);

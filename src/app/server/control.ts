@@ -21,7 +21,7 @@ export interface ControlStatus {
   readonly backlog: { readonly count: number; readonly oldestCreatedAt: number | null };
   /** Why the audit log is locked, or null. */
   readonly sealed: string | null;
-  /** The same, for `countersign accept`. A bot of an earlier version leaves it out. */
+  /** The mismatch that locks the log, for `countersign accept`. A bot of an earlier version leaves it out. */
   readonly mismatch?: LogMismatch | null;
   /** Each reason why changes are refused at the moment, as in `/readyz`. */
   readonly changesStopped: readonly Stopped[];
@@ -63,8 +63,8 @@ const maxPathBytes = 103;
 /** Uses the relative path if that is shorter, so that deep directories still fit a socket path. */
 export function controlPath(dataDirectory: string): string {
   const path = join(dataDirectory, "control.sock");
-  const fromHere = relative(process.cwd(), path);
-  return fromHere.length < path.length ? fromHere : path;
+  const relativePath = relative(process.cwd(), path);
+  return relativePath.length < path.length ? relativePath : path;
 }
 
 export function fitsSocket(path: string): boolean {
@@ -83,7 +83,7 @@ export async function listenForControl(input: {
   const { path, source, log } = input;
   if (!fitsSocket(path))
     throw new Error(`the socket path ${path} is longer than ${maxPathBytes} bytes: set a shorter dataDirectory`);
-  if (await isAnswered(path)) throw new Error(`another process is listening on ${path}: stop it first`);
+  if (await isListening(path)) throw new Error(`another process is listening on ${path}: stop it first`);
   rmSync(path, { force: true });
   const server = createServer((request, response) => {
     serve(source, request, response).catch((error: unknown) => {
@@ -95,11 +95,11 @@ export async function listenForControl(input: {
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     // The umask gives the socket its mode at creation, so there is no moment in which others could connect.
-    const before = process.umask(0o177);
+    const previousUmask = process.umask(0o177);
     try {
       server.listen(path, () => resolve());
     } finally {
-      process.umask(before);
+      process.umask(previousUmask);
     }
   });
   return {
@@ -126,13 +126,13 @@ async function serve(source: ControlSource, request: IncomingMessage, response: 
       return send(response, 200, await source.prunable());
     case "/audit/lines":
       response.writeHead(200, { "content-type": "application/jsonl" });
-      return pipeline(Readable.from(endingLines(source.auditLines())), response);
+      return pipeline(Readable.from(withNewlines(source.auditLines())), response);
     default:
       return send(response, 404, { error: `Not found: ${request.url ?? ""}` });
   }
 }
 
-async function* endingLines(lines: AsyncIterable<string>): AsyncGenerator<string> {
+async function* withNewlines(lines: AsyncIterable<string>): AsyncGenerator<string> {
   for await (const line of lines) yield `${line}\n`;
 }
 
@@ -142,7 +142,7 @@ function send(response: ServerResponse, status: number, body: object | null): vo
 }
 
 /** Whether a running process accepts connections on this socket. */
-function isAnswered(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once("connect", () => {

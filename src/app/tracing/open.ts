@@ -17,19 +17,19 @@ export interface TracingSettings extends Pick<TracesConfig, "endpoint" | "percen
   readonly log: Log;
 }
 
-const flushWithinMs = 3_000;
-const exportWithinMs = 5_000;
+const flushTimeoutMs = 3_000;
+const exportTimeoutMs = 5_000;
 
 export async function openTracing(settings: TracingSettings): Promise<OpenTracing> {
   const { endpoint, headers, percent, version, instance, log } = settings;
   const { sdk, otlp, resources, proxyAgentFor, makeSpans } = await loadSdk();
   const ids = new sdk.RandomIdGenerator();
-  let next: { readonly traceId: string; readonly spanId: string } | null = null;
-  const agent = proxyAgentFor(endpoint, exportWithinMs);
+  let nextIds: { readonly traceId: string; readonly spanId: string } | null = null;
+  const agent = proxyAgentFor(endpoint, exportTimeoutMs);
   const exporter = new otlp.OTLPTraceExporter({
     url: endpoint,
     headers: parseHeaders(headers),
-    timeoutMillis: exportWithinMs,
+    timeoutMillis: exportTimeoutMs,
     ...(agent === null ? {} : { httpAgentOptions: () => agent }),
   });
   const provider = new sdk.TracerProvider({
@@ -41,27 +41,27 @@ export async function openTracing(settings: TracingSettings): Promise<OpenTracin
     // Sample by the trace's id alone, so that all processes keep the same requests.
     sampler: new sdk.TraceIdRatioBasedSampler(percent / 100),
     idGenerator: {
-      generateTraceId: () => next?.traceId ?? ids.generateTraceId(),
-      generateSpanId: () => next?.spanId ?? ids.generateSpanId(),
+      generateTraceId: () => nextIds?.traceId ?? ids.generateTraceId(),
+      generateSpanId: () => nextIds?.spanId ?? ids.generateSpanId(),
     },
     spanLimits: { attributeValueLengthLimit: 200, attributeCountLimit: 32, eventCountLimit: 128, linkCountLimit: 32 },
     spanProcessors: [new sdk.BatchSpanProcessor({ exporter, maxQueueSize: 4_096, scheduledDelayMillis: 2_000 })],
   });
   const spans = makeSpans({
     tracer: provider.getTracer("countersign", version),
-    withIds(given, make) {
-      next = given;
+    withIds(spanIds, make) {
+      nextIds = spanIds;
       try {
         return make();
       } finally {
-        next = null;
+        nextIds = null;
       }
     },
   });
   return {
     ...spans,
     async close() {
-      await provider.forceFlush({ timeoutMillis: flushWithinMs }).catch((error: unknown) => {
+      await provider.forceFlush({ timeoutMillis: flushTimeoutMs }).catch((error: unknown) => {
         log.warn("the last traces were not sent", { error: error instanceof Error ? error : undefined });
       });
       await provider.shutdown().catch(() => undefined);

@@ -23,17 +23,17 @@ const requestKey = "countersign.request";
 export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
   const active = new AsyncLocalStorage<Context>();
 
-  function parentOf(request: RequestId | null): Context {
-    const here = active.getStore();
-    if (request === null) return here ?? ROOT_CONTEXT;
-    const joined = requestTrace(request);
-    const current = here === undefined ? undefined : trace.getSpanContext(here);
-    return current?.traceId === joined.traceId && here !== undefined
-      ? here
-      : trace.setSpanContext(ROOT_CONTEXT, joined);
+  function parentContext(request: RequestId | null): Context {
+    const activeContext = active.getStore();
+    if (request === null) return activeContext ?? ROOT_CONTEXT;
+    const requestSpan = requestTrace(request);
+    const current = activeContext === undefined ? undefined : trace.getSpanContext(activeContext);
+    return current?.traceId === requestSpan.traceId && activeContext !== undefined
+      ? activeContext
+      : trace.setSpanContext(ROOT_CONTEXT, requestSpan);
   }
 
-  function begin(record: AuditRecord, cause: Span | undefined): void {
+  function createRequestSpan(record: AuditRecord, cause: Span | undefined): void {
     const { request, at } = record;
     if (request === null) return;
     const ids = requestTrace(request);
@@ -46,13 +46,13 @@ export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
 
   return {
     async within({ name, request, about = {} }, work) {
-      const parent = parentOf(request);
+      const parent = parentContext(request);
       const attributes = { ...about, ...(request === null ? {} : { [requestKey]: request }) };
       const span = tracer.startSpan(name, { attributes }, parent);
       try {
-        const done = await active.run(trace.setSpan(parent, span), work);
-        span.setAttributes(outcomeAttributes(done));
-        return done;
+        const result = await active.run(trace.setSpan(parent, span), work);
+        span.setAttributes(outcomeAttributes(result));
+        return result;
       } catch (error) {
         // The message may hold other people's text; the log has it, under the fault's id.
         span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.name : "fault" });
@@ -62,11 +62,11 @@ export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
       }
     },
     recorded(records) {
-      const here = active.getStore();
-      const span = here === undefined ? undefined : trace.getSpan(here);
+      const activeContext = active.getStore();
+      const span = activeContext === undefined ? undefined : trace.getSpan(activeContext);
       for (const record of records) {
         const { code, outcome, request } = record;
-        if (code === "request.created") begin(record, span);
+        if (code === "request.created") createRequestSpan(record, span);
         const attributes = { outcome, ...(request === null ? {} : { [requestKey]: request }) };
         if (span?.isRecording() === true) span.addEvent(code, attributes, record.at);
       }
@@ -74,16 +74,16 @@ export function makeSpans({ tracer, withIds }: TracingParts): TracedSpans {
   };
 }
 
-function outcomeAttributes(done: unknown): Readonly<Record<string, string>> {
-  const refusal = findRefusal(done);
+function outcomeAttributes(result: unknown): Readonly<Record<string, string>> {
+  const refusal = findRefusal(result);
   return refusal === null
     ? { "countersign.outcome": "ok" }
     : { "countersign.outcome": "refused", "countersign.refusal": refusal.code };
 }
 
 /** A refusal by itself, or in a reply. */
-function findRefusal(done: unknown): Pick<Refusal, "code"> | null {
-  if (typeof done !== "object" || done === null || !("kind" in done) || done.kind !== "refusal") return null;
-  if ("code" in done && typeof done.code === "string") return done as Refusal;
-  return "refusal" in done ? findRefusal(done.refusal) : null;
+function findRefusal(result: unknown): Pick<Refusal, "code"> | null {
+  if (typeof result !== "object" || result === null || !("kind" in result) || result.kind !== "refusal") return null;
+  if ("code" in result && typeof result.code === "string") return result as Refusal;
+  return "refusal" in result ? findRefusal(result.refusal) : null;
 }

@@ -30,7 +30,7 @@ export function signInRoutes(pages: SignInPages): readonly Route[] {
 function pageRoutes(pages: SignInPages): readonly Route[] {
   const { flow, baseUrl } = pages;
   const cookie = signInCookie(baseUrl);
-  const browser = (request: WebRequest): string | null => cookie.read(request.headers.get("cookie"));
+  const browserSecret = (request: WebRequest): string | null => cookie.read(request.headers.get("cookie"));
   /** Uses the URL that the provider was given, whatever a proxy made of it. */
   const returnUrl = (path: string, request: WebRequest): URL => {
     const url = new URL(`${baseUrl}${path}`);
@@ -43,32 +43,35 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       method: "GET",
       path: signInPaths.slack,
       async answer(request) {
-        const bound = await flow.toSlack(request.query.get("s") ?? "", browser(request));
-        if (isRefusal(bound)) return refusalPage(bound);
-        return sendTo(bound.to.href, { "set-cookie": cookie.set(bound.cookie) });
+        const redirect = await flow.toSlack(request.query.get("s") ?? "", browserSecret(request));
+        if (isRefusal(redirect)) return refusalPage(redirect);
+        return sendTo(redirect.to.href, { "set-cookie": cookie.set(redirect.cookie) });
       },
     },
     {
       method: "GET",
       path: signInPaths.slackCallback,
       async answer(request) {
-        const to = await flow.backFromSlack(browser(request), returnUrl(signInPaths.slackCallback, request));
-        return isRefusal(to) ? refusalPage(to) : sendTo(to.href);
+        const nextUrl = await flow.backFromSlack(browserSecret(request), returnUrl(signInPaths.slackCallback, request));
+        return isRefusal(nextUrl) ? refusalPage(nextUrl) : sendTo(nextUrl.href);
       },
     },
     {
       method: "GET",
       path: signInPaths.companyCallback,
       async answer(request) {
-        const back = await flow.backFromCompany(browser(request), returnUrl(signInPaths.companyCallback, request));
-        return isRefusal(back) ? refusalPage(back) : sendTo(`${baseUrl}${signInPaths.agree}`);
+        const result = await flow.backFromCompany(
+          browserSecret(request),
+          returnUrl(signInPaths.companyCallback, request),
+        );
+        return isRefusal(result) ? refusalPage(result) : sendTo(`${baseUrl}${signInPaths.agree}`);
       },
     },
     {
       method: "GET",
       path: signInPaths.agree,
       async answer(request) {
-        const text = await flow.consent(browser(request));
+        const text = await flow.consent(browserSecret(request));
         if (isRefusal(text)) return refusalPage(text);
         const { title, lines, button, formToken } = text;
         const action = { kind: "form", path: signInPaths.agree, label: button, fields: { token: formToken } } as const;
@@ -97,8 +100,8 @@ async function agree({ flow, baseUrl }: SignInPages, cookie: SignInCookie, reque
   // Besides the token, check where the form came from. Our pages send no referrer, so their origin is “null”.
   const site = request.headers.get("sec-fetch-site") ?? "same-origin";
   const origin = request.headers.get("origin") ?? "null";
-  const isOurs = site === "same-origin" && (origin === "null" || origin === baseUrl);
-  const token = isOurs ? new URLSearchParams(request.body).get("token") : null;
+  const isSameOrigin = site === "same-origin" && (origin === "null" || origin === baseUrl);
+  const token = isSameOrigin ? new URLSearchParams(request.body).get("token") : null;
   const done = await flow.agree(cookie.read(request.headers.get("cookie")), token);
   if (isRefusal(done)) return refusalPage(done);
   return page(200, done, { "set-cookie": cookie.clear() });

@@ -12,8 +12,8 @@ type Field = "date" | "weekday" | "hour" | "minute";
 
 /** Returns false only if it is certainly false at that time. Only the time is known, so true means maybe. */
 export function mayHold({ expression, zone }: Condition, at: number): boolean {
-  const read = readExpression(expression);
-  return read.kind === "bad" || read.expression.evaluate({ now: nowValue(at, zone) }) !== false;
+  const parsed = readExpression(expression);
+  return parsed.kind === "bad" || parsed.expression.evaluate({ now: nowValue(at, zone) }) !== false;
 }
 
 /**
@@ -21,18 +21,18 @@ export function mayHold({ expression, zone }: Condition, at: number): boolean {
  * work the same way.
  */
 export function conditionChangeTimes({ expression: text, zone }: Condition, span: Span): readonly number[] {
-  const read = readExpression(text);
-  if (read.kind === "bad") return [];
-  const fields = fieldsOfNow(read.expression.root);
+  const parsed = readExpression(text);
+  if (parsed.kind === "bad") return [];
+  const fields = usedNowFields(parsed.expression.root);
   if (fields.size === 0) return [];
-  const search: Search = { expression: read.expression, zone, left: maxEvaluations };
+  const search: Search = { expression: parsed.expression, zone, left: maxEvaluations };
   const isByHour = fields.has("hour") || fields.has("minute");
   return localDates(zone, span).flatMap((date) => {
     const midnight = toTimestamp(date, 0, zone);
-    if (!isByHour || isSettled(search, midnight, ["hour", "minute"])) return [midnight];
-    return Array.from({ length: 24 }, (_, hour) => hour * 60).flatMap((from) => {
-      const hour = toTimestamp(date, from, zone);
-      if (!fields.has("minute") || isSettled(search, hour, ["minute"])) return [hour];
+    if (!isByHour || isDecidedWithout(search, midnight, ["hour", "minute"])) return [midnight];
+    return Array.from({ length: 24 }, (_, hour) => hour * 60).flatMap((startMinute) => {
+      const hour = toTimestamp(date, startMinute, zone);
+      if (!fields.has("minute") || isDecidedWithout(search, hour, ["minute"])) return [hour];
       return Array.from({ length: 60 }, (_, minute) => hour + minute * minuteMs);
     });
   });
@@ -45,21 +45,21 @@ interface Search {
 }
 
 /** Whether the result is known without these fields. Returns true once the evaluation budget is spent. */
-function isSettled(search: Search, at: number, without: readonly Field[]): boolean {
+function isDecidedWithout(search: Search, at: number, omitted: readonly Field[]): boolean {
   if (search.left === 0) return true;
   search.left -= 1;
-  const values = Object.entries(nowValue(at, search.zone)).filter(([name]) => !without.some((field) => field === name));
+  const values = Object.entries(nowValue(at, search.zone)).filter(([name]) => !omitted.some((field) => field === name));
   const outcome: Outcome = search.expression.evaluate({ now: Object.fromEntries(values) });
   return typeof outcome === "boolean";
 }
 
-function fieldsOfNow(expr: Expr): ReadonlySet<string> {
+function usedNowFields(expr: Expr): ReadonlySet<string> {
   const { exprKind } = expr;
   const operand = exprKind.case === "selectExpr" ? exprKind.value.operand : undefined;
   if (exprKind.case === "selectExpr" && operand !== undefined && isNow(operand)) return new Set([exprKind.value.field]);
   // If `now` is used as a whole, any of its fields may be read.
   if (isNow(expr)) return new Set(["date", "hour", "minute"]);
-  return new Set(subexpressionsOf(expr).flatMap((part) => [...fieldsOfNow(part)]));
+  return new Set(subexpressionsOf(expr).flatMap((part) => [...usedNowFields(part)]));
 }
 
 function isNow({ exprKind }: Expr): boolean {

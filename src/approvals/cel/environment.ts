@@ -30,35 +30,35 @@ export function toCelValues(question: Question): Values {
   return values;
 }
 
-/** `left`: fields to leave out, because the value that the expression looks for in them is unknown. */
+/** `omit` names the fields to leave out, because the value that the expression looks for in them is unknown. */
 export function whoValue(
   who: PolicyRequester,
-  left: { readonly groups?: boolean; readonly onCall?: boolean; readonly subject?: boolean } = {},
+  omit: { readonly groups?: boolean; readonly onCall?: boolean; readonly subject?: boolean } = {},
 ): Record<string, CelInput> {
   return {
     userId: who.userId,
-    ...(left.subject === true ? {} : { subject: who.subject ?? "" }),
-    ...(left.groups === true ? {} : { groups: [...who.groups] }),
+    ...(omit.subject === true ? {} : { subject: who.subject ?? "" }),
+    ...(omit.groups === true ? {} : { groups: [...who.groups] }),
     assurance: who.assurance,
     agent: who.agent !== undefined,
     client: who.agent ?? "",
-    ...(who.onCall === undefined || left.onCall === true ? {} : { onCall: [...who.onCall] }),
+    ...(who.onCall === undefined || omit.onCall === true ? {} : { onCall: [...who.onCall] }),
   };
 }
 
 /** Leaves out the fields that a scope does not fix, and the labels of an object if nobody has read them. */
 export function placeValue(place: Place): Record<string, CelInput> {
   const isScope = place.name === "";
-  const known = { cluster: place.cluster, environment: place.environment, kind: place.kind };
+  const fields = { cluster: place.cluster, environment: place.environment, kind: place.kind };
   const value: Record<string, CelInput> = Object.fromEntries(
-    Object.entries(known).filter(([, text]) => !isScope || text !== ""),
+    Object.entries(fields).filter(([, text]) => !isScope || text !== ""),
   );
   if (!isScope || place.namespace !== null) value.namespace = place.namespace ?? "";
   if (isScope) return value;
   value.name = place.name;
   if (place.labelsKnown !== false) value.labels = toMap(place.labels);
   value.operation = place.operation ?? "";
-  value.replicas = numbers(place.replicas ?? { before: 0, after: 0 });
+  value.replicas = replicasValue(place.replicas ?? { before: 0, after: 0 });
   return value;
 }
 
@@ -74,11 +74,17 @@ function planValue(places: readonly Place[]): Record<string, CelInput> {
     objects: BigInt(objects),
     namespaces: BigInt(namespaces),
     deletions: BigInt(deletions),
-    replicas: numbers(replicas),
+    replicas: replicasValue(replicas),
   };
 }
 
-function numbers({ before, after }: { readonly before: number; readonly after: number }): Record<string, CelInput> {
+function replicasValue({
+  before,
+  after,
+}: {
+  readonly before: number;
+  readonly after: number;
+}): Record<string, CelInput> {
   return { before: BigInt(Math.trunc(before)), after: BigInt(Math.trunc(after)) };
 }
 

@@ -41,23 +41,24 @@ const cache = new BoundedMap<string, ReadExpression>(1_000, "clear");
 export function readExpression(text: string): ReadExpression {
   const cached = cache.get(text);
   if (cached !== undefined) return cached;
-  const read = parseExpression(text);
-  cache.set(text, read);
-  return read;
+  const parsed = parseExpression(text);
+  cache.set(text, parsed);
+  return parsed;
 }
 
 function parseExpression(text: string): ReadExpression {
   if (text.length > maxExpressionLength)
-    return bad(`it has ${text.length} characters; write at most ${maxExpressionLength}, or several rules`);
-  if (nesting(text) > maxNesting) return bad(`its parentheses are more than ${maxNesting} deep`);
+    return parseFailure(`it has ${text.length} characters; write at most ${maxExpressionLength}, or several rules`);
+  if (nestingDepth(text) > maxNesting) return parseFailure(`its parentheses are more than ${maxNesting} deep`);
   try {
     const root = parse(text).expr;
-    if (root === undefined) return bad("it is empty");
+    if (root === undefined) return parseFailure("it is empty");
     const size = measure(root);
-    if (size.nodes > maxNodes) return bad(`it has more than ${maxNodes} parts; write several rules`);
-    if (size.depth > maxDepth) return bad(`it is more than ${maxDepth} levels deep; write several rules`);
-    if (size.loops > maxLoops) return bad(`more than ${maxLoops} of exists, all, filter and map are in one another`);
-    const planned = plan(environment(), withKnownFields(root));
+    if (size.nodes > maxNodes) return parseFailure(`it has more than ${maxNodes} parts; write several rules`);
+    if (size.depth > maxDepth) return parseFailure(`it is more than ${maxDepth} levels deep; write several rules`);
+    if (size.loops > maxLoops)
+      return parseFailure(`more than ${maxLoops} of exists, all, filter and map are in one another`);
+    const planned = plan(environment(), rewriteHasCalls(root));
     return {
       kind: "expression",
       expression: {
@@ -67,7 +68,7 @@ function parseExpression(text: string): ReadExpression {
       },
     };
   } catch (error) {
-    return bad(describeError(error));
+    return parseFailure(describeError(error));
   }
 }
 
@@ -75,7 +76,7 @@ function parseExpression(text: string): ReadExpression {
  * `has()` on an unknown field would be false and lift the restriction. So it is rewritten to `x.f == x.f`, which fails
  * without the field. Only on maps, whose keys others choose, does `has()` test for the key.
  */
-function withKnownFields(expr: Expr): Expr {
+function rewriteHasCalls(expr: Expr): Expr {
   const { exprKind } = expr;
   if (exprKind.case === "selectExpr" && exprKind.value.testOnly && !isMap(exprKind.value.operand)) {
     const field: Expr = { ...expr, exprKind: { ...exprKind, value: { ...exprKind.value, testOnly: false } } };
@@ -86,7 +87,7 @@ function withKnownFields(expr: Expr): Expr {
       exprKind: { ...equality.exprKind, value: { ...equality.exprKind.value, args: [field, field] } },
     };
   }
-  return withParts(expr, withKnownFields);
+  return mapSubexpressions(expr, rewriteHasCalls);
 }
 
 /** Whether the operand is a map: `args`, or the labels of a place. */
@@ -104,7 +105,7 @@ export function referencedNames(expr: Expr): ReadonlySet<string> {
   return measure(expr).names;
 }
 
-function bad(message: string): ReadExpression {
+function parseFailure(message: string): ReadExpression {
   return { kind: "bad", message };
 }
 
@@ -139,11 +140,11 @@ function describeError(error: unknown): string {
   return (message.split("\n")[0] ?? "").replace(/^<input>:\d+:/, "column ").slice(0, 200);
 }
 
-function nesting(text: string): number {
+function nestingDepth(text: string): number {
   let [depth, max] = [0, 0];
-  for (const sign of text) {
-    if ("([{".includes(sign)) max = Math.max(max, ++depth);
-    else if (")]}".includes(sign)) depth -= 1;
+  for (const char of text) {
+    if ("([{".includes(char)) max = Math.max(max, ++depth);
+    else if (")]}".includes(char)) depth -= 1;
   }
   return max;
 }
@@ -197,19 +198,20 @@ function defined(...parts: readonly (Expr | undefined)[]): readonly Expr[] {
 }
 
 /** Returns the expression with each subexpression mapped. */
-function withParts(expr: Expr, mapPart: (part: Expr) => Expr): Expr {
+function mapSubexpressions(expr: Expr, mapPart: (part: Expr) => Expr): Expr {
   const { exprKind } = expr;
-  const each = (part: Expr | undefined): { readonly of?: Expr } => (part === undefined ? {} : { of: mapPart(part) });
+  const mapOptional = (part: Expr | undefined): { readonly of?: Expr } =>
+    part === undefined ? {} : { of: mapPart(part) };
   switch (exprKind.case) {
     case "selectExpr": {
-      const { of } = each(exprKind.value.operand);
+      const { of } = mapOptional(exprKind.value.operand);
       return of === undefined
         ? expr
         : { ...expr, exprKind: { ...exprKind, value: { ...exprKind.value, operand: of } } };
     }
     case "callExpr": {
       const { value } = exprKind;
-      const { of: target } = each(value.target);
+      const { of: target } = mapOptional(value.target);
       const args = value.args.map(mapPart);
       return {
         ...expr,

@@ -14,36 +14,37 @@ interface CallArgs {
 }
 
 /** Functions with fixed argument kinds. Each list is one overload; a method's target is its first argument. */
-const simple: Readonly<Record<string, { readonly takes: readonly (readonly Kind[])[]; readonly gives: CelType }>> =
-  Object.assign(Object.create(null) as Record<string, never>, {
-    "_&&_": { takes: [["bool", "bool"]], gives: bool },
-    "_||_": { takes: [["bool", "bool"]], gives: bool },
-    "!_": { takes: [["bool"]], gives: bool },
-    "@not_strictly_false": { takes: [["bool"]], gives: bool },
-    ...Object.fromEntries(
-      ["_<_", "_<=_", "_>_", "_>=_"].map((name) => [
-        name,
-        {
-          takes: [
-            ["int", "int"],
-            ["text", "text"],
-          ],
-          gives: bool,
-        },
-      ]),
-    ),
-    ...Object.fromEntries(["_-_", "_*_", "_/_", "_%_"].map((name) => [name, { takes: [["int", "int"]], gives: int }])),
-    "-_": { takes: [["int"]], gives: int },
-    size: { takes: [["text"], ["list"], ["map"]], gives: int },
-    startsWith: { takes: [["text", "text"]], gives: bool },
-    endsWith: { takes: [["text", "text"]], gives: bool },
-    contains: { takes: [["text", "text"]], gives: bool },
-    matches: { takes: [["text", "text"]], gives: bool },
-    int: { takes: [["text"], ["int"]], gives: int },
-    string: { takes: [["int"], ["text"], ["bool"]], gives: text },
-  });
+const fixedSignatures: Readonly<
+  Record<string, { readonly takes: readonly (readonly Kind[])[]; readonly gives: CelType }>
+> = Object.assign(Object.create(null) as Record<string, never>, {
+  "_&&_": { takes: [["bool", "bool"]], gives: bool },
+  "_||_": { takes: [["bool", "bool"]], gives: bool },
+  "!_": { takes: [["bool"]], gives: bool },
+  "@not_strictly_false": { takes: [["bool"]], gives: bool },
+  ...Object.fromEntries(
+    ["_<_", "_<=_", "_>_", "_>=_"].map((name) => [
+      name,
+      {
+        takes: [
+          ["int", "int"],
+          ["text", "text"],
+        ],
+        gives: bool,
+      },
+    ]),
+  ),
+  ...Object.fromEntries(["_-_", "_*_", "_/_", "_%_"].map((name) => [name, { takes: [["int", "int"]], gives: int }])),
+  "-_": { takes: [["int"]], gives: int },
+  size: { takes: [["text"], ["list"], ["map"]], gives: int },
+  startsWith: { takes: [["text", "text"]], gives: bool },
+  endsWith: { takes: [["text", "text"]], gives: bool },
+  contains: { takes: [["text", "text"]], gives: bool },
+  matches: { takes: [["text", "text"]], gives: bool },
+  int: { takes: [["text"], ["int"]], gives: int },
+  string: { takes: [["int"], ["text"], ["bool"]], gives: text },
+});
 
-const others: Readonly<Record<string, (taken: CallArgs) => CelType>> = Object.assign(
+const genericOperators: Readonly<Record<string, (args: CallArgs) => CelType>> = Object.assign(
   Object.create(null) as Record<string, never>,
   {
     "_==_": comparisonType,
@@ -56,7 +57,9 @@ const others: Readonly<Record<string, (taken: CallArgs) => CelType>> = Object.as
 );
 
 /** Function names to show to people, without the parser's operator symbols. */
-const names = [...Object.keys(simple), ...Object.keys(others)].filter((name) => /^[a-zA-Z]+$/.test(name));
+const names = [...Object.keys(fixedSignatures), ...Object.keys(genericOperators)].filter((name) =>
+  /^[a-zA-Z]+$/.test(name),
+);
 
 export function callType(
   { function: name, target, args }: Call,
@@ -65,17 +68,17 @@ export function callType(
 ): CelType {
   const exprs = target === undefined ? args : [target, ...args];
   const types = exprs.map((expr) => typeOf(expr));
-  const special = others[name];
+  const special = genericOperators[name];
   if (special !== undefined) return special({ types, exprs, checking });
-  const signature = simple[name];
+  const signature = fixedSignatures[name];
   if (signature === undefined) return checking.problem(`it calls “${name}”, which does not exist`, name, names);
   if (name === "matches") checkPattern(exprs[1], checking);
-  const fits = signature.takes.some(
+  const hasOverload = signature.takes.some(
     (kinds) => kinds.length === types.length && kinds.every((kind, index) => isKind(types[index] ?? open, kind)),
   );
-  if (fits) return signature.gives;
-  const given = types.map(formatCelType).join(" and ");
-  checking.problem(`${formatName(name)} cannot take ${given || "nothing"}`);
+  if (hasOverload) return signature.gives;
+  const argumentTypes = types.map(formatCelType).join(" and ");
+  checking.problem(`${formatName(name)} cannot take ${argumentTypes || "nothing"}`);
   return signature.gives;
 }
 
@@ -91,8 +94,8 @@ function formatName(name: string): string {
 function comparisonType({ types: [a = open, b = open], exprs, checking }: CallArgs): CelType {
   if (!areComparable(a, b))
     checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
-  noteLiterals(a, exprs[1], checking);
-  noteLiterals(b, exprs[0], checking);
+  recordLiterals(a, exprs[1], checking);
+  recordLiterals(b, exprs[0], checking);
   return bool;
 }
 
@@ -100,27 +103,27 @@ function containsType({ types: [item = open, list = open], exprs, checking }: Ca
   if (list.kind === "list") {
     if (!areComparable(item, list.of))
       checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
-    noteLiterals(item, exprs[1], checking);
-    noteLiterals(list.of, exprs[0], checking);
+    recordLiterals(item, exprs[1], checking);
+    recordLiterals(list.of, exprs[0], checking);
   } else if (!isKind(list, "map") || !isKind(item, "text"))
     checking.problem(`“in” cannot look for ${formatCelType(item)} in ${formatCelType(list)}`);
   return bool;
 }
 
-function noteLiterals(type: CelType, constants: Expr | undefined, { ask }: TypeCheckContext): void {
+function recordLiterals(type: CelType, constants: Expr | undefined, { ask }: TypeCheckContext): void {
   if (type.kind !== "text" || type.domain === undefined || constants === undefined) return;
   const { domain, isTyped = false } = type;
   for (const word of constantTexts(constants)) ask({ domain, word, isTyped });
 }
 
-function indexType({ types: [from = open, index = open], exprs: [map, key], checking }: CallArgs): CelType {
-  if (from.kind === "open") return open;
-  if (from.kind === "list" && isKind(index, "int")) return from.of;
-  if (from.kind === "map" && isKind(index, "text")) {
+function indexType({ types: [container = open, index = open], exprs: [map, key], checking }: CallArgs): CelType {
+  if (container.kind === "open") return open;
+  if (container.kind === "list" && isKind(index, "int")) return container.of;
+  if (container.kind === "map" && isKind(index, "text")) {
     const [word] = key === undefined ? [] : constantTexts(key);
     return word === undefined || map === undefined ? text : valueType(map, word, checking);
   }
-  return checking.problem(`“[]” cannot pick by ${formatCelType(index)} from ${formatCelType(from)}`);
+  return checking.problem(`“[]” cannot pick by ${formatCelType(index)} from ${formatCelType(container)}`);
 }
 
 function additionType({ types: [a = open, b = open], checking }: CallArgs): CelType {

@@ -7,18 +7,18 @@ export type PersonName = (typeof personVariables)[number];
 
 /** Returns null if it may test any group: it iterates over the list, counts it, or cannot be parsed. */
 export function groupsAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
-  return literalsFor({ whose, field: "groups" }, text);
+  return parseTestedLiterals({ whose, field: "groups" }, text);
 }
 
-/** The same for on-call schedules. */
+/** Like `testedGroups`, for on-call schedules. */
 export function schedulesAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
-  return literalsFor({ whose, field: "onCall" }, text);
+  return parseTestedLiterals({ whose, field: "onCall" }, text);
 }
 
 /** Whether it uses the subject's value: anything but a comparison with the empty string. */
 export function readsSubject(text: string, whose: PersonName = "who"): boolean {
-  const read = readExpression(text);
-  return read.kind === "bad" || readsField(whose, read.expression.root);
+  const parsed = readExpression(text);
+  return parsed.kind === "bad" || usesSubject(whose, parsed.expression.root);
 }
 
 interface ListField {
@@ -26,12 +26,12 @@ interface ListField {
   readonly field: "groups" | "onCall";
 }
 
-function literalsFor(field: ListField, text: string): readonly string[] | null {
-  const read = readExpression(text);
-  return read.kind === "bad" ? null : testedIn(field, read.expression.root);
+function parseTestedLiterals(field: ListField, text: string): readonly string[] | null {
+  const parsed = readExpression(text);
+  return parsed.kind === "bad" ? null : testedLiterals(field, parsed.expression.root);
 }
 
-function testedIn(target: ListField, expr: Expr): readonly string[] | null {
+function testedLiterals(target: ListField, expr: Expr): readonly string[] | null {
   const { whose, field } = target;
   const { exprKind } = expr;
   if (exprKind.case === "callExpr" && exprKind.value.function === "@in") {
@@ -40,13 +40,13 @@ function testedIn(target: ListField, expr: Expr): readonly string[] | null {
       return constantTexts(item);
   }
   // `who` used as a whole may reach any field. Only reading a field other than this list is harmless.
-  if (isNamed(expr, whose)) return null;
+  if (isIdentifier(expr, whose)) return null;
   if (isField(expr, whose)) return isField(expr, whose, field) ? null : [];
-  const parts = subexpressionsOf(expr).map((part) => testedIn(target, part));
+  const parts = subexpressionsOf(expr).map((part) => testedLiterals(target, part));
   return parts.includes(null) ? null : parts.flatMap((part) => part ?? []);
 }
 
-function readsField(whose: PersonName, expr: Expr): boolean {
+function usesSubject(whose: PersonName, expr: Expr): boolean {
   const { exprKind } = expr;
   if (exprKind.case === "callExpr" && (exprKind.value.function === "_==_" || exprKind.value.function === "_!=_")) {
     const others = exprKind.value.args.filter((part) => !isField(part, whose, "subject"));
@@ -54,16 +54,16 @@ function readsField(whose: PersonName, expr: Expr): boolean {
     if (others.length === 1 && other !== undefined && constantTexts(other).join() === "" && isConstant(other))
       return false;
   }
-  if (isNamed(expr, whose)) return true;
+  if (isIdentifier(expr, whose)) return true;
   if (isField(expr, whose)) return isField(expr, whose, "subject");
-  return subexpressionsOf(expr).some((part) => readsField(whose, part));
+  return subexpressionsOf(expr).some((part) => usesSubject(whose, part));
 }
 
 function isConstant({ exprKind }: Expr): boolean {
   return exprKind.case === "constExpr";
 }
 
-function isNamed({ exprKind }: Expr, name: PersonName): boolean {
+function isIdentifier({ exprKind }: Expr, name: PersonName): boolean {
   return exprKind.case === "identExpr" && exprKind.value.name === name;
 }
 
@@ -71,5 +71,5 @@ function isNamed({ exprKind }: Expr, name: PersonName): boolean {
 function isField({ exprKind }: Expr, whose: PersonName, name?: string): boolean {
   if (exprKind.case !== "selectExpr") return false;
   const { operand, field } = exprKind.value;
-  return operand !== undefined && isNamed(operand, whose) && (name === undefined || field === name);
+  return operand !== undefined && isIdentifier(operand, whose) && (name === undefined || field === name);
 }

@@ -62,8 +62,8 @@ function constantType(kind: string | undefined, { problem }: TypeCheckContext): 
 
 function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
   const type = getOwn(scope, name);
-  const shown = Object.keys(scope).filter((key) => !key.startsWith("@"));
-  return type ?? problem(`it names “${name}”, which does not exist`, name, shown);
+  const visibleNames = Object.keys(scope).filter((key) => !key.startsWith("@"));
+  return type ?? problem(`it names “${name}”, which does not exist`, name, visibleNames);
 }
 
 type Select = Extract<Expr["exprKind"], { case: "selectExpr" }>["value"];
@@ -85,8 +85,9 @@ function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckCont
 function listType(elements: readonly Expr[], checking: TypeCheckContext): CelType {
   const [first, ...others] = elements.map((element) => inferType(element, checking));
   if (first === undefined) return listOf(open);
-  const odd = others.find((other) => !areComparable(first, other));
-  if (odd !== undefined) checking.problem(`its list holds both ${formatCelType(first)} and ${formatCelType(odd)}`);
+  const mismatch = others.find((other) => !areComparable(first, other));
+  if (mismatch !== undefined)
+    checking.problem(`its list holds both ${formatCelType(first)} and ${formatCelType(mismatch)}`);
   return listOf(first);
 }
 
@@ -103,10 +104,10 @@ function loopType(
   if (range.kind !== "list" && range.kind !== "map" && range.kind !== "open")
     return checking.problem(`it goes through ${formatCelType(range)} as if it were a list`);
   const element = range.kind === "list" ? range.of : range.kind === "map" ? text : open;
-  const inner = (accumulated: CelType) => ({
+  const loopContext = (accumulated: CelType) => ({
     ...checking,
     scope: { ...checking.scope, [iterVar]: element, [accuVar]: accumulated },
   });
-  const stepped = inferType(loopStep, inner(inferType(accuInit, checking)));
-  return inferType(result, inner(stepped));
+  const stepType = inferType(loopStep, loopContext(inferType(accuInit, checking)));
+  return inferType(result, loopContext(stepType));
 }

@@ -31,7 +31,7 @@ export type CelType =
   /** `isTyped`: an argument, which holds whatever somebody typed. */
   | { readonly kind: "text"; readonly domain?: Domain; readonly isTyped?: true }
   | { readonly kind: "list"; readonly of: CelType }
-  /** From strings to strings. */
+  /** A map from strings to strings. */
   | { readonly kind: "map" }
   | { readonly kind: "object"; readonly fields: Readonly<Record<string, CelType>> }
   /** The type of an empty list's elements, and of an expression that already has an error. It fits any type. */
@@ -45,13 +45,13 @@ export const open: CelType = { kind: "open" };
 export const listOf = (element: CelType): CelType => ({ kind: "list", of: element });
 const enumOf = (domain: Domain): CelType => ({ kind: "text", domain });
 export const typed = (domain: Domain): CelType => ({ kind: "text", domain, isTyped: true });
-const fields = (given: Readonly<Record<string, CelType>>): CelType => ({
+const objectType = (fieldTypes: Readonly<Record<string, CelType>>): CelType => ({
   kind: "object",
-  fields: Object.assign(Object.create(null) as Record<string, CelType>, given),
+  fields: Object.assign(Object.create(null) as Record<string, CelType>, fieldTypes),
 });
 
-const replicas = fields({ before: int, after: int });
-const place = fields({
+const replicas = objectType({ before: int, after: int });
+const place = objectType({
   cluster: enumOf("cluster"),
   environment: enumOf("environment"),
   namespace: text,
@@ -78,13 +78,13 @@ export const declared: Readonly<Record<string, CelType>> = Object.assign(
     typed: enumOf("verb"),
     action: enumOf("action"),
     args: map,
-    who: fields({ ...person, agent: bool, client: text }),
-    beneficiary: fields(person),
+    who: objectType({ ...person, agent: bool, client: text }),
+    beneficiary: objectType(person),
     places: listOf(place),
     place,
     risks: listOf(enumOf("risk")),
-    plan: fields({ objects: int, namespaces: int, deletions: int, replicas }),
-    now: fields({ date: text, weekday: enumOf("weekday"), hour: int, minute: int, zone: text }),
+    plan: objectType({ objects: int, namespaces: int, deletions: int, replicas }),
+    now: objectType({ date: text, weekday: enumOf("weekday"), hour: int, minute: int, zone: text }),
     reason: text,
   },
 );

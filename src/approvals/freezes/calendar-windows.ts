@@ -12,19 +12,19 @@ const dayMinutes = 1_440;
 /** Returns the windows that have not ended at `now`. */
 export function calendarWindows(calendars: readonly Calendar[], now: number): readonly TimeWindow[] {
   const all = calendars
-    .flatMap(({ zone, days }) => days.map((run) => windowIn(zone, run)))
+    .flatMap(({ zone, days }) => days.map((dayRange) => toTimeWindow(zone, dayRange)))
     .toSorted((a, b) => a.from - b.from);
-  const joined: TimeWindow[] = [];
+  const merged: TimeWindow[] = [];
   for (const next of all) {
-    const last = joined.at(-1);
-    if (last === undefined || next.from > last.until) joined.push(next);
-    else joined.splice(-1, 1, { from: last.from, until: Math.max(last.until, next.until) });
+    const last = merged.at(-1);
+    if (last === undefined || next.from > last.until) merged.push(next);
+    else merged.splice(-1, 1, { from: last.from, until: Math.max(last.until, next.until) });
   }
-  return joined.filter(({ until }) => until > now);
+  return merged.filter(({ until }) => until > now);
 }
 
 /** From local midnight to the local midnight after the last day. */
-function windowIn(zone: string, { from, until }: Calendar["days"][number]): TimeWindow {
+function toTimeWindow(zone: string, { from, until }: Calendar["days"][number]): TimeWindow {
   const midnight = (date: string): number => Date.parse(`${date}T00:00:00Z`);
   return { from: timestampOnDay(zone, midnight(from), 0), until: timestampOnDay(zone, midnight(until), dayMinutes) };
 }

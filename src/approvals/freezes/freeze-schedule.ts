@@ -10,7 +10,7 @@ import { type FreezeWindowTimes, freezeTimesOf } from "./freeze-times.ts";
 import { edgesOfWindow, timeEdges } from "./time-edges.ts";
 
 /** Search ranges in days. Most changes are near; the longest range covers a yearly freeze. */
-const spans = [9, 40, 400] as const;
+const searchDays = [9, 40, 400] as const;
 
 export function freezeSchedule(freeze: Freeze, now: number): FreezeWindowTimes {
   if (!hasTimeConditions(freeze.match)) return freezeTimesOf(freeze.window, now);
@@ -23,7 +23,7 @@ export function freezeSchedule(freeze: Freeze, now: number): FreezeWindowTimes {
 /** Whether the match has time conditions. If not, the window alone says when the freeze holds. */
 export function hasTimeConditions({ if: condition, ...match }: Match): boolean {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
-  return condition !== undefined || [hours, outside, calendars, outsideCalendars].some((each) => each.length > 0);
+  return condition !== undefined || [hours, outside, calendars, outsideCalendars].some((list) => list.length > 0);
 }
 
 /** Whether the freeze may block anything at that time. */
@@ -32,13 +32,13 @@ function mayBlock({ match, window }: Freeze, at: number): boolean {
   return match.if === undefined || mayHold(match.if, at);
 }
 
-/** The first time after `after` at which it starts (`to`) or stops blocking; null if there is none in range. */
-function nextChange(freeze: Freeze, after: number, to: boolean): number | null {
-  for (const days of spans) {
+/** The first time after `after` at which the freeze starts (if `blocks`) or stops blocking; null if there is none in range. */
+function nextChange(freeze: Freeze, after: number, blocks: boolean): number | null {
+  for (const days of searchDays) {
     const span = { from: after, days };
     const edges = [...edgesOfWindow(freeze.window, span), ...timeEdges(freeze.match, span)].map(({ at }) => at);
-    const ahead = [...new Set(edges)].filter((at) => at > after).sort((a, b) => a - b);
-    const found = ahead.find((at) => mayBlock(freeze, at) === to);
+    const laterEdges = [...new Set(edges)].filter((at) => at > after).sort((a, b) => a - b);
+    const found = laterEdges.find((at) => mayBlock(freeze, at) === blocks);
     if (found !== undefined) return found;
   }
   return null;

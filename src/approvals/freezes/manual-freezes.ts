@@ -38,6 +38,6 @@ export function withFreezes(policy: Policy, stored: readonly StoredFreeze[]): Po
 export function frozenBy(policy: Policy, question: Question): Freeze | null {
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
-  const all = expandQuestion(policy, { ...question, steps, dryRun: false });
-  return policy.freezes.find((freeze) => all.some((part) => freezes(freeze, part))) ?? null;
+  const questions = expandQuestion(policy, { ...question, steps, dryRun: false });
+  return policy.freezes.find((freeze) => questions.some((part) => freezes(freeze, part))) ?? null;
 }

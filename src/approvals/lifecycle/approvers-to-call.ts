@@ -27,40 +27,45 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
   const { requirement } = request;
   if (requirement === null || requirement.ping === "none") return [];
   const { candidates, shifts, notified, isUrgent } = facts;
-  const able = new Set(waitingFor(request, candidates).eligible.map(({ userId }) => userId));
+  const eligibleIds = new Set(waitingFor(request, candidates).eligible.map(({ userId }) => userId));
   const unscheduled = needGroups(requirement.need).filter((group) => !shifts.has(group));
   const mayBeCalled = (candidate: Candidate): boolean =>
     isUrgent ||
     notified.has(candidate.person.userId) ||
     approvingGroups(rightsOn(request, candidate.person.human, candidate)).some((group) => unscheduled.includes(group));
   const away = new Set(candidates.flatMap(({ delegated = [] }) => delegated.map(({ by }) => by.userId)));
-  const pool = inOrder(
-    candidates.filter((candidate) => able.has(candidate.person.userId) && mayBeCalled(candidate)),
+  const pool = sortByPriority(
+    candidates.filter((candidate) => eligibleIds.has(candidate.person.userId) && mayBeCalled(candidate)),
     { ...facts, away },
   );
 
-  const voted = approvingVoters(request, new Map(candidates.map((candidate) => [candidate.person.human, candidate])));
-  const open = openPart(requirement.need, voted);
-  const quorumFrom = (people: readonly Candidate[]): readonly Candidate[] => {
-    const voters: Voter[] = [...voted];
+  const approvers = approvingVoters(
+    request,
+    new Map(candidates.map((candidate) => [candidate.person.human, candidate])),
+  );
+  const openNeed = openPart(requirement.need, approvers);
+  const pickQuorum = (people: readonly Candidate[]): readonly Candidate[] => {
+    const voters: Voter[] = [...approvers];
     const chosen: Candidate[] = [];
     for (const person of people) {
       const slots = bestSlotsOn({ ...request, requirement }, person.person.human, person);
-      if (!canHelp(open, voters, slots)) continue;
+      if (!canHelp(openNeed, voters, slots)) continue;
       chosen.push(person);
       voters.push({ human: canonicalHumanId(person.person.human, person.alsoKnownAs), ...slots });
-      if (solve(open, voters).met) break;
+      if (solve(openNeed, voters).met) break;
     }
     return chosen;
   };
-  const first = quorumFrom(pool);
+  const first = pickQuorum(pool);
   const isCovered = first.every(({ person }) => notified.has(person.userId));
-  const reserve = quorumFrom(pool.filter((each) => !first.includes(each) && !away.has(each.person.userId)));
+  const reserve = pickQuorum(
+    pool.filter((candidate) => !first.includes(candidate) && !away.has(candidate.person.userId)),
+  );
   return [...first, ...(isUrgent ? reserve : reserve.slice(0, isCovered ? 0 : 1))].map(({ person }) => person);
 }
 
 /** People who have a delegate come last. Among equals the order changes daily, so that the same people are not always called. */
-function inOrder(
+function sortByPriority(
   people: readonly Candidate[],
   { notified, shifts, involved, away, now }: CallFacts & { readonly away: ReadonlySet<string> },
 ): readonly Candidate[] {

@@ -47,8 +47,8 @@ export function approversToNotify(ring: EscalationLevel | "turn", facts: Escalat
         : onCallApprovers(facts);
     return { ...first, people: first.people.filter(({ userId }) => !before.has(userId)) };
   }
-  const late = rung < 2 ? all : [];
-  return { people: onePerUser([...late, ...escalation]), why: "escalation" };
+  const notYetNotified = rung < 2 ? all : [];
+  return { people: uniqueByUser([...notYetNotified, ...escalation]), why: "escalation" };
 }
 
 /**
@@ -56,12 +56,12 @@ export function approversToNotify(ring: EscalationLevel | "turn", facts: Escalat
  * ping too many is better than none.
  */
 function onCallApprovers({ able, shifts }: EscalationFacts): ApproversToNotify {
-  const isAsked = ({ person, groups }: EligibleApprover): boolean =>
+  const isOnCall = ({ person, groups }: EligibleApprover): boolean =>
     groups.some((group) => shifts.get(group) === null || shifts.get(group)?.has(person.userId) === true);
   const isUnknown = able.some(({ groups }) => groups.some((group) => shifts.get(group) === null));
-  return { people: able.filter(isAsked).map(({ person }) => person), why: isUnknown ? "unknown" : "on-shift" };
+  return { people: able.filter(isOnCall).map(({ person }) => person), why: isUnknown ? "unknown" : "on-shift" };
 }
 
-function onePerUser(people: readonly PersonRef[]): readonly PersonRef[] {
+function uniqueByUser(people: readonly PersonRef[]): readonly PersonRef[] {
   return [...new Map(people.map((person) => [person.userId, person])).values()];
 }

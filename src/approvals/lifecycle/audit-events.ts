@@ -6,22 +6,22 @@ import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit
 import type { Request } from "../../core/records/request.ts";
 import type { Effect } from "./events.ts";
 
-interface Draft {
+interface AuditFields {
   readonly by?: Person;
   readonly outcome?: AuditEvent["outcome"];
   readonly details?: JsonObject;
 }
 
-export function audit(code: AuditCode, request: Request, draft: Draft = {}): Effect {
+export function audit(code: AuditCode, request: Request, fields: AuditFields = {}): Effect {
   const event: AuditEvent = {
     code,
-    outcome: draft.outcome ?? "ok",
-    actor: draft.by === undefined ? null : toAuditActor(draft.by),
+    outcome: fields.outcome ?? "ok",
+    actor: fields.by === undefined ? null : toAuditActor(fields.by),
     request: request.id,
     version: request.version,
     digest: request.plan.digest,
     channel: request.card.channelId,
-    details: draft.details ?? {},
+    details: fields.details ?? {},
   };
   return { kind: "audit", event };
 }

@@ -7,12 +7,12 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 
 /** Pure. The review ends when it has enough verdicts. One “not-ok” makes the whole review not ok. */
-export function addVerdict(review: Review, given: GivenVerdict, now: number): Review | Refusal {
-  const refusal = checkReviewer(review, given);
+export function addVerdict(review: Review, verdict: GivenVerdict, now: number): Review | Refusal {
+  const refusal = checkReviewer(review, verdict);
   if (refusal !== null) return refusal;
   const verdicts = [
     ...review.verdicts,
-    { by: toPersonRef(given.by), ok: given.ok, reason: given.reason.trim(), at: now },
+    { by: toPersonRef(verdict.by), ok: verdict.ok, reason: verdict.reason.trim(), at: now },
   ];
   const isDone = verdicts.length >= review.rule.count;
   const state = !isDone ? "open" : verdicts.every(({ ok }) => ok) ? "ok" : "not-ok";
@@ -22,18 +22,18 @@ export function addVerdict(review: Review, given: GivenVerdict, now: number): Re
 function checkReviewer(review: Review, { by, reason }: GivenVerdict): Refusal | null {
   if (review.state !== "open")
     return refuse("no-review", `The break-glass on ${review.request} is already reviewed.`, "See all: `/ops reviews`");
-  const cannot = `You can't review the break-glass on ${review.request}`;
+  const prefix = `You can't review the break-glass on ${review.request}`;
   if ([review.by.human, ...review.concerned].some((human) => isHuman(by, human)))
     return refuse(
       "own-request",
-      `${cannot}: ${isHuman(by, review.by.human) ? "you used it" : "you requested or wrote that change"}.`,
+      `${prefix}: ${isHuman(by, review.by.human) ? "you used it" : "you requested or wrote that change"}.`,
       `Somebody else from ${formatReviewers(review)} must review it.`,
     );
   const { group, escalateTo } = review.rule;
   if (!by.groups.some((name) => name === group || name === escalateTo))
     return refuse(
       "not-eligible",
-      `${cannot}: only ${formatReviewers(review)} can.`,
+      `${prefix}: only ${formatReviewers(review)} can.`,
       `Ask somebody from ${formatReviewers(review)}.`,
     );
   if (review.verdicts.some((verdict) => isHuman(by, verdict.by.human)))
@@ -53,16 +53,16 @@ export function formatReviewers({ rule }: Pick<Review, "rule">): string {
 }
 
 /** Refuses a further use while the person has an overdue review, or too many open ones; else null. */
-export function checkUnreviewedUses(open: readonly Review[], openUses: number, now: number): Refusal | null {
-  const overdue = open.find((review) => now >= review.dueAt);
-  const first = overdue ?? (open.length >= openUses ? open[0] : undefined);
-  if (first === undefined) return null;
-  const missing = first.rule.count - first.verdicts.length;
-  const late = overdue === undefined ? "" : ", and it is overdue";
+export function checkUnreviewedUses(openReviews: readonly Review[], openUses: number, now: number): Refusal | null {
+  const overdue = openReviews.find((review) => now >= review.dueAt);
+  const blocking = overdue ?? (openReviews.length >= openUses ? openReviews[0] : undefined);
+  if (blocking === undefined) return null;
+  const missing = blocking.rule.count - blocking.verdicts.length;
+  const overdueNote = overdue === undefined ? "" : ", and it is overdue";
   return refuse(
     "review-missing",
-    `You can't use break-glass: your last use, on ${first.request}, still needs ${counted(missing, "review")} from ${formatReviewers(first)}${late}.`,
-    `Ask them to type \`/ops review ${first.request} ok because …\``,
-    [{ label: `Show ${first.request}`, command: `request ${first.request}` }],
+    `You can't use break-glass: your last use, on ${blocking.request}, still needs ${counted(missing, "review")} from ${formatReviewers(blocking)}${overdueNote}.`,
+    `Ask them to type \`/ops review ${blocking.request} ok because …\``,
+    [{ label: `Show ${blocking.request}`, command: `request ${blocking.request}` }],
   );
 }

@@ -12,11 +12,15 @@ import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt } from "./planned-start.ts";
 
-type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The caller checks the person's permission. This refuses what no permission allows: a changed or denied plan. */
-export function breakGlass(request: Request, event: Of<"break-glass">, context: LifecycleContext): Applied | Refusal {
-  const refusal = checkBreakable(request, event, context);
+export function breakGlass(
+  request: Request,
+  event: EventOfKind<"break-glass">,
+  context: LifecycleContext,
+): Applied | Refusal {
+  const refusal = checkBreakGlassAllowed(request, event, context);
   if (refusal !== null) return refusal;
   const { now, eligibilities } = context;
   const { by, reason, throughFreezes } = event;
@@ -43,13 +47,16 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
     says: `${by.name} used break-glass; it starts without ${breakGlassUse.skipped}`,
   };
   const details = { reason, skipped: breakGlassUse.skipped, title: request.plan.title, startBy, throughFreezes };
-  const used = audit("breakglass.used", next, { by, details });
-  return { request: next, effects: [used, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }] };
+  const auditEvent = audit("breakglass.used", next, { by, details });
+  return {
+    request: next,
+    effects: [auditEvent, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }],
+  };
 }
 
-function checkBreakable(
+function checkBreakGlassAllowed(
   request: Request,
-  event: Of<"break-glass">,
+  event: EventOfKind<"break-glass">,
   { now, eligibilities }: LifecycleContext,
 ): Refusal | null {
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();

@@ -15,22 +15,22 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
   const { people, severity, by } = event;
   const refusal = by === undefined ? null : checkRemind(request, by, now);
   if (refusal !== null) return refusal;
-  const before = request.asked?.userIds ?? [];
-  const isAgain = by !== undefined || (severity !== undefined && request.called?.severity === undefined);
-  const userIds = people.map(({ userId }) => userId).filter((userId) => isAgain || !before.includes(userId));
+  const notifiedIds = request.asked?.userIds ?? [];
+  const isRepeat = by !== undefined || (severity !== undefined && request.called?.severity === undefined);
+  const userIds = people.map(({ userId }) => userId).filter((userId) => isRepeat || !notifiedIds.includes(userId));
   if (request.state !== "pending" || request.version !== event.version || userIds.length === 0)
     return refuse("already-so", `Nobody can be called for ${request.id} now.`, requestDetailsHint(request));
   const next: Request = {
     ...request,
-    asked: { rung: 0, ...request.asked, userIds: [...new Set([...before, ...userIds])] },
+    asked: { rung: 0, ...request.asked, userIds: [...new Set([...notifiedIds, ...userIds])] },
     called: {
       ...withPeople(request.called, people),
       ...(severity === undefined ? {} : { severity }),
-      ...(isAgain ? { alerted: { at: now, userIds } } : {}),
+      ...(isRepeat ? { alerted: { at: now, userIds } } : {}),
     },
     ...(by === undefined ? {} : { remindedAt: now }),
   };
-  const why = by !== undefined ? "reminder" : isAgain ? "incident" : "can";
+  const why = by !== undefined ? "reminder" : isRepeat ? "incident" : "can";
   const details = { ring: 1, asked: userIds, why };
   return {
     request: next,
@@ -40,7 +40,7 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
 
 export function withPeople(called: NotifiedApprovers | undefined, more: readonly PersonRef[]): NotifiedApprovers {
   const { skipReason: _, people, ...rest } = called ?? { people: [] };
-  return { ...rest, people: [...new Map([...people, ...more].map((each) => [each.userId, each])).values()] };
+  return { ...rest, people: [...new Map([...people, ...more].map((person) => [person.userId, person])).values()] };
 }
 
 export function checkRemind(request: Request, by: Person, now: number): Refusal | null {
@@ -52,11 +52,11 @@ export function checkRemind(request: Request, by: Person, now: number): Refusal 
     return refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
   if (state !== "pending" || requirement === null || now >= request.expiresAt)
     return refuse("request-over", `${id} no longer waits for approvals.`, hint);
-  const whoCan = `To see who can approve it: \`/ops why ${id}\``;
+  const approversHint = `To see who can approve it: \`/ops why ${id}\``;
   if (request.remindedAt !== undefined)
-    return refuse("already-so", `You have already reminded the approvers of ${id}. That works once.`, whoCan);
+    return refuse("already-so", `You have already reminded the approvers of ${id}. That works once.`, approversHint);
   if (requirement.ping === "none")
-    return refuse("denied-by-policy", `The policy says that nobody is called for ${id}.`, whoCan);
+    return refuse("denied-by-policy", `The policy says that nobody is called for ${id}.`, approversHint);
   const { hours = [] } = requirement;
   if (isOpenAt(hours, now)) return null;
   return refuse(

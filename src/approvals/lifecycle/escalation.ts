@@ -19,11 +19,11 @@ export function escalationTimes(
   request: Pick<Request, "requirement" | "expiresAt">,
   postedAt: number,
 ): readonly number[] {
-  const { hours = [], rings: given } = request.requirement ?? {};
+  const { hours = [], rings: delays } = request.requirement ?? {};
   const from = nextOpening(hours, postedAt) ?? postedAt;
   const third = Math.floor((request.expiresAt - from) / 3);
-  const [remind, escalate] = given ?? [third, 2 * third];
-  return [from, from + remind, from + escalate];
+  const [remindMs, escalateMs] = delays ?? [third, 2 * third];
+  return [from, from + remindMs, from + escalateMs];
 }
 
 /** The jobs for the request's current version. Each checks the stored request for people left to notify. */
@@ -37,11 +37,12 @@ export function nextStageJob(request: Request, now: number): Effect {
   return escalationJob(request, `turn-${now}`, now);
 }
 
-export function escalationJob(request: Request, which: string, dueAt: number): Effect {
-  return { kind: "schedule", job: "remind", id: escalationJobId(request, which), dueAt };
+export function escalationJob(request: Request, suffix: string, dueAt: number): Effect {
+  return { kind: "schedule", job: "remind", id: escalationJobId(request, suffix), dueAt };
 }
 
-export const escalationJobId = ({ id, version }: Request, which: string): string => `remind:${id}:${version}:${which}`;
+export const escalationJobId = ({ id, version }: Request, suffix: string): string =>
+  `remind:${id}:${version}:${suffix}`;
 
 /** Whether the job was stored because the request's incident became a P0 or P1. */
 export const isRaisedJob = (id: string): boolean => jobIdParts(id)[2]?.startsWith("raised-") === true;
@@ -50,9 +51,9 @@ export const isRaisedJob = (id: string): boolean => jobIdParts(id)[2]?.startsWit
 export function parseEscalationJob(
   id: string,
 ): { readonly version: number; readonly ring: EscalationLevel | "turn" } | null {
-  const [, version = "", which = ""] = jobIdParts(id);
-  const ring = which.startsWith("turn-")
+  const [, version = "", suffix = ""] = jobIdParts(id);
+  const ring = suffix.startsWith("turn-")
     ? "turn"
-    : (escalationLevels.find((level) => String(level) === which.split("-")[0]) ?? null);
+    : (escalationLevels.find((level) => String(level) === suffix.split("-")[0]) ?? null);
   return ring === null || !/^\d{1,9}$/.test(version) ? null : { version: Number(version), ring };
 }

@@ -21,19 +21,19 @@ import { haltedRefusal, requestDetailsHint } from "./messages.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
 import { tallyVotes } from "./votes.ts";
 
-type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The only transition from approved to executing. It checks everything again against the current state. */
-export function claim(request: Request, event: Of<"claim">, context: LifecycleContext): Applied | Refusal {
+export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
-  const held = underBothPolicies(request, event.decision);
+  const current = underBothPolicies(request, event.decision);
   const powers = powersAfter(request, event.decision);
-  if (isDenied(held, context.eligibilities)) return tallyVotes(held, [], context);
-  if (!solveQuorum(held, context.eligibilities).met && !isOpenedByBreakGlass(held, event))
+  if (isDenied(current, context.eligibilities)) return tallyVotes(current, [], context);
+  if (!solveQuorum(current, context.eligibilities).met && !isCoveredByBreakGlass(current, event))
     return (
-      checkNoRenewalDue(held, context) ??
-      backToPending(held, { missing: stillNeeded(held, context.eligibilities), event, powers }, context)
+      checkNoRenewalDue(current, context) ??
+      backToPending(current, { missing: stillNeeded(current, context.eligibilities), event, powers }, context)
     );
   const { now } = context;
   const execution: Execution = {
@@ -46,7 +46,7 @@ export function claim(request: Request, event: Of<"claim">, context: LifecycleCo
   };
   const { afterChange, left } = event;
   const next: Request = {
-    ...held,
+    ...current,
     ...(afterChange && { afterChange }),
     ...(left && { autoUndo: { state: "armed", left } }),
     state: "executing",
@@ -65,7 +65,7 @@ export function claim(request: Request, event: Of<"claim">, context: LifecycleCo
 
 function checkClaimable(
   request: Request,
-  event: Of<"claim">,
+  event: EventOfKind<"claim">,
   { now, halted, halt = "halted" }: LifecycleContext,
 ): Refusal | null {
   if (request.state === "executing" || request.state === "verifying")
@@ -102,21 +102,21 @@ function checkClaimable(
 
 /** An approval is not voided while its voter's groups are being renewed. The request waits, until its time to start is over. */
 function checkNoRenewalDue(request: Request, { eligibilities }: LifecycleContext): Refusal | null {
-  const waiting = activeVotes(request).find(
+  const renewingVote = activeVotes(request).find(
     (vote) =>
       eligibilities.get(vote.human)?.isRenewing === true &&
       invalidVoteReason(request, vote, eligibilities) === groupsExpired,
   );
-  if (waiting === undefined) return null;
+  if (renewingVote === undefined) return null;
   return refuse(
     "groups-too-old",
-    `The groups of ${waiting.voter.name}, who approved it, have expired and are not renewed yet.`,
+    `The groups of ${renewingVote.voter.name}, who approved it, have expired and are not renewed yet.`,
     signInAgainHint,
   );
 }
 
 /** Only break-glass makes up for missing approvals, and only while its user still has that right. */
-function isOpenedByBreakGlass(request: Request, event: Of<"claim">): boolean {
+function isCoveredByBreakGlass(request: Request, event: EventOfKind<"claim">): boolean {
   return activeBreakGlassUse(request) !== null && event.breakGlass === null;
 }
 
@@ -124,7 +124,7 @@ interface Shortfall {
   /** Set if its incident has stopped relaxing it as before. */
   readonly powers: IncidentPowers | null;
   readonly missing: string;
-  readonly event: Of<"claim">;
+  readonly event: EventOfKind<"claim">;
 }
 
 function backToPending(
@@ -132,8 +132,10 @@ function backToPending(
   { missing, event, powers }: Shortfall,
   { now, eligibilities }: LifecycleContext,
 ): Applied {
-  const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, eligibilities) !== null);
-  const why = lost.map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, eligibilities)}`).join("; ");
+  const invalidVotes = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, eligibilities) !== null);
+  const why = invalidVotes
+    .map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, eligibilities)}`)
+    .join("; ");
   const breakGlass =
     activeBreakGlassUse(request) === null
       ? ""
@@ -141,17 +143,17 @@ function backToPending(
   const next: Request = {
     ...voidBreakGlassUse(request, now),
     state: request.postedAt === null ? "planned" : "pending",
-    votes: voidVotes(request, lost, now),
+    votes: voidVotes(request, invalidVotes, now),
     quorumAt: null,
     startBy: null,
     says: missing,
   };
-  const because = why === "" ? breakGlass || "the policy now needs more approvals" : why;
-  const message = `It needs ${missing} again: ${because}.${powers === null ? "" : ` ${powers.says}`}`;
+  const cause = why === "" ? breakGlass || "the policy now needs more approvals" : why;
+  const message = `It needs ${missing} again: ${cause}.${powers === null ? "" : ` ${powers.says}`}`;
   const details = { refusal: "not-eligible", says: message };
   const effects: Effect[] = [
     audit("execution.refused", next, { outcome: "refused", details }),
-    ...voidedEffects(next, lost, why),
+    ...voidedEffects(next, invalidVotes, why),
     {
       kind: "tell",
       recipients: [request.requester],
@@ -165,14 +167,18 @@ function backToPending(
 }
 
 /** Shows on the card why the request has not started. Repeating the same reason is refused as `already-so`. */
-export function onWaits(request: Request, { message }: Of<"waits">): Applied | Refusal {
+export function onWaits(request: Request, { message }: EventOfKind<"waits">): Applied | Refusal {
   if (request.state !== "approved" || request.says === message)
     return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
   return { request: { ...request, says: message, onHold: true }, effects: [{ kind: "card" }] };
 }
 
 /** Fails an approved request without a claim: the final check found that it can't be done, and nothing was written. */
-export function onAbandoned(request: Request, event: Of<"abandoned">, { now }: LifecycleContext): Applied | Refusal {
+export function onAbandoned(
+  request: Request,
+  event: EventOfKind<"abandoned">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   if (request.state !== "approved")
     return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, requestDetailsHint(request));
   const next: Request = { ...request, state: "failed", endedAt: now, startBy: null, says: event.message };
@@ -190,7 +196,7 @@ export function onAbandoned(request: Request, event: Of<"abandoned">, { now }: L
 /** Ends a request whose goal is already reached. It needs no votes, since nothing is written. */
 export function alreadyDone(
   request: Request,
-  { by, digest }: Of<"already-done">,
+  { by, digest }: EventOfKind<"already-done">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
   if (request.execution !== null)
@@ -206,8 +212,12 @@ export function alreadyDone(
   };
 }
 
-export function onHeartbeat(request: Request, event: Of<"heartbeat">, { now }: LifecycleContext): Applied | Refusal {
-  const execution = heldBy(request, event, now);
+export function onHeartbeat(
+  request: Request,
+  event: EventOfKind<"heartbeat">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  const execution = checkLease(request, event, now);
   if (execution.kind === "refusal") return execution;
   const leaseUntil = now + event.leaseMs;
   const { message = request.says } = event;
@@ -219,12 +229,12 @@ export function onHeartbeat(request: Request, event: Of<"heartbeat">, { now }: L
 /** An intent needs a live lease and no halt. A finished write is recorded as long as nobody took over. */
 export function stepRecorded(
   request: Request,
-  event: Of<"step-recorded">,
+  event: EventOfKind<"step-recorded">,
   { now, halted, halt = "halted" }: LifecycleContext,
 ): Applied | Refusal {
   const { step } = event;
   const isIntent = step.state === "intended";
-  const held = heldBy(request, event, isIntent ? now : null);
+  const held = checkLease(request, event, isIntent ? now : null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
     return refuse(
@@ -257,8 +267,12 @@ function stepAudit(request: Request, step: StepRecord): Effect {
 }
 
 /** Every change of the plan was written, found done, or proposed in a pull request. */
-export function writtenAll(request: Request, event: Of<"written-all">, _context: LifecycleContext): Applied | Refusal {
-  const held = heldBy(request, event, null);
+export function writtenAll(
+  request: Request,
+  event: EventOfKind<"written-all">,
+  _context: LifecycleContext,
+): Applied | Refusal {
+  const held = checkLease(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
     return refuse("already-so", `All changes of ${request.id} are written already.`, requestDetailsHint(request));
@@ -276,8 +290,8 @@ export function writtenAll(request: Request, event: Of<"written-all">, _context:
 }
 
 /** “Done” requires that the result was read back, so it never follows directly from executing. */
-export function onEnded(request: Request, event: Of<"ended">, { now }: LifecycleContext): Applied | Refusal {
-  const held = heldBy(request, event, null);
+export function onEnded(request: Request, event: EventOfKind<"ended">, { now }: LifecycleContext): Applied | Refusal {
+  const held = checkLease(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state === "executing" && (event.outcome === "done" || event.outcome === "unconfirmed"))
     return refuse(
@@ -289,9 +303,9 @@ export function onEnded(request: Request, event: Of<"ended">, { now }: Lifecycle
   const steps = request.execution?.steps ?? [];
   const written = steps.filter((step) => step.state === "written" || step.state === "found-done").length;
   const details = { state: event.outcome, written, says: event.message };
-  const ok = event.outcome === "done" ? "ok" : "failed";
+  const auditOutcome = event.outcome === "done" ? "ok" : "failed";
   const effects: Effect[] = [
-    audit("execution.ended", next, { outcome: ok, details }),
+    audit("execution.ended", next, { outcome: auditOutcome, details }),
     { kind: "free-locks" },
     { kind: "card" },
   ];
@@ -301,7 +315,11 @@ export function onEnded(request: Request, event: Of<"ended">, { now }: Lifecycle
 }
 
 /** Ends the lease of a holder that is known to be dead, and schedules recovery at once. */
-export function onOrphaned(request: Request, event: Of<"orphaned">, { now }: LifecycleContext): Applied | Refusal {
+export function onOrphaned(
+  request: Request,
+  event: EventOfKind<"orphaned">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner === event.runner || now >= execution.leaseUntil)
     return refuse("already-so", `No stopped replica was running ${request.id}.`, requestDetailsHint(request));
@@ -310,15 +328,23 @@ export function onOrphaned(request: Request, event: Of<"orphaned">, { now }: Lif
 }
 
 /** The holder ends its own lease, once it sends and records nothing more for this request. */
-export function onHandedOver(request: Request, event: Of<"handed-over">, { now }: LifecycleContext): Applied | Refusal {
-  const held = heldBy(request, event, now);
+export function onHandedOver(
+  request: Request,
+  event: EventOfKind<"handed-over">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  const held = checkLease(request, event, now);
   if (held.kind === "refusal") return held;
   const next: Request = { ...request, execution: { ...held.execution, leaseUntil: now } };
   return { request: next, effects: [recoverJob(next, event.fence, now)] };
 }
 
 /** Takes over after the lease has expired. The fence goes up, so the previous holder can record nothing more. */
-export function onRecovered(request: Request, event: Of<"recovered">, { now }: LifecycleContext): Applied | Refusal {
+export function onRecovered(
+  request: Request,
+  event: EventOfKind<"recovered">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   const { execution } = request;
   if (execution === null || now < execution.leaseUntil)
     return refuse(
@@ -347,7 +373,7 @@ function formatGoals(request: Request): string {
 }
 
 /** If `now` is given, the lease must also be unexpired. */
-function heldBy(request: Request, { runner, fence }: Holder, now: number | null): Held | Refusal {
+function checkLease(request: Request, { runner, fence }: Holder, now: number | null): HeldExecution | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner !== runner || execution.fence !== fence)
     return refuse(
@@ -360,7 +386,7 @@ function heldBy(request: Request, { runner, fence }: Holder, now: number | null)
   return { kind: "held", execution };
 }
 
-interface Held {
+interface HeldExecution {
   readonly kind: "held";
   readonly execution: Execution;
 }

@@ -27,15 +27,16 @@ export function underBothPolicies(request: Request, decision: Decision): Request
   };
 }
 
-/** Returns the card's new text, or null if it is unchanged. After a downgrade another incident rule may take over. */
+/** Returns the request's new incident powers, or null if unchanged. After a downgrade another incident rule may take over. */
 export function powersAfter({ powers, requirement }: Request, decision: Decision): IncidentPowers | null {
   if (powers?.isUsed !== true || decision.kind !== "approvals") return null;
-  const now = decision.powers;
-  if (now?.isUsed === true) return now.says === powers.says && covers(requirement, decision.requirement) ? null : now;
+  const current = decision.powers;
+  if (current?.isUsed === true)
+    return current.says === powers.says && covers(requirement, decision.requirement) ? null : current;
   return {
     incident: powers.incident,
     isUsed: false,
-    says: now?.says ?? `No rule for ${powers.incident} applies any more.`,
+    says: current?.says ?? `No rule for ${powers.incident} applies any more.`,
   };
 }
 

@@ -38,11 +38,11 @@ export function step(request: Request, event: LifecycleEvent, context: Lifecycle
       `${request.id} has already ended: ${formatRequestEnd(request)}.`,
       requestDetailsHint(request),
     );
-  const stepped = checkReadable(request, event) ?? stepOpen(request, event, context);
+  const stepped = checkReadable(request, event) ?? applyEvent(request, event, context);
   if (isRefusal(stepped)) return stepped;
-  const whole = pruneLooking(request, stepped);
-  const next = { ...whole.request, revision: request.revision + 1 };
-  const { effects } = whole;
+  const pruned = pruneLooking(request, stepped);
+  const next = { ...pruned.request, revision: request.revision + 1 };
+  const { effects } = pruned;
   return { request: next, effects: [...effects, ...digestEffects(request, next, { effects, now: context.now })] };
 }
 
@@ -55,11 +55,11 @@ function digestEffects(
   const wasAsked = [before, next].some((request) => (request.asked?.userIds.length ?? 0) > 0);
   const isShown = effects.some((effect) => effect.kind === "card" || effect.kind === "ask");
   // These messages list only requests that wait for votes.
-  const waits = [before, next].some(({ state }) => state === "pending");
-  return wasAsked && isShown && waits ? [digestJob(next, now)] : [];
+  const isPending = [before, next].some(({ state }) => state === "pending");
+  return wasAsked && isShown && isPending ? [digestJob(next, now)] : [];
 }
 
-function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Applied | Refusal {
+function applyEvent(request: Request, event: LifecycleEvent, context: LifecycleContext): Applied | Refusal {
   switch (event.kind) {
     case "posted":
       return onPosted(request, event, context);

@@ -11,14 +11,18 @@ import { requestDetailsHint } from "./messages.ts";
 /** The mark expires if the person has not voted within this time. */
 const lookingMs = 15 * minuteMs;
 
-type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 export function isLooking(request: Request, now: number): boolean {
   return (request.looking ?? []).some((mark) => now < mark.until);
 }
 
 /** Allowed only for a person whose approval could count now. */
-export function startLooking(request: Request, { by }: Of<"look">, context: LifecycleContext): Applied | Refusal {
+export function startLooking(
+  request: Request,
+  { by }: EventOfKind<"look">,
+  context: LifecycleContext,
+): Applied | Refusal {
   const { now } = context;
   if (request.state !== "pending")
     return refuse("request-over", `${request.id} no longer needs approvals.`, requestDetailsHint(request));
@@ -50,15 +54,18 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
   };
 }
 
-export function stopLooking(request: Request, { by }: Of<"look-away">): Applied | Refusal {
-  const own = (request.looking ?? []).find((mark) => mark.by.human === by.human);
-  if (own === undefined)
+export function stopLooking(request: Request, { by }: EventOfKind<"look-away">): Applied | Refusal {
+  const ownMark = (request.looking ?? []).find((mark) => mark.by.human === by.human);
+  if (ownMark === undefined)
     return refuse(
       "already-so",
       `The card of ${request.id} does not say that you are looking.`,
       requestDetailsHint(request),
     );
-  return { request: without(request, [own]), effects: [auditEnd(request, own, "said so", by), { kind: "card" }] };
+  return {
+    request: withoutMarks(request, [ownMark]),
+    effects: [auditEnd(request, ownMark, "said so", by), { kind: "card" }],
+  };
 }
 
 /** Removes the marks that have expired. */
@@ -67,7 +74,7 @@ export function expireLooking(request: Request, { now }: LifecycleContext): Appl
   if (expired.length === 0)
     return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
   return {
-    request: without(request, expired),
+    request: withoutMarks(request, expired),
     effects: [...expired.map((mark) => auditEnd(request, mark, "time is over")), { kind: "card" }],
   };
 }
@@ -77,21 +84,21 @@ export function pruneLooking(before: Request, stepped: Applied): Applied {
   const { request } = stepped;
   const looking = request.looking ?? [];
   if (looking.length === 0) return stepped;
-  const isGone = isOver(request) || request.version !== before.version || request.state !== "pending";
+  const endsAllMarks = isOver(request) || request.version !== before.version || request.state !== "pending";
   const voted = new Set(activeVotes(request).map((vote) => vote.human));
-  const done = looking.filter((mark) => isGone || voted.has(mark.by.human));
-  if (done.length === 0) return stepped;
+  const endedMarks = looking.filter((mark) => endsAllMarks || voted.has(mark.by.human));
+  if (endedMarks.length === 0) return stepped;
   const why = (claim: ReviewClaim): string => (voted.has(claim.by.human) ? "voted" : "the request goes on");
   return {
-    request: without(request, done),
-    effects: [...stepped.effects, ...done.map((mark) => auditEnd(request, mark, why(mark)))],
+    request: withoutMarks(request, endedMarks),
+    effects: [...stepped.effects, ...endedMarks.map((mark) => auditEnd(request, mark, why(mark)))],
   };
 }
 
-function without(request: Request, gone: readonly ReviewClaim[]): Request {
+function withoutMarks(request: Request, removed: readonly ReviewClaim[]): Request {
   const { looking = [], ...rest } = request;
-  const left = looking.filter((mark) => !gone.includes(mark));
-  return left.length === 0 ? rest : { ...rest, looking: left };
+  const remaining = looking.filter((mark) => !removed.includes(mark));
+  return remaining.length === 0 ? rest : { ...rest, looking: remaining };
 }
 
 function auditEnd(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {

@@ -35,36 +35,36 @@ export function notifyLevel(request: Request, event: EscalationEvent, { now }: L
   // A level that notifies nobody is not stored, so the request stays unchanged.
   if (people.length === 0 && event.ring !== 3)
     return refuse("already-so", `Nobody new can approve ${request.id} now.`, requestDetailsHint(request));
-  const { ring: which, mentioned, named, why } = event;
+  const { ring: level, mentioned, named, why } = event;
   const userIds = new Set([...(request.asked?.userIds ?? []), ...people.map((person) => person.userId)]);
-  const reached = which === "turn" ? rung : which;
-  const isCall = (which === 1 || which === "turn") && request.called !== undefined;
+  const lastLevel = level === "turn" ? rung : level;
+  const isCall = (level === 1 || level === "turn") && request.called !== undefined;
   const next: Request = {
     ...request,
-    asked: { ...request.asked, rung: reached, userIds: [...userIds] },
+    asked: { ...request.asked, rung: lastLevel, userIds: [...userIds] },
     ...(isCall ? { called: withPeople(request.called, people) } : {}),
   };
-  const details = { ring: which === "turn" ? 1 : which, asked: people.map((person) => person.userId), why };
+  const details = { ring: level === "turn" ? 1 : level, asked: people.map((person) => person.userId), why };
   return {
     request: next,
     effects: [
       audit("approvers.asked", next, { details }),
-      { kind: "ask", ring: which, mentioned, named, why },
+      { kind: "ask", ring: level, mentioned, named, why },
       { kind: "card" },
     ],
   };
 }
 
 /** Postpones each level only once, so saying "I'm looking" can't keep the others from being notified. */
-function postponeWhileLooking(request: Request, due: EscalationLevel, now: number): Applied | Refusal | null {
+function postponeWhileLooking(request: Request, level: EscalationLevel, now: number): Applied | Refusal | null {
   const putOff = request.asked?.putOff;
-  if (putOff?.ring === due) {
+  if (putOff?.ring === level) {
     if (now >= putOff.until) return null;
-    return refuse("already-so", `Reminder ${due} of ${request.id} is postponed.`, requestDetailsHint(request));
+    return refuse("already-so", `Reminder ${level} of ${request.id} is postponed.`, requestDetailsHint(request));
   }
-  if (due === 1 || !isLooking(request, now)) return null;
+  if (level === 1 || !isLooking(request, now)) return null;
   const until = now + postponeMs;
   const before = request.asked ?? { rung: 0, userIds: [] };
-  const next: Request = { ...request, asked: { ...before, putOff: { ring: due, until } } };
-  return { request: next, effects: [escalationJob(next, `${due}-later`, until), { kind: "card" }] };
+  const next: Request = { ...request, asked: { ...before, putOff: { ring: level, until } } };
+  return { request: next, effects: [escalationJob(next, `${level}-later`, until), { kind: "card" }] };
 }

@@ -56,30 +56,30 @@ export interface OpenRequestInput {
 }
 
 /** Refuses if a reason that the policy requires is missing, or if nobody could ever give the approvals. */
-export function openRequest(opening: OpenRequestInput): Applied | Refusal {
-  const { requirement, now, requester } = opening;
-  if (requester.runsAs !== undefined && opening.under === undefined) return accountReadOnlyRefusal(requester.name);
-  const reason = opening.reason?.trim() === "" ? null : opening.reason;
+export function openRequest(input: OpenRequestInput): Applied | Refusal {
+  const { requirement, now, requester } = input;
+  if (requester.runsAs !== undefined && input.under === undefined) return accountReadOnlyRefusal(requester.name);
+  const reason = input.reason?.trim() === "" ? null : input.reason;
   if (requirement !== null) {
     const refusal =
-      checkReasonToAsk(requirement.reasonToAsk, reason, opening.invocation.verb) ??
+      checkReasonToAsk(requirement.reasonToAsk, reason, input.invocation.verb) ??
       checkTickets(requirement, reason) ??
       checkPossible(requirement, now) ??
-      checkReachable(opening, requirement);
+      checkReachable(input, requirement);
     if (refusal !== null) return refusal;
   }
-  const free = requirement === null;
+  const needsNoApproval = requirement === null;
   const request: Request = {
-    ...baseFields(opening),
+    ...baseFields(input),
     reason,
     ...requiredTickets(requirement, reason),
-    state: free ? "approved" : "planned",
-    expiresAt: opening.undoes?.until ?? expiresAt(opening, now),
-    quorumAt: free ? now : null,
-    startBy: free ? (opening.undoes?.until ?? startBefore(opening, now)) : null,
-    says: free ? "needs no approval" : formatRemainingNeed(requirement.need, []),
+    state: needsNoApproval ? "approved" : "planned",
+    expiresAt: input.undoes?.until ?? expiresAt(input, now),
+    quorumAt: needsNoApproval ? now : null,
+    startBy: needsNoApproval ? (input.undoes?.until ?? startBefore(input, now)) : null,
+    says: needsNoApproval ? "needs no approval" : formatRemainingNeed(requirement.need, []),
   };
-  return { request, effects: openingEffects(request, opening) };
+  return { request, effects: openingEffects(request, input) };
 }
 
 function requiredTickets(requirement: Requirement | null, reason: string | null): Pick<Request, "tickets"> {
@@ -88,9 +88,9 @@ function requiredTickets(requirement: Requirement | null, reason: string | null)
 }
 
 function baseFields(
-  opening: OpenRequestInput,
+  input: OpenRequestInput,
 ): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
-  const { id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card } = opening;
+  const { id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card } = input;
   return {
     id,
     nonce,
@@ -105,16 +105,16 @@ function baseFields(
     card,
     version: 1,
     revision: 1,
-    requester: toPersonRef(opening.requester),
+    requester: toPersonRef(input.requester),
     ...(plan.access === undefined ? {} : { beneficiary: plan.access.beneficiary }),
-    ...(opening.deliveryKey === undefined ? {} : { deliveryKey: opening.deliveryKey }),
-    ...(opening.under === undefined ? {} : { under: opening.under }),
-    ...(opening.undoes === undefined ? {} : { undoes: opening.undoes }),
-    ...(opening.incident === undefined ? {} : { incident: opening.incident }),
-    ...(opening.powers === undefined ? {} : { powers: opening.powers }),
-    ...(opening.endsWith === undefined ? {} : { endsWith: opening.endsWith }),
+    ...(input.deliveryKey === undefined ? {} : { deliveryKey: input.deliveryKey }),
+    ...(input.under === undefined ? {} : { under: input.under }),
+    ...(input.undoes === undefined ? {} : { undoes: input.undoes }),
+    ...(input.incident === undefined ? {} : { incident: input.incident }),
+    ...(input.powers === undefined ? {} : { powers: input.powers }),
+    ...(input.endsWith === undefined ? {} : { endsWith: input.endsWith }),
     votes: [],
-    createdAt: opening.now,
+    createdAt: input.now,
     postedAt: null,
     endedAt: null,
     execution: null,
@@ -139,11 +139,11 @@ function checkPossible(requirement: Requirement, now: number): Refusal | null {
   );
 }
 
-function checkReachable(opening: OpenRequestInput, requirement: Requirement): Refusal | null {
-  const { access } = opening.plan;
-  const gains = access === undefined ? {} : { beneficiary: access.beneficiary };
-  const request = { requester: toPersonRef(opening.requester), authors: opening.authors, ...gains };
-  const others = opening.people.filter((person) => !isOwn(request, person.human));
+function checkReachable(input: OpenRequestInput, requirement: Requirement): Refusal | null {
+  const { access } = input.plan;
+  const beneficiaryField = access === undefined ? {} : { beneficiary: access.beneficiary };
+  const request = { requester: toPersonRef(input.requester), authors: input.authors, ...beneficiaryField };
+  const others = input.people.filter((person) => !isOwn(request, person.human));
   // Everybody could cast their vote in any of the ways that the rules ask for.
   const modes = listVoteModes(requirement);
   const eligible = withAnybody(requirement.need, others).map((voter) => ({

@@ -19,7 +19,7 @@ export function startBefore({ plan, requirement }: Pick<Request, "plan" | "requi
  * approver hours, the time counts from when they next begin, which may be tomorrow.
  */
 export function expiresAt({ plan, requirement }: Pick<Request, "plan" | "requirement">, now: number): number {
-  const asksFrom = nextOpening(requirement?.hours ?? [], now) ?? now;
-  const until = asksFrom + (requirement?.expiresInMs ?? freeExpiresInMs);
+  const opensAt = nextOpening(requirement?.hours ?? [], now) ?? now;
+  const until = opensAt + (requirement?.expiresInMs ?? freeExpiresInMs);
   return plan.notBefore === undefined ? until : Math.max(until, startBefore({ plan, requirement }, plan.notBefore));
 }

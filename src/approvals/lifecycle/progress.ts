@@ -22,10 +22,14 @@ import { requestDetailsHint } from "./messages.ts";
 import { expiresAt } from "./planned-start.ts";
 import { tallyVotes } from "./votes.ts";
 
-type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** Records that the card is posted. Votes count from then on. */
-export function onPosted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Applied | Refusal {
+export function onPosted(
+  request: Request,
+  { cardTs }: EventOfKind<"posted">,
+  context: LifecycleContext,
+): Applied | Refusal {
   if (request.postedAt !== null)
     return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
   const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
@@ -38,7 +42,7 @@ export function onPosted(request: Request, { cardTs }: Of<"posted">, context: Li
 }
 
 /** Votes stay valid: another message shows the same version in full. */
-export function onReposted(request: Request, { cardTs }: Of<"reposted">): Applied | Refusal {
+export function onReposted(request: Request, { cardTs }: EventOfKind<"reposted">): Applied | Refusal {
   if (request.postedAt === null)
     return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, requestDetailsHint(request));
   if (request.card.ts === cardTs)
@@ -48,7 +52,11 @@ export function onReposted(request: Request, { cardTs }: Of<"reposted">): Applie
 }
 
 /** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
-export function onReplanned(request: Request, event: Of<"replanned">, { now }: LifecycleContext): Applied | Refusal {
+export function onReplanned(
+  request: Request,
+  event: EventOfKind<"replanned">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   if (request.execution !== null)
     return refuse(
       "execution-started",
@@ -65,7 +73,7 @@ export function onReplanned(request: Request, event: Of<"replanned">, { now }: L
   const requirement = old === null ? fresh : fresh === null ? old : requireEach(old, fresh);
   // The objects of a restored request may have been changed by its own lost execution.
   if (requirement === null || (request.restoredAt !== undefined && !event.narrowed))
-    return changedUnseen(request, event, now);
+    return cancelChangedPlan(request, event, now);
   const voided = activeVotes(request);
   const { asked: _, ...kept } = request;
   const called = request.called?.people.map(({ userId }) => userId) ?? [];
@@ -108,7 +116,7 @@ export function onReplanned(request: Request, event: Of<"replanned">, { now }: L
 export const changedBeforeStart = "the objects changed before it started; ask again";
 
 /** A request without approvals has nobody to review the change, so the requester must ask again. */
-function changedUnseen(request: Request, event: Of<"replanned">, now: number): Applied {
+function cancelChangedPlan(request: Request, event: EventOfKind<"replanned">, now: number): Applied {
   const message = changedBeforeStart;
   const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says: message };
   const details = { before: request.plan.digest, after: event.plan.digest, lines: event.changed };
@@ -127,23 +135,24 @@ export function onTick(request: Request, { now }: LifecycleContext): Applied | R
   const { state, execution } = request;
   if ((state === "planned" || state === "pending") && now >= request.expiresAt)
     return expire(request, now, "it was not approved in time");
-  if (state === "approved" && request.startBy !== null && now >= request.startBy) return startedTooLate(request, now);
+  if (state === "approved" && request.startBy !== null && now >= request.startBy)
+    return onStartDeadlineMissed(request, now);
   if (execution !== null && now >= execution.leaseUntil)
     return { request, effects: [recoverJob(request, execution.fence, now)] };
   return refuse("already-so", `Nothing is due for ${request.id}.`, requestDetailsHint(request));
 }
 
 /** Approvals are short-lived. If the request does not start in time, it needs them again, until it expires. */
-function startedTooLate(request: Request, now: number): Applied {
+function onStartDeadlineMissed(request: Request, now: number): Applied {
   const { requirement } = request;
   if (requirement === null || now >= request.expiresAt) return expire(request, now, "it did not start in time");
   const voided = activeVotes(request);
   const message = formatRemainingNeed(requirement.need, []);
   const votes = voidVotes(request, voided, now);
-  const open = voidBreakGlassUse(request, now);
-  const next: Request = { ...open, state: "pending", votes, quorumAt: null, startBy: null, says: message };
+  const reopened = voidBreakGlassUse(request, now);
+  const next: Request = { ...reopened, state: "pending", votes, quorumAt: null, startBy: null, says: message };
   const why = "it did not start in time";
-  const tell: Effect = {
+  const notification: Effect = {
     kind: "tell",
     recipients: voided.map((vote) => vote.voter),
     message: `${request.id} did not start in time; it needs your approval again.`,
@@ -152,7 +161,7 @@ function startedTooLate(request: Request, now: number): Applied {
     request: next,
     effects: [
       ...voidedEffects(next, voided, why),
-      tell,
+      notification,
       expireJob(next, next.expiresAt),
       { kind: "free-locks" },
       { kind: "card" },
@@ -162,7 +171,7 @@ function startedTooLate(request: Request, now: number): Applied {
 
 export function groupsLost(
   request: Request,
-  { message }: Of<"groups-lost">,
+  { message }: EventOfKind<"groups-lost">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
   if (request.state === "planned" || request.state === "pending") return expire(request, now, message);
@@ -186,7 +195,11 @@ const mayHaveChanged = (request: Request): boolean =>
   request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
 
 /** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
-export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Applied | Refusal {
+export function cancel(
+  request: Request,
+  { by, reason }: EventOfKind<"cancel">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
   const requirement = request.undoes?.met ?? request.requirement;
   const isApprover = requirement !== null && mayStop(requirement, by.groups);
   if (!isHuman(by, request.requester.human) && !isApprover)
@@ -242,7 +255,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
 /** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
 export function onCalledOff(
   request: Request,
-  { message }: Of<"called-off">,
+  { message }: EventOfKind<"called-off">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
   if (request.state === "executing")
@@ -256,10 +269,14 @@ export function onCalledOff(
   return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
 }
 
-const interrupting = new Set(["rollback", "helm rollback", "pause", "abort", "undo", "cancel"]);
+const interruptingVerbs = new Set(["rollback", "helm rollback", "pause", "abort", "undo", "cancel"]);
 
-export function supersede(request: Request, event: Of<"supersede">, { now }: LifecycleContext): Applied | Refusal {
-  if (request.state !== "verifying" || !interrupting.has(event.verb))
+export function supersede(
+  request: Request,
+  event: EventOfKind<"supersede">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  if (request.state !== "verifying" || !interruptingVerbs.has(event.verb))
     return refuse(
       "target-locked",
       `${request.id} is still changing the same object: ${request.plan.title}.`,

@@ -29,7 +29,9 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
     startBy: null,
     says: formatRemainingNeed(requirement.need, []),
   };
-  const people = new Map([request.requester, ...voided.map(({ voter }) => voter)].map((who) => [who.userId, who]));
+  const people = new Map(
+    [request.requester, ...voided.map(({ voter }) => voter)].map((person) => [person.userId, person]),
+  );
   const effects: Effect[] = [
     audit("request.replanned", next, { details: { before: request.plan.digest, lines: [], says: why } }),
     ...voidedEffects(next, voided, why),
@@ -58,7 +60,7 @@ export function endedByRestore(request: Request, now: number): Applied {
     revision: request.revision + 1,
     restoredAt: now,
     state,
-    execution: fencedOff(request),
+    execution: fenceExecution(request),
     endedAt: now,
     startBy: null,
     says: message,
@@ -71,10 +73,11 @@ export function endedByRestore(request: Request, now: number): Applied {
 }
 
 /** Stops the holder from recording more. The first change counts as possibly sent, so that a temporary one is undone. */
-function fencedOff({ execution, plan }: Request): Request["execution"] {
+function fenceExecution({ execution, plan }: Request): Request["execution"] {
   if (execution === null) return null;
-  const unsure = { index: 0, object: plan.title, state: "unknown", says: "It may have been sent." } as const;
-  const steps = execution.steps.length > 0 ? execution.steps : [{ ...unsure, resourceVersion: null, auditId: null }];
+  const unknownStep = { index: 0, object: plan.title, state: "unknown", says: "It may have been sent." } as const;
+  const steps =
+    execution.steps.length > 0 ? execution.steps : [{ ...unknownStep, resourceVersion: null, auditId: null }];
   return { ...execution, fence: execution.fence + 1, steps };
 }
 

@@ -11,18 +11,19 @@ export function stepThrough(
   [first, ...later]: readonly [LifecycleEvent, ...LifecycleEvent[]],
   context: LifecycleContext,
 ): Applied | Refusal {
-  let reached = step(request, first, context);
-  if (isRefusal(reached)) return reached;
+  let result = step(request, first, context);
+  if (isRefusal(result)) return result;
   for (const event of later) {
     // All the events together add one revision.
-    const next = step({ ...reached.request, revision: request.revision }, event, context);
+    const next = step({ ...result.request, revision: request.revision }, event, context);
     if (isRefusal(next)) break;
     // The claim already stored the recovery job, which repeats for as long as the lease is renewed.
-    const added = event.kind === "heartbeat" ? next.effects.filter((each) => !isJob(each, "recover")) : next.effects;
-    const kept: readonly Effect[] = reached.effects.filter((effect) => !added.some((newer) => replaces(newer, effect)));
-    reached = { request: next.request, effects: [...kept, ...added] };
+    const added =
+      event.kind === "heartbeat" ? next.effects.filter((effect) => !isJob(effect, "recover")) : next.effects;
+    const kept: readonly Effect[] = result.effects.filter((effect) => !added.some((newer) => replaces(newer, effect)));
+    result = { request: next.request, effects: [...kept, ...added] };
   }
-  return reached;
+  return result;
 }
 
 const isJob = (effect: Effect, job: string): boolean => effect.kind === "schedule" && effect.job === job;

@@ -22,7 +22,7 @@ import { executeJob, expireJob } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt, startBefore } from "./planned-start.ts";
 
-type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
 export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Applied | Refusal {
@@ -41,7 +41,7 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
   );
   effects.push(audit("vote.cast", request, { by, details: castDetails(added) }));
   const stepped = tallyVotes({ ...request, votes }, effects, context);
-  const isNextStage = stagesOpen(stepped.request, context) > stagesOpen(request, context);
+  const isNextStage = openStageCount(stepped.request, context) > openStageCount(request, context);
   if (!isNextStage || stepped.request.state !== "pending") return stepped;
   return { ...stepped, effects: [...stepped.effects, nextStageJob(stepped.request, context.now)] };
 }
@@ -67,29 +67,34 @@ function buildVote(
 }
 
 function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): JsonObject {
-  const shown = stepUp === undefined ? {} : { stepUp: { at: stepUp.at, acr: stepUp.acr, amr: [...stepUp.amr] } };
-  return { choice, reason, assurance, ...shown };
+  const stepUpDetails =
+    stepUp === undefined ? {} : { stepUp: { at: stepUp.at, acr: stepUp.acr, amr: [...stepUp.amr] } };
+  return { choice, reason, assurance, ...stepUpDetails };
 }
 
-function stagesOpen(request: Request, { eligibilities }: LifecycleContext): number {
+function openStageCount(request: Request, { eligibilities }: LifecycleContext): number {
   if (request.requirement === null) return 0;
   return countOpen(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** A vote can be withdrawn until execution starts. */
-export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifecycleContext): Applied | Refusal {
+export function withdraw(
+  request: Request,
+  { by }: EventOfKind<"withdraw">,
+  context: LifecycleContext,
+): Applied | Refusal {
   const refusal = checkVotable(request, context.now);
   if (refusal !== null) return refusal;
-  const own = activeVotes(request).find((prior) => isHuman(by, prior.human));
-  if (own === undefined)
+  const ownVote = activeVotes(request).find((prior) => isHuman(by, prior.human));
+  if (ownVote === undefined)
     return refuse(
       "no-vote",
       `You have not voted on version ${request.version} of ${request.id}.`,
       requestDetailsHint(request),
     );
-  const votes = request.votes.map((prior) => (prior === own ? markWithdrawn(prior, context) : prior));
-  const taken = audit("vote.withdrawn", request, { by, details: { choice: own.choice } });
-  return tallyVotes({ ...request, votes }, [taken], context);
+  const votes = request.votes.map((prior) => (prior === ownVote ? markWithdrawn(prior, context) : prior));
+  const withdrawal = audit("vote.withdrawn", request, { by, details: { choice: ownVote.choice } });
+  return tallyVotes({ ...request, votes }, [withdrawal], context);
 }
 
 /** Approves a waiting request whose votes are enough now. */
@@ -100,22 +105,28 @@ export function recount(request: Request, context: LifecycleContext): Applied | 
 }
 
 /** Counts the votes and moves the request to denied, approved or pending. */
-export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Applied {
+export function tallyVotes(request: Request, priorEffects: readonly Effect[], context: LifecycleContext): Applied {
   const { now, eligibilities } = context;
   if (isDenied(request, eligibilities)) {
     const denials = countingVotes(request, "deny", eligibilities);
-    const by = denials.map((denial) => denial.voter.name).join(", ");
-    const denied: Request = { ...request, state: "denied", endedAt: now, startBy: null, says: `denied by ${by}` };
+    const denierNames = denials.map((denial) => denial.voter.name).join(", ");
+    const denied: Request = {
+      ...request,
+      state: "denied",
+      endedAt: now,
+      startBy: null,
+      says: `denied by ${denierNames}`,
+    };
     const deniers = denials.map((denial) => denial.voter.userId);
     const details = { deniers, reason: denials.at(-1)?.reason ?? null, says: denied.says };
     const event = audit("request.denied", denied, { outcome: "refused", details });
-    return { request: denied, effects: [...before, event, { kind: "free-locks" }, { kind: "card" }] };
+    return { request: denied, effects: [...priorEffects, event, { kind: "free-locks" }, { kind: "card" }] };
   }
   if (!solveQuorum(request, eligibilities).met) {
     // Under break-glass it needs no approval, but any valid denial revokes that.
-    const opened = request.state === "approved" && activeBreakGlassUse(request) !== null;
-    if (opened && countingVotes(request, "deny", eligibilities).length === 0)
-      return { request, effects: [...before, { kind: "card" }] };
+    const usesBreakGlass = request.state === "approved" && activeBreakGlassUse(request) !== null;
+    if (usesBreakGlass && countingVotes(request, "deny", eligibilities).length === 0)
+      return { request, effects: [...priorEffects, { kind: "card" }] };
     const waiting: Request = {
       ...voidBreakGlassUse(request, now),
       state: "pending",
@@ -123,24 +134,24 @@ export function tallyVotes(request: Request, before: readonly Effect[], context:
       startBy: null,
       says: stillNeeded(request, eligibilities),
     };
-    return { request: waiting, effects: [...before, { kind: "free-locks" }, { kind: "card" }] };
+    return { request: waiting, effects: [...priorEffects, { kind: "free-locks" }, { kind: "card" }] };
   }
-  if (request.state === "approved") return { request, effects: [...before, { kind: "card" }] };
-  return approve(request, before, context);
+  if (request.state === "approved") return { request, effects: [...priorEffects, { kind: "card" }] };
+  return approve(request, priorEffects, context);
 }
 
 /** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
-function approve(request: Request, before: readonly Effect[], { now, eligibilities }: LifecycleContext): Applied {
+function approve(request: Request, priorEffects: readonly Effect[], { now, eligibilities }: LifecycleContext): Applied {
   const [startsAt, startBy] = [startAt(request.plan, now), startBefore(request, now)];
   const message = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
-  const done: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says: message };
+  const approved: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says: message };
   const votes = countingVotes(request, "approve", eligibilities).map(({ voter }) => voter.userId);
-  const event = audit("request.approved", done, {
+  const event = audit("request.approved", approved, {
     details: { approvers: votes, rules: request.rules, ...relaxedIn(request) },
   });
   return {
-    request: done,
-    effects: [...before, event, executeJob(done, startsAt), expireJob(done, startBy), { kind: "card" }],
+    request: approved,
+    effects: [...priorEffects, event, executeJob(approved, startsAt), expireJob(approved, startBy), { kind: "card" }],
   };
 }
 

@@ -15,11 +15,11 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
     ...approverProblems(facts.policy),
     ...rules.flatMap((rule, index) => {
       const path = ["policy", "rules", index, "when", "agent"];
-      return clientIdProblems(rule.match, path, facts) ?? warning(path, idleReason(rule, rules));
+      return clientIdProblems(rule.match, path, facts) ?? warning(path, explainNoEffect(rule, rules));
     }),
     ...freezes.flatMap(({ match }, index) => {
       const path = ["policy", "freezes", index, "when", "agent"];
-      return clientIdProblems(match, path, facts) ?? warning(path, match.agent === false ? notOnlyPeople : null);
+      return clientIdProblems(match, path, facts) ?? warning(path, match.agent === false ? agentFalseWarning : null);
     }),
   ];
 }
@@ -29,11 +29,13 @@ function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] 
   if (agents === undefined) return [];
   const problemsFor = (requesters: readonly GroupName[]) =>
     needProblems(agents.atLeast, ["agents", "approvers"], { groups, requesters });
-  const byOthers = problemsFor([asGroupName("(no group)")]);
-  return byOthers.length > 0 ? byOthers : problemsFor([]).map((problem) => ({ ...problem, isWarning: true }));
+  const withoutRequester = problemsFor([asGroupName("(no group)")]);
+  return withoutRequester.length > 0
+    ? withoutRequester
+    : problemsFor([]).map((problem) => ({ ...problem, isWarning: true }));
 }
 
-const notOnlyPeople = "“agent: false” has no effect here: what stops a person stops their agent too";
+const agentFalseWarning = "“agent: false” has no effect here: what stops a person stops their agent too";
 
 function warning(path: Path, message: string | null): readonly PolicyProblem[] {
   return message === null ? [] : [{ path, message, isWarning: true }];
@@ -51,7 +53,9 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
     return warning(path, "This never matches: without the section “agents”, no agent is let in");
   const { clients = [] } = facts;
   const id =
-    clients.length === 0 ? undefined : ids.find((each) => !clients.some((client) => matchesWildcard(each, client)));
+    clients.length === 0
+      ? undefined
+      : ids.find((pattern) => !clients.some((client) => matchesWildcard(pattern, client)));
   if (id === undefined) return null;
   return [
     { path, message: `There is no client id “${id}” in agents.clients`, actual: id, known: clients, isWarning: true },
@@ -59,16 +63,18 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
 }
 
 /** Returns why the rule has no effect, but only when that is certain. */
-function idleReason({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
+function explainNoEffect({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
   if (match.agent === undefined) return null;
-  if (match.agent === false) return effect.kind === "deny" && replaces === null ? notOnlyPeople : null;
+  if (match.agent === false) return effect.kind === "deny" && replaces === null ? agentFalseWarning : null;
   if (effect.kind !== "allow" || limits !== undefined) return null;
-  const isGap = (other: Rule) => other.effect.kind !== "deny" && (other.match.agent === false || asksByCel(other));
-  const isLifted = (other: Rule) => other.name === replaces && (other.match.agent !== undefined || asksByCel(other));
-  if (rules.some((other) => isGap(other) || isLifted(other))) return null;
+  const mayAllowOnlyPeople = (other: Rule) =>
+    other.effect.kind !== "deny" && (other.match.agent === false || mentionsAgentInCel(other));
+  const isReplacedAgentRule = (other: Rule) =>
+    other.name === replaces && (other.match.agent !== undefined || mentionsAgentInCel(other));
+  if (rules.some((other) => mayAllowOnlyPeople(other) || isReplacedAgentRule(other))) return null;
   return "This rule has no effect: an agent may do only what its person may, and its changes always need an approval. To limit agents, write a rule with “deny” or “approvals”";
 }
 
-function asksByCel({ match }: Rule): boolean {
+function mentionsAgentInCel({ match }: Rule): boolean {
   return /\b(agent|client)\b/.test(match.if?.expression ?? "");
 }

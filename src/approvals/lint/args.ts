@@ -16,8 +16,10 @@ export function argNameProblems(
   { params }: PolicyFacts,
 ): readonly PolicyProblem[] {
   if (params === undefined) return [];
-  const concerned = Object.entries(params).filter(([verb]) => verbs.length === 0 || matchesAnyWildcard(verbs, verb));
-  const known = [...new Set(concerned.flatMap(([, names]) => names))].sort();
+  const matchingVerbs = Object.entries(params).filter(
+    ([verb]) => verbs.length === 0 || matchesAnyWildcard(verbs, verb),
+  );
+  const known = [...new Set(matchingVerbs.flatMap(([, names]) => names))].sort();
   return Object.keys(args).flatMap((name) =>
     known.includes(name)
       ? []
@@ -49,14 +51,14 @@ export function valueProblem(
     return known.some((valid) => matchesWildcard(normalizeArgument(name, value), valid))
       ? null
       : { message: `There is no ${domainNames[domain]} “${value}”`, known };
-  const form = forms[name];
+  const form = valueFormats[name];
   if (form === undefined || value.includes("*") || form.is.test(value)) return null;
   return { message: `“${value}” is no ${form.what}; write it like ${form.example}` };
 }
 
 const person = { what: "member id of Slack", is: /^(me|@?[UW][A-Z0-9]{2,})$/, example: "@U024BE7LH, or me" };
 const replicas = { what: "number", is: /^\d+$/, example: "5" };
-const forms: Readonly<Record<string, { readonly what: string; readonly is: RegExp; readonly example: string }>> =
+const valueFormats: Readonly<Record<string, { readonly what: string; readonly is: RegExp; readonly example: string }>> =
   Object.assign(Object.create(null) as Record<string, never>, {
     person,
     replicas,

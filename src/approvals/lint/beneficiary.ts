@@ -12,11 +12,11 @@ export function beneficiaryProblems(
   { if: condition, verbs }: Match,
   path: PolicyProblem["path"],
 ): readonly PolicyProblem[] {
-  const read = condition === undefined ? null : readExpression(condition.expression);
-  if (condition === undefined || read?.kind !== "expression") return [];
-  const { names } = read.expression;
-  const gives = verbs.length === 0 || grantVerbs.some((verb) => matchesAnyWildcard(verbs, verb));
-  if (!names.has("who") || names.has("beneficiary") || !gives) return [];
+  const parsed = condition === undefined ? null : readExpression(condition.expression);
+  if (condition === undefined || parsed?.kind !== "expression") return [];
+  const { names } = parsed.expression;
+  const canGiveAccess = verbs.length === 0 || grantVerbs.some((verb) => matchesAnyWildcard(verbs, verb));
+  if (!names.has("who") || names.has("beneficiary") || !canGiveAccess) return [];
   // A beneficiary is never an agent, so a test of the agent has no counterpart.
   if (!/\bwho\b(?!\.(agent|client)\b)/.test(condition.expression)) return [];
   const message =

@@ -49,7 +49,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
 
 function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   const path = ["policy", "rules", index];
-  const matching = [
+  const commonProblems = [
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...limitProblems(rule, path),
     ...undoProblems(rule, path),
@@ -61,17 +61,17 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];
-  if (rule.effect.kind !== "approvals") return matching;
+  if (rule.effect.kind !== "approvals") return commonProblems;
   const { requirement } = rule.effect;
-  const inside = [...path, "approvals"];
+  const approvalsPath = [...path, "approvals"];
   return [
-    ...matching,
-    ...needProblems(requirement, inside, { groups: facts.policy.groups, requesters: rule.match.groups }),
-    ...reasonProblems(requirement.reasonToAsk, [...inside, "reasonToAsk"]),
-    ...reasonProblems(requirement.reasonToApprove, [...inside, "reasonToApprove"]),
-    ...tierProblems(requirement, inside, { groups: facts.policy.groups, requesters: rule.match.groups }),
-    ...notifyGroupProblems(requirement, inside, facts.policy.groups),
-    ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...inside, "ticket"])),
+    ...commonProblems,
+    ...needProblems(requirement, approvalsPath, { groups: facts.policy.groups, requesters: rule.match.groups }),
+    ...reasonProblems(requirement.reasonToAsk, [...approvalsPath, "reasonToAsk"]),
+    ...reasonProblems(requirement.reasonToApprove, [...approvalsPath, "reasonToApprove"]),
+    ...tierProblems(requirement, approvalsPath, { groups: facts.policy.groups, requesters: rule.match.groups }),
+    ...notifyGroupProblems(requirement, approvalsPath, facts.policy.groups),
+    ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...approvalsPath, "ticket"])),
   ];
 }
 
@@ -121,12 +121,12 @@ function replacementProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
 }
 
 function isInCycle(rule: Rule, rules: readonly Rule[]): boolean {
-  let here: Rule | undefined = rule;
+  let current: Rule | undefined = rule;
   for (let steps = 0; steps < rules.length; steps += 1) {
-    const next: string | null = here?.replaces ?? null;
+    const next: string | null = current?.replaces ?? null;
     if (next === null) return false;
     if (next === rule.name) return true;
-    here = rules.find((candidate) => candidate.name === next);
+    current = rules.find((candidate) => candidate.name === next);
   }
   return false;
 }

@@ -13,10 +13,10 @@ type Path = readonly (string | number)[];
 export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   if (match.if === undefined) return [];
   const { expression } = match.if;
-  const read = readExpression(expression);
-  if (read.kind === "bad")
-    return [{ path, message: `This CEL expression cannot be used: ${read.message}`, actual: expression }];
-  const { problems, asked } = typeCheck(read.expression.root);
+  const parsed = readExpression(expression);
+  if (parsed.kind === "bad")
+    return [{ path, message: `This CEL expression cannot be used: ${parsed.message}`, actual: expression }];
+  const { problems, asked } = typeCheck(parsed.expression.root);
   if (problems.length > 0)
     return distinct(
       problems.map(({ message, ...more }) => ({
@@ -25,7 +25,7 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
         ...more,
       })),
     );
-  if (constantResult(read.expression.root) === false)
+  if (constantResult(parsed.expression.root) === false)
     return [{ path, message: "This CEL expression is never true, so the rule is never reached", actual: expression }];
   return distinct(asked.flatMap((literal) => literalProblems(literal, path, facts)));
 }

@@ -10,9 +10,9 @@ export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts):
   const path = ["policy", "rules", index];
   const { name, match, effect } = rule;
   if (match.incident === undefined) {
-    const bound = effect.kind === "allow" ? relaxingBelow(rule, facts.policy.rules) : undefined;
-    if (bound === undefined) return [];
-    const message = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${bound.name}”. Ask for an approval, or replace “${bound.replaces}” directly`;
+    const incidentRule = effect.kind === "allow" ? findReplacedRelaxingRule(rule, facts.policy.rules) : undefined;
+    if (incidentRule === undefined) return [];
+    const message = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${incidentRule.name}”. Ask for an approval, or replace “${incidentRule.replaces}” directly`;
     return [{ path: [...path, "replaces"], message }];
   }
   const problems: PolicyProblem[] = match.incident.flatMap((actual, at) =>
@@ -51,7 +51,7 @@ export function isForChanges(
 }
 
 /** Finds a relaxing incident rule in the `replaces` chain. Replacing a restricting one is fine, since that needs no incident. */
-function relaxingBelow(rule: Rule, rules: readonly Rule[]): Rule | undefined {
+function findReplacedRelaxingRule(rule: Rule, rules: readonly Rule[]): Rule | undefined {
   const chain = new Set([rule]);
   for (const { replaces } of chain) {
     const next = rules.find(({ name }) => name === replaces);

@@ -5,17 +5,17 @@ import { suggestedKinds } from "./known-kinds.ts";
 type Path = readonly (string | number)[];
 
 /** As `kubectl get -o name` prints kinds: in the singular, with the API group unless it is the core one. */
-const kindWord = /^[a-z*][a-z0-9*-]*(\.[a-z0-9*-]+)*$/;
+const kindPattern = /^[a-z*][a-z0-9*-]*(\.[a-z0-9*-]+)*$/;
 
 export function kindProblems(kind: string, path: Path): readonly PolicyProblem[] {
-  if (!kindWord.test(kind)) {
+  if (!kindPattern.test(kind)) {
     const message = `“${kind}” is not a kind as kubectl prints it with -o name; write it like deployment.apps or configmap`;
     return [{ path, message, actual: kind }];
   }
   const name = spelledKind(kind);
   if (name === kind) return unknownKind(kind, path);
   const [word = "", ...rest] = kind.split(".");
-  if (Object.hasOwn(short, word))
+  if (Object.hasOwn(kindsByShortName, word))
     return [
       {
         path,
@@ -24,12 +24,12 @@ export function kindProblems(kind: string, path: Path): readonly PolicyProblem[]
         isWarning: true,
       },
     ];
-  const wrong = Object.hasOwn(singular, word)
+  const mistake = Object.hasOwn(kindsByPlural, word)
     ? "in the plural"
     : rest.length === 0
       ? "without its API group"
       : "with a group";
-  return [{ path, message: `“${kind}” ${wrong} never matches; write ${name}`, actual: kind }];
+  return [{ path, message: `“${kind}” ${mistake} never matches; write ${name}`, actual: kind }];
 }
 
 /** Warns of a kind that does not exist in the built-in Kubernetes API group that it names. */
@@ -41,39 +41,42 @@ export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] 
 /** `deploy`, `deployments` and `deployment` are `deployment.apps`. */
 export function spelledKind(kind: string): string {
   const [word = "", ...rest] = kind.split(".");
-  const right = (Object.hasOwn(short, word) ? short[word] : singular[word]) ?? word;
-  const group = rest.join(".") || (defaultGroups[right] ?? "");
-  return group === "" || group === "v1" || group === "core" ? right : `${right}.${group}`;
+  const fullName = (Object.hasOwn(kindsByShortName, word) ? kindsByShortName[word] : kindsByPlural[word]) ?? word;
+  const group = rest.join(".") || (defaultGroups[fullName] ?? "");
+  return group === "" || group === "v1" || group === "core" ? fullName : `${fullName}.${group}`;
 }
 
 /** As `kubectl api-resources` lists them. */
-const short: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
-  cm: "configmap",
-  ep: "endpoints",
-  ev: "event",
-  limits: "limitrange",
-  ns: "namespace",
-  no: "node",
-  po: "pod",
-  pv: "persistentvolume",
-  pvc: "persistentvolumeclaim",
-  quota: "resourcequota",
-  sa: "serviceaccount",
-  rc: "replicationcontroller",
-  svc: "service",
-  deploy: "deployment",
-  ds: "daemonset",
-  rs: "replicaset",
-  sts: "statefulset",
-  cj: "cronjob",
-  hpa: "horizontalpodautoscaler",
-  ing: "ingress",
-  netpol: "networkpolicy",
-  pdb: "poddisruptionbudget",
-  crd: "customresourcedefinition",
-});
+const kindsByShortName: Readonly<Record<string, string>> = Object.assign(
+  Object.create(null) as Record<string, string>,
+  {
+    cm: "configmap",
+    ep: "endpoints",
+    ev: "event",
+    limits: "limitrange",
+    ns: "namespace",
+    no: "node",
+    po: "pod",
+    pv: "persistentvolume",
+    pvc: "persistentvolumeclaim",
+    quota: "resourcequota",
+    sa: "serviceaccount",
+    rc: "replicationcontroller",
+    svc: "service",
+    deploy: "deployment",
+    ds: "daemonset",
+    rs: "replicaset",
+    sts: "statefulset",
+    cj: "cronjob",
+    hpa: "horizontalpodautoscaler",
+    ing: "ingress",
+    netpol: "networkpolicy",
+    pdb: "poddisruptionbudget",
+    crd: "customresourcedefinition",
+  },
+);
 
-const regular: readonly string[] = [
+const regularKinds: readonly string[] = [
   "pod",
   "service",
   "configmap",
@@ -116,8 +119,8 @@ const regular: readonly string[] = [
 ];
 
 /** The plurals of Kubernetes' own kinds. */
-const singular: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
-  ...Object.fromEntries(regular.map((kind) => [`${kind}s`, kind])),
+const kindsByPlural: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
+  ...Object.fromEntries(regularKinds.map((kind) => [`${kind}s`, kind])),
   ingresses: "ingress",
   ingressclasses: "ingressclass",
   storageclasses: "storageclass",

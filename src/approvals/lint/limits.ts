@@ -4,14 +4,14 @@ import type { Rule } from "../../core/policy/policy.ts";
 
 export function limitProblems(rule: Rule, path: readonly (string | number)[]): readonly PolicyProblem[] {
   if (rule.limits === undefined) return [];
-  const given = Object.entries(rule.limits);
+  const limits = Object.entries(rule.limits);
   if (rule.effect.kind === "deny")
     return [
       { path: [...path, "limits"], message: "What is denied has no limits: leave them out, or write “allow: true”" },
     ];
-  if (given.length === 0)
+  if (limits.length === 0)
     return [{ path: [...path, "limits"], message: "No limit is written; write one, or leave it out" }];
-  return given.flatMap(([name, max]) => {
+  return limits.flatMap(([name, max]) => {
     if (Number.isInteger(max) && max >= 1) return [];
     const message = `A limit of ${max} ${name} lets nothing through; write at least 1, or a rule that denies`;
     return [{ path: [...path, "limits", name], message, actual: String(max) }];

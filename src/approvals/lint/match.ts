@@ -14,17 +14,17 @@ import { timeProblems } from "./time.ts";
 type Path = readonly (string | number)[];
 
 export function matchProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
-  const among = (domain: Domain, given: readonly string[], at: string, stars: "stars" | "exact" = "stars") =>
-    unknown(domain, given, { path: [...path, at], stars, facts });
+  const checkNames = (domain: Domain, names: readonly string[], key: string, stars: "stars" | "exact" = "stars") =>
+    unknownNameProblems(domain, names, { path: [...path, key], stars, facts });
   return [
-    ...among("verb", match.verbs, "verbs"),
-    ...among("action", match.verbKinds, "actions"),
+    ...checkNames("verb", match.verbs, "verbs"),
+    ...checkNames("action", match.verbKinds, "actions"),
     ...personProblems(match, path, facts),
-    ...among("cluster", match.clusters, "clusters"),
-    ...among("environment", match.environments, "environments"),
-    ...among("system", match.system ?? [], "system"),
-    ...among("risk", match.risks, "risks", "exact"),
-    ...among("risk", match.newRisks ?? [], "newRisks", "exact"),
+    ...checkNames("cluster", match.clusters, "clusters"),
+    ...checkNames("environment", match.environments, "environments"),
+    ...checkNames("system", match.system ?? [], "system"),
+    ...checkNames("risk", match.risks, "risks", "exact"),
+    ...checkNames("risk", match.newRisks ?? [], "newRisks", "exact"),
     ...match.kinds.flatMap((kind, index) => kindProblems(kind, [...path, "kinds", index])),
     ...(match.beneficiary === undefined ? [] : personProblems(match.beneficiary, [...path, "beneficiary"], facts)),
     ...argNameProblems(match, [...path, "args"], facts),
@@ -39,8 +39,8 @@ export function matchProblems(match: Match, path: Path, facts: PolicyFacts): rea
 function personProblems(match: PersonMatch, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const { groups, subjects = [], onCall = [] } = match;
   return [
-    ...unknown("group", groups, { path: [...path, "groups"], stars: "exact", facts }),
-    ...unknown("schedule", onCall, { path: [...path, "onCall"], stars: "exact", facts }),
+    ...unknownNameProblems("group", groups, { path: [...path, "groups"], stars: "exact", facts }),
+    ...unknownNameProblems("schedule", onCall, { path: [...path, "onCall"], stars: "exact", facts }),
     ...subjects.flatMap((subject, index) => subjectProblems(subject, [...path, "subjects", index], facts)),
   ];
 }
@@ -51,10 +51,14 @@ interface Lookup {
   readonly facts: PolicyFacts;
 }
 
-function unknown(domain: Domain, given: readonly string[], { path, stars, facts }: Lookup): readonly PolicyProblem[] {
+function unknownNameProblems(
+  domain: Domain,
+  names: readonly string[],
+  { path, stars, facts }: Lookup,
+): readonly PolicyProblem[] {
   const known = knownValues(domain, facts);
   if (known === null) return [];
-  return given.flatMap((name, index) => {
+  return names.flatMap((name, index) => {
     const exists =
       stars === "stars" ? known.some((candidate) => matchesWildcard(name, candidate)) : known.includes(name);
     if (exists) return [];

@@ -25,9 +25,9 @@ export function needProblems(requirement: Requirement, path: Path, context: Need
   const problems = [
     ...countProblems(requirement.need, path),
     ...hoursProblems(requirement, path),
-    ...unknownGroups(needGroups(requirement.need), path, groups),
-    ...unknownGroups(requirement.vetoGroups, [...path, "veto"], groups),
-    ...unknownGroups(requirement.escalateTo ?? [], [...path, "escalateTo"], groups),
+    ...unknownGroupProblems(needGroups(requirement.need), path, groups),
+    ...unknownGroupProblems(requirement.vetoGroups, [...path, "veto"], groups),
+    ...unknownGroupProblems(requirement.escalateTo ?? [], [...path, "escalateTo"], groups),
     ...reminderProblems(requirement, path),
   ];
   if (!Number.isInteger(requirement.denyThreshold) || requirement.denyThreshold < 1)
@@ -84,13 +84,13 @@ function distinctProblems(need: Extract<Need, { kind: "votes" }>, path: Path): r
     return [
       { path: at, message: `${count} approvals can't come from ${distinctGroups} different groups; raise “count”` },
     ];
-  const named = new Set(groups).size;
-  if (distinctGroups <= named) return [];
-  const names = counted(named, "group");
+  const groupCount = new Set(groups).size;
+  if (distinctGroups <= groupCount) return [];
+  const names = counted(groupCount, "group");
   return [{ path: at, message: `“from” names ${names}, so approvals can't come from ${distinctGroups} of them` }];
 }
 
-function unknownGroups(
+function unknownGroupProblems(
   names: readonly GroupName[],
   path: Path,
   groups: readonly GroupConfig[],
@@ -108,12 +108,12 @@ function unknownGroups(
 export function reachProblems(need: Need, path: Path, { groups, requesters }: NeedContext): readonly PolicyProblem[] {
   const people = groupVoters(groups, need);
   if (!couldEverMeet(need, people))
-    return [{ path, message: `Nobody could ever give these approvals: ${tooFew(needGroups(need), groups)}` }];
-  const mayAsk = ({ groups: own }: Voter): boolean =>
+    return [{ path, message: `Nobody could ever give these approvals: ${formatGroupSizes(needGroups(need), groups)}` }];
+  const mayRequest = ({ groups: own }: Voter): boolean =>
     requesters.length === 0 || requesters.some((group) => own.includes(group));
   const blocked = people.find(
     (person) =>
-      mayAsk(person) &&
+      mayRequest(person) &&
       !couldEverMeet(
         need,
         people.filter((other) => other.human !== person.human),
@@ -124,17 +124,17 @@ export function reachProblems(need: Need, path: Path, { groups, requesters }: Ne
   return [
     {
       path,
-      message: `When ${who} asks, nobody could ever give these approvals, since one's own does not count: ${tooFew(needGroups(need), groups)}`,
+      message: `When ${who} asks, nobody could ever give these approvals, since one's own does not count: ${formatGroupSizes(needGroups(need), groups)}`,
     },
   ];
 }
 
 function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter[] {
   const people = new Map<string, Set<GroupName>>();
-  const join = (who: string, group: GroupName | null) => {
-    const joined = people.get(who) ?? new Set<GroupName>();
-    if (group !== null) joined.add(group);
-    people.set(who, joined);
+  const join = (member: string, group: GroupName | null) => {
+    const memberships = people.get(member) ?? new Set<GroupName>();
+    if (group !== null) memberships.add(group);
+    people.set(member, memberships);
   };
   const max = maxPeople(need) + 1;
   for (const group of groups) {
@@ -147,7 +147,7 @@ function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter
       for (let index = 0; index < max; index += 1) joinAll(`member ${index} of ${source}`);
   }
   if (asksAnybody(need)) for (let index = 0; index < max; index += 1) join(`anybody ${index}`, null);
-  return [...people].map(([who, joined]) => ({ human: asHumanId(who), groups: [...joined] }));
+  return [...people].map(([member, memberships]) => ({ human: asHumanId(member), groups: [...memberships] }));
 }
 
 function maxPeople(need: Need): number {
@@ -158,7 +158,7 @@ function asksAnybody(need: Need): boolean {
   return need.kind === "votes" ? need.groups.length === 0 : need.of.some(asksAnybody);
 }
 
-function tooFew(names: readonly GroupName[], groups: readonly GroupConfig[]): string {
+function formatGroupSizes(names: readonly GroupName[], groups: readonly GroupConfig[]): string {
   const sizes = names.map((name) => {
     const within = new Set(groupsBelow(groups, name));
     const count = new Set(groups.flatMap((group) => (within.has(group.name) ? group.members : []))).size;

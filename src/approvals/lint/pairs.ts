@@ -20,11 +20,13 @@ function approversOverlap(a: Rule, b: Rule): boolean {
   if (a.replaces === b.name || b.replaces === a.name || !canBothMatch(a.match, b.match)) return false;
   const [first, other] = [a.effect.requirement, b.effect.requirement];
   if (first.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
-  return requiredGroups(first.need).some((groups) => requiredGroups(other.need).some((more) => overlap(groups, more)));
+  return requiredGroups(first.need).some((groups) =>
+    requiredGroups(other.need).some((otherGroups) => overlapPartly(groups, otherGroups)),
+  );
 }
 
 /** Votes from identical groups count for both rules. */
-function overlap(a: readonly GroupName[], b: readonly GroupName[]): boolean {
+function overlapPartly(a: readonly GroupName[], b: readonly GroupName[]): boolean {
   const isSame = a.length === b.length && a.every((group) => b.includes(group));
   return !isSame && a.some((group) => b.includes(group));
 }
@@ -33,14 +35,16 @@ function requiredGroups(need: Need): readonly (readonly GroupName[])[] {
   return need.kind === "votes" ? [need.groups] : need.of.flatMap(requiredGroups);
 }
 
-const lists = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
+const listConditions = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
 
 /** Returns false only if it is certain that nothing matches both. */
 function canBothMatch(a: Match, b: Match): boolean {
   if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
-  return lists.every((key) => {
+  return listConditions.every((key) => {
     const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
     if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;
-    return ours.some((own) => theirs.some((other) => wildcardCovers(own, other) || wildcardCovers(other, own)));
+    return ours.some((pattern) =>
+      theirs.some((other) => wildcardCovers(pattern, other) || wildcardCovers(other, pattern)),
+    );
   });
 }

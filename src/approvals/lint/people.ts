@@ -30,11 +30,11 @@ export function tierProblems(requirement: Requirement, path: Path, context: Need
   const { groups, requesters } = context;
   const { assurance = "none", stepUp, need } = requirement;
   if (stepUp === undefined && assurances.indexOf(assurance) < assurances.indexOf("linked")) return [];
-  const strong = groups.map((group) => ({ ...group, slackUserGroup: null }));
+  const verifiedGroups = groups.map((group) => ({ ...group, slackUserGroup: null }));
   if (reachProblems(need, path, context).length > 0) return [];
-  if (reachProblems(need, path, { groups: strong, requesters }).length === 0) return [];
-  const inSlack = groups.filter((group) => group.slackUserGroup !== null && needGroups(need).includes(group.name));
-  const names = inSlack.map((group) => group.name).join(", ");
+  if (reachProblems(need, path, { groups: verifiedGroups, requesters }).length === 0) return [];
+  const slackGroups = groups.filter((group) => group.slackUserGroup !== null && needGroups(need).includes(group.name));
+  const names = slackGroups.map((group) => group.name).join(", ");
   const message = `Only Slack's user groups could give these approvals (${names}), and at this tier they do not count, since Slack's admins edit them: write members, or groups of the identity provider`;
   return [{ path, message }];
 }
@@ -49,7 +49,7 @@ export function slackGroupProblems(
   const isDefault = effect.kind === "approvals" && effect.requirement.assurance === undefined;
   const approving =
     isDefault && requiresSignIn(match) && !requiresLinkedAccount(effect.requirement)
-      ? needGroups(effect.requirement.need).filter((name) => within(groups, name).some(hasSlackGroup))
+      ? needGroups(effect.requirement.need).filter((name) => groupWithSubgroups(groups, name).some(hasSlackGroup))
       : [];
   const message = `Whoever Slack's admins add to the user group of ${approving.join(", ")} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`;
   return [
@@ -67,13 +67,15 @@ export function slackOnlyProblems(
 ): readonly PolicyProblem[] {
   const isOnlySlack = (all: readonly GroupConfig[]): boolean =>
     all.some(hasSlackGroup) && all.every(({ members, idpGroups = [] }) => members.length + idpGroups.length === 0);
-  const unusable = requiresSignIn(match) ? match.groups.filter((name) => isOnlySlack(within(groups, name))) : [];
+  const unusable = requiresSignIn(match)
+    ? match.groups.filter((name) => isOnlySlack(groupWithSubgroups(groups, name)))
+    : [];
   const message = `This rule requires sign-in, so it allows nothing to ${unusable.join(", ")}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`;
   return unusable.length === 0 ? [] : [{ path, message, isWarning: true }];
 }
 
 /** The group and all that it includes. */
-function within(groups: readonly GroupConfig[], name: GroupName): readonly GroupConfig[] {
+function groupWithSubgroups(groups: readonly GroupConfig[], name: GroupName): readonly GroupConfig[] {
   const names = groupsBelow(groups, name);
   return groups.filter((group) => names.includes(group.name));
 }

@@ -10,8 +10,8 @@ export const needsSignIn = ({ impersonation }: ClusterConfig): boolean => impers
 
 export function signInProblems({ issuer, clusters, policy }: PolicyFacts): readonly PolicyProblem[] {
   if (issuer !== undefined) return [];
-  const warning = (path: PolicyProblem["path"], what: string, otherwise: string): readonly PolicyProblem[] => [
-    { path, message: `${what}, since nobody can sign in. Add “identity”, or ${otherwise}`, isWarning: true },
+  const warning = (path: PolicyProblem["path"], problem: string, alternative: string): readonly PolicyProblem[] => [
+    { path, message: `${problem}, since nobody can sign in. Add “identity”, or ${alternative}`, isWarning: true },
   ];
   const { breakGlass } = policy;
   return [

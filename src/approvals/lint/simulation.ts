@@ -12,7 +12,7 @@ type Path = readonly (string | number)[];
 /** Paths are those of a case's `given`. */
 export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts): readonly PolicyProblem[] {
   const { verb, args, who, beneficiary = {}, waiting, risks, places } = given;
-  const named = {
+  const match = {
     verbs: waiting === undefined ? [verb] : [verb, waiting],
     args: Object.fromEntries(Object.entries(args).map(([name, value]) => [name, [value]])),
   };
@@ -20,8 +20,8 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
     ...waitingProblems(waiting, facts),
     ...personProblems(who, ["who"], facts),
     ...personProblems(beneficiary, ["beneficiary"], facts),
-    ...unknownAmong("risk", risks, facts, ["risks"]),
-    ...argNameProblems(named, ["args"], facts),
+    ...unknownNameProblems("risk", risks, facts, ["risks"]),
+    ...argNameProblems(match, ["args"], facts),
     ...Object.entries(args).flatMap(([name, value]) => {
       const problem = valueProblem(name, value, facts);
       return problem === null ? [] : [{ path: ["args", name], actual: value, ...problem }];
@@ -41,12 +41,12 @@ function waitingProblems(waiting: string | undefined, facts: PolicyFacts): reado
 
 function personProblems({ groups = [], onCall = [] }: SimulatedPerson, path: Path, facts: PolicyFacts) {
   return [
-    ...unknownAmong("group", groups, facts, [...path, "groups"]),
-    ...unknownAmong("schedule", onCall, facts, [...path, "onCall"]),
+    ...unknownNameProblems("group", groups, facts, [...path, "groups"]),
+    ...unknownNameProblems("schedule", onCall, facts, [...path, "onCall"]),
   ];
 }
 
-function unknownAmong(
+function unknownNameProblems(
   domain: Domain,
   words: readonly string[],
   facts: PolicyFacts,

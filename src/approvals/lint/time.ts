@@ -12,16 +12,16 @@ type Path = readonly (string | number)[];
 export function timeProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
   const zones = [
-    ...hours.flatMap((each, index) => zoneProblems(each.zone, [...path, "hours", index, "timeZone"])),
-    ...outside.flatMap((each, index) => zoneProblems(each.zone, [...path, "outside", index, "timeZone"])),
+    ...hours.flatMap((window, index) => zoneProblems(window.zone, [...path, "hours", index, "timeZone"])),
+    ...outside.flatMap((window, index) => zoneProblems(window.zone, [...path, "outside", index, "timeZone"])),
     ...(match.if === undefined ? [] : zoneProblems(match.if.zone, ["policy", "timeZone"])),
   ];
   const found = [
     ...zones,
-    ...unknownCalendars(calendars, [...path, "calendars"], facts),
-    ...unknownCalendars(outsideCalendars, [...path, "outsideCalendars"], facts),
+    ...unknownCalendarProblems(calendars, [...path, "calendars"], facts),
+    ...unknownCalendarProblems(outsideCalendars, [...path, "outsideCalendars"], facts),
   ];
-  if (zones.length > 0 || !neverComes(hours, outside)) return found;
+  if (zones.length > 0 || !areHoursEmpty(hours, outside)) return found;
   const message = "These hours never come: “outside” takes all of them away";
   return [...found, { path: [...path, "hours"], message }];
 }
@@ -31,7 +31,7 @@ export function windowProblems(window: Freeze["window"], path: Path, facts: Poli
     case "weekly":
       return zoneProblems(window.zone, [...path, "weekly", "timeZone"]);
     case "calendars":
-      return unknownCalendars(window.calendars, [...path, "calendars"], facts);
+      return unknownCalendarProblems(window.calendars, [...path, "calendars"], facts);
     case "between":
       return [];
     default:
@@ -59,9 +59,13 @@ function zoneProblems(zone: string, path: Path): readonly PolicyProblem[] {
   return [{ path, message, actual: zone }];
 }
 
-function unknownCalendars(given: readonly Calendar[], path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+function unknownCalendarProblems(
+  calendars: readonly Calendar[],
+  path: Path,
+  facts: PolicyFacts,
+): readonly PolicyProblem[] {
   const known = (facts.policy.calendars ?? []).map((calendar) => calendar.name);
-  return given.flatMap(({ name }, index) =>
+  return calendars.flatMap(({ name }, index) =>
     known.includes(name)
       ? []
       : [{ path: [...path, index], message: `There is no calendar “${name}”`, actual: name, known }],
@@ -69,13 +73,13 @@ function unknownCalendars(given: readonly Calendar[], path: Path, facts: PolicyF
 }
 
 /** Within one zone, any remaining hours start where an `hours` window starts or an `outside` window ends. */
-function neverComes(hours: readonly WeeklyWindow[], outside: readonly WeeklyWindow[]): boolean {
+function areHoursEmpty(hours: readonly WeeklyWindow[], outside: readonly WeeklyWindow[]): boolean {
   if (hours.length === 0 || outside.length === 0) return false;
-  if (new Set([...hours, ...outside].map((each) => each.zone)).size > 1) return false;
+  if (new Set([...hours, ...outside].map((window) => window.zone)).size > 1) return false;
   const week = { from: someMonday, days: 8 };
-  const moments = [...hours, ...outside].flatMap((each) => hoursBoundaries(each, week));
+  const moments = [...hours, ...outside].flatMap((window) => hoursBoundaries(window, week));
   return !moments.some(
-    (now) => hours.some((each) => isWithin(each, now)) && !outside.some((each) => isWithin(each, now)),
+    (now) => hours.some((window) => isWithin(window, now)) && !outside.some((window) => isWithin(window, now)),
   );
 }
 

@@ -12,16 +12,17 @@ export function unreachableRuleProblems(rules: readonly Rule[]): readonly Policy
   const replaced = new Set(rules.map(({ replaces }) => replaces));
   const candidates = rules.filter(({ name }) => !replaced.has(name));
   return rules.flatMap((rule, index) => {
-    const winner = candidates.find((other) => other !== rule && beats(other, rule));
+    const winner = candidates.find((other) => other !== rule && alwaysOverrules(other, rule));
     if (winner === undefined) return [];
-    const how = winner.replaces === rule.name ? "replaces it" : "denies";
-    const message = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${how}`;
+    const action = winner.replaces === rule.name ? "replaces it" : "denies";
+    const message = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${action}`;
     return [{ path: ["policy", "rules", index], message }];
   });
 }
 
 /** This runs for each pair of rules, so the cheap test comes first. */
-const beats = (other: Rule, rule: Rule): boolean => overrules(other, rule) && matchesWherever(other.match, rule.match);
+const alwaysOverrules = (other: Rule, rule: Rule): boolean =>
+  overrules(other, rule) && matchCovers(other.match, rule.match);
 
 /** Whether `other` wins where both match. */
 function overrules(other: Rule, rule: Rule): boolean {
@@ -33,7 +34,7 @@ function overrules(other: Rule, rule: Rule): boolean {
 }
 
 /** Conditions that are compared only for equality. */
-const further = [
+const exactConditions = [
   "system",
   "subjects",
   "assurance",
@@ -55,7 +56,7 @@ const further = [
 ] as const;
 
 /** Whether `outer` surely matches everything that `inner` matches. */
-function matchesWherever(outer: Match, inner: Match): boolean {
+function matchCovers(outer: Match, inner: Match): boolean {
   const lists = [
     "verbs",
     "verbKinds",
@@ -68,7 +69,11 @@ function matchesWherever(outer: Match, inner: Match): boolean {
     "risks",
   ] as const;
   if (!lists.every((key) => listCovers(outer[key], inner[key]))) return false;
-  if (!further.every((key) => outer[key] === undefined || JSON.stringify(outer[key]) === JSON.stringify(inner[key])))
+  if (
+    !exactConditions.every(
+      (key) => outer[key] === undefined || JSON.stringify(outer[key]) === JSON.stringify(inner[key]),
+    )
+  )
     return false;
   const labels = Object.entries(outer.labels);
   if (

@@ -12,22 +12,22 @@ export function waitingProblems(rule: Rule, index: number, facts: PolicyFacts): 
   const path = ["policy", "rules", index, "when"];
   const { verbs, verbKinds } = rule.match;
   const { changing = facts.verbs } = facts;
-  const fitsSome = (verb: string, names: readonly string[]): boolean =>
+  const matchesAny = (verb: string, names: readonly string[]): boolean =>
     names.some((name) => matchesWildcard(verb, name));
   return [
-    ...verbKinds.flatMap((kind, at) =>
+    ...verbKinds.flatMap((kind, position) =>
       kind === "change"
         ? []
-        : [{ path: [...path, "actions", at], message: formatRule(rule, `“${kind}”`), actual: kind }],
+        : [{ path: [...path, "actions", position], message: formatCannotWait(rule, `“${kind}”`), actual: kind }],
     ),
-    ...verbs.flatMap((verb, at) =>
-      fitsSome(verb, changing) || !fitsSome(verb, facts.verbs)
+    ...verbs.flatMap((verb, position) =>
+      matchesAny(verb, changing) || !matchesAny(verb, facts.verbs)
         ? []
-        : [{ path: [...path, "verbs", at], message: formatRule(rule, `“${verb}”`), actual: verb }],
+        : [{ path: [...path, "verbs", position], message: formatCannotWait(rule, `“${verb}”`), actual: verb }],
     ),
   ];
 }
 
-function formatRule({ name }: Rule, what: string): string {
-  return `Rule “${name}” asks for approvals, and ${what} can't wait for them: it is shown or done at once. Write “allow: true” or “deny: …” for it, or leave it out here`;
+function formatCannotWait({ name }: Rule, subject: string): string {
+  return `Rule “${name}” asks for approvals, and ${subject} can't wait for them: it is shown or done at once. Write “allow: true” or “deny: …” for it, or leave it out here`;
 }

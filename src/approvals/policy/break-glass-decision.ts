@@ -41,8 +41,11 @@ export function withBreakGlass(rule: BreakGlass | undefined, question: Question,
 function findRefusal(rule: BreakGlass | undefined, question: Question): Refusal | null {
   if (rule === undefined) return breakGlassNotSetUp();
   const { who, waiting, args } = question;
-  const unsure = who.unknownGroups;
-  const forbidden = checkBreakGlassUser(rule, { ...who, ...(unsure === undefined ? {} : { lapsedGroups: unsure }) });
+  const unknownGroups = who.unknownGroups;
+  const forbidden = checkBreakGlassUser(rule, {
+    ...who,
+    ...(unknownGroups === undefined ? {} : { lapsedGroups: unknownGroups }),
+  });
   if (forbidden !== null) return forbidden;
   if (waiting === "policy apply") return noBreakGlassForPolicy();
   if (waiting === drillVerb) return noBreakGlassForDrills();
@@ -60,8 +63,8 @@ function waitingQuestion({ waiting, ...question }: Question): Question {
 }
 
 function parseLengthMs(text: string | undefined): number {
-  const read = text === undefined ? 0 : readDuration(text);
-  return isRefusal(read) ? 0 : read;
+  const duration = text === undefined ? 0 : readDuration(text);
+  return isRefusal(duration) ? 0 : duration;
 }
 
 /**
@@ -69,13 +72,13 @@ function parseLengthMs(text: string | undefined): number {
  * all of them.
  */
 function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
-  const { if: condition, labels, withoutLabels, system, beneficiary: gains, ...rest } = match;
-  const isWhole = waiting !== undefined && places.length > 0;
+  const { if: condition, labels, withoutLabels, system, beneficiary: beneficiaryMatch, ...rest } = match;
+  const isComplete = waiting !== undefined && places.length > 0;
   return {
     ...rest,
     ...(waiting === undefined ? { verbs: [], verbKinds: [], args: {} } : {}),
     ...(risks.length === 0 ? { risks: [], newRisks: [] } : {}),
-    ...(beneficiary === undefined || gains === undefined ? {} : { beneficiary: gains }),
+    ...(beneficiary === undefined || beneficiaryMatch === undefined ? {} : { beneficiary: beneficiaryMatch }),
     ...(places.length > 0
       ? {
           labels,
@@ -83,7 +86,7 @@ function trimMatch(match: Match, { waiting, places, risks, beneficiary }: Questi
           ...(system === undefined ? {} : { system }),
         }
       : { clusters: [], environments: [], namespaces: [], kinds: [], names: [], labels: {} }),
-    ...(isWhole && condition !== undefined ? { if: condition } : {}),
+    ...(isComplete && condition !== undefined ? { if: condition } : {}),
   };
 }
 

@@ -46,34 +46,37 @@ export function checkBreakGlass(
 
 /** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
 export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
-  const inScope = isEditViaHelm(plan)
+  const scopeRefusal = isEditViaHelm(plan)
     ? checkEditViaHelm(rule, plan, question)
     : checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
-  const own = inScope ?? checkSideEffects(rule, question);
+  const planRefusal = scopeRefusal ?? checkSideEffects(rule, question);
   // Break-glass also replaces the approvals of the undo, so it must cover the undo too.
   const { title = "", questions = [] } = plan.undoIfWorse ?? {};
-  return questions.reduce((found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title), own);
+  return questions.reduce(
+    (found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title),
+    planRefusal,
+  );
 }
 
 /** Permission to patch does not include running a chart's hooks, so an edit through Helm must be covered as both. */
 function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: Question): Refusal | null {
-  const forTyped = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
-  const forUpgrade =
+  const typedRefusal = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
+  const upgradeRefusal =
     checkBreakGlassScope(rule, question, title) ??
     checkBreakGlassScope(rule, { ...question, typed: helmUpgradeVerb }, title);
   const hint = "Wait for its approvals, or request the patch: type the command with `--via cluster`.";
-  return forTyped ?? (forUpgrade && { ...forUpgrade, hint });
+  return typedRefusal ?? (upgradeRefusal && { ...upgradeRefusal, hint });
 }
 
 /** The rule must cover each command that runs as a side effect, as if that were a request of its own. */
 function checkSideEffects(rule: BreakGlass, question: Question): Refusal | null {
-  const beyond = stepQuestions(question).find(
+  const uncovered = stepQuestions(question).find(
     (step) =>
       step.sideEffect !== undefined && step.verb === step.typed && checkBreakGlassScope(rule, step, "") !== null,
   );
-  if (beyond === undefined) return null;
+  if (uncovered === undefined) return null;
   return forbidden(
-    `${beyond.sideEffect}, and the policy does not allow break-glass for that “${beyond.verb}”.`,
+    `${uncovered.sideEffect}, and the policy does not allow break-glass for that “${uncovered.verb}”.`,
     question.verb === "rollback"
       ? "Wait for its approvals, or cancel it and type the rollback again: the bot then looks for a way without Git."
       : "Wait for its approvals.",
@@ -89,24 +92,24 @@ function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question):
   const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [objectPlace(object)] : []));
   const changed = question.places.filter((place) => !apps.some((app) => isSameObject(app, place)));
   const { clusters, environments, namespaces } = match;
-  const scope: Match = { ...anything, clusters, environments, namespaces };
+  const scope: Match = { ...matchAll, clusters, environments, namespaces };
   const { verb, args, places } = plan.typedAs;
   // The owner's other workloads are rolled back too, so the rule must cover them as well.
-  const others = changed.filter((each) => isWorkload(each) && !places.some((typed) => isSameObject(typed, each)));
+  const others = changed.filter((place) => isWorkload(place) && !places.some((typed) => isSameObject(typed, place)));
   const asRollback = { ...question, verb, args, places: [...places, ...others] };
   return matchesAllPlaces(scope, { ...question, places: changed }) ? asRollback : question;
 }
 
-type Named = Pick<Place, "kind" | "namespace" | "name">;
+type ObjectIdentity = Pick<Place, "kind" | "namespace" | "name">;
 
-const isSameObject = (a: Named, b: Named): boolean =>
+const isSameObject = (a: ObjectIdentity, b: ObjectIdentity): boolean =>
   a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
 
 /** A place of unknown kind in an app's list may be a workload too. */
 const isWorkload = ({ kind }: Place): boolean =>
   kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";
 
-const anything: Match = {
+const matchAll: Match = {
   verbs: [],
   verbKinds: [],
   groups: [],
@@ -158,9 +161,9 @@ export function checkBreakGlassUser(
       `You can't use break-glass: ${rule.assurance === "linked-step-up" ? "you need a fresh sign-in" : "you are not signed in"}.`,
       "Sign in, then try again: `/ops login`",
     );
-  const isTop = assurances.indexOf(rule.assurance) >= assurances.indexOf("linked");
-  const weak = isTop ? (by.weakGroups ?? []) : [];
-  if (rule.groups.some((group) => by.groups.includes(group) && !weak.includes(group))) return null;
+  const requiresSignIn = assurances.indexOf(rule.assurance) >= assurances.indexOf("linked");
+  const unverifiedGroups = requiresSignIn ? (by.weakGroups ?? []) : [];
+  if (rule.groups.some((group) => by.groups.includes(group) && !unverifiedGroups.includes(group))) return null;
   const groups = rule.groups.join(" or ");
   const lapsed = rule.groups.filter(
     (group) => by.lapsedGroups?.includes(group) || by.unconfirmedGroups?.includes(group),
@@ -186,14 +189,15 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
 /** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */
 export function checkBreakGlassDuration(
   { maxForMs }: Pick<BreakGlass, "maxForMs">,
-  what: string,
+  description: string,
   lengthMs: number,
 ): Refusal | null {
-  if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
+  if (maxForMs === null)
+    return forbidden(`${description}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
   const max = formatDuration(maxForMs);
   return forbidden(
-    `${what}, and break-glass gives at most ${max}.`,
+    `${description}, and break-glass gives at most ${max}.`,
     `Request it for ${max}, or wait for its approvals.`,
   );
 }

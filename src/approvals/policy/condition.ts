@@ -14,8 +14,8 @@ export function holdsAs(stance: Stance, holds: Holds): boolean {
 
 /** Combines conditions with AND: "no" wins over "open", and "open" wins over "unlinked". */
 export function combineConditions(conditions: readonly Condition[]): Holds {
-  const any = (holds: Holds): boolean => conditions.some((condition) => condition.holds === holds);
-  return (["no", "open", "unlinked"] as const).find(any) ?? "yes";
+  const hasResult = (holds: Holds): boolean => conditions.some((condition) => condition.holds === holds);
+  return (["no", "open", "unlinked"] as const).find(hasResult) ?? "yes";
 }
 
 /** Returns the set of conditions that matches more certainly; the first on a tie. */
@@ -29,8 +29,8 @@ export function yesOrNo(holds: boolean): Holds {
 }
 
 /** "verb: scale; the rule asks for rollback or restart" */
-export function makeCondition(what: string, given: string, wanted: readonly string[], holds: Holds): Condition {
-  return { description: `${what}: ${given}; the rule asks for ${wanted.join(" or ")}`, holds };
+export function makeCondition(label: string, actual: string, expected: readonly string[], holds: Holds): Condition {
+  return { description: `${label}: ${actual}; the rule asks for ${expected.join(" or ")}`, holds };
 }
 
 /**

@@ -15,13 +15,13 @@ export interface ExplainOptions {
 export function explain(decision: Decision, options: ExplainOptions = { rules: "all" }): readonly string[] {
   const matching = decision.because.filter((node) => node.holds);
   const others = options.rules === "all" ? decision.because.filter((node) => !node.holds) : [];
-  return [headline(decision), ...[...matching, ...others.map(failing)].flatMap((node) => explainLines(node, 0))];
+  return [headline(decision), ...[...matching, ...others.map(onlyFailed)].flatMap((node) => explainLines(node, 0))];
 }
 
 /** Keeps only the failed conditions. A rule with none, such as a replaced one, keeps all of its conditions. */
-function failing(node: Because): Because {
+function onlyFailed(node: Because): Because {
   const failed = node.of.filter((inner) => !inner.holds);
-  return failed.length === 0 ? node : { ...node, of: failed.map(failing) };
+  return failed.length === 0 ? node : { ...node, of: failed.map(onlyFailed) };
 }
 
 export function headline(decision: Decision): string {

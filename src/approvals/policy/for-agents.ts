@@ -18,13 +18,14 @@ type Denial = Extract<Decision, { kind: "deny" }>;
  */
 export function decideForAgent(policy: Policy, original: Question, decide: Decide): Decision {
   const question = outsideIncident(original);
-  const both = (q: Question, step?: { readonly at?: number }) =>
-    neverForAgents(policy, q) ?? combineDecisions(decide(q, step), decide(withoutAgent(q), step));
-  const whole = stepQuestions(question).reduce(
-    (sum, step) => withWholeStep(sum, approvedAtLeast(policy, step, both(step, step)), step.step),
-    both(question),
+  const decideAsBoth = (q: Question, step?: { readonly at?: number }) =>
+    findAgentDenial(policy, q) ?? combineDecisions(decide(q, step), decide(withoutAgent(q), step));
+  const combined = stepQuestions(question).reduce(
+    (merged, step) =>
+      withStepRequirement(merged, withMinimumApproval(policy, step, decideAsBoth(step, step)), step.step),
+    decideAsBoth(question),
   );
-  return approvedAtLeast(policy, question, whole);
+  return withMinimumApproval(policy, question, combined);
 }
 
 /** Drops the channel's incident, the only one that can relax a request. Open incidents still restrict. */
@@ -32,7 +33,7 @@ function outsideIncident(question: Question): Question {
   return question.incidents === undefined ? question : { ...question, incidents: { open: question.incidents.open } };
 }
 
-function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typed }: Question): Denial | null {
+function findAgentDenial({ agents, digest, verbs }: Policy, { verb, verbKind, typed }: Question): Denial | null {
   const denial = (reason: string): Denial => ({
     kind: "deny",
     code: "denied-by-policy",
@@ -52,7 +53,7 @@ function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typ
 /** Each requirement counts by itself, so that the agent's rules can't lengthen a time or raise the number of denials either. */
 function combineDecisions(agent: Decision, person: Decision): Decision {
   const because = agentReasons(agent, person);
-  if (person.kind === "deny" && (agent.kind !== "deny" || weight(person) >= weight(agent)))
+  if (person.kind === "deny" && (agent.kind !== "deny" || denialRank(person) >= denialRank(agent)))
     return { ...person, because };
   if (agent.kind === "deny" || person.kind !== "approvals") return { ...agent, because };
   if (agent.kind === "allow") return { ...person, because };
@@ -63,7 +64,7 @@ function combineDecisions(agent: Decision, person: Decision): Decision {
 /**
  * Permanent denials outrank temporary ones. `diagnose` shows logs where only a rule is missing, so that ranks second.
  */
-function weight({ code }: Denial): number {
+function denialRank({ code }: Denial): number {
   if (code === "frozen" || code === "gate-closed") return 0;
   return code === "no-rule" ? 1 : 2;
 }
@@ -72,20 +73,20 @@ function weight({ code }: Denial): number {
 function agentReasons(agent: Decision, person: Decision): readonly Because[] {
   const restricting = person.kind === "deny" ? [person.rule] : person.kind === "approvals" ? person.rules : [];
   const isCounted = (rule: string) => agent.because.some((node) => node.rule === rule && node.holds);
-  const more = person.because
+  const personOnly = person.because
     .filter(({ rule, holds }) => holds && restricting.includes(rule) && !isCounted(rule))
     .map((node) => ({ ...node, message: `counts for the person, and so for their agent: ${node.message}` }));
-  return [...agent.because.filter(({ rule }) => !more.some((node) => node.rule === rule)), ...more];
+  return [...agent.because.filter(({ rule }) => !personOnly.some((node) => node.rule === rule)), ...personOnly];
 }
 
 /** `withStep` leaves out a step whose rules and votes are there already, though its times may be shorter. */
-function withWholeStep(whole: Decision, step: Decision, name: string): Decision {
-  const sum = withStep(whole, step, name);
-  if (sum !== whole || whole.kind !== "approvals" || step.kind !== "approvals") return sum;
+function withStepRequirement(whole: Decision, step: Decision, name: string): Decision {
+  const merged = withStep(whole, step, name);
+  if (merged !== whole || whole.kind !== "approvals" || step.kind !== "approvals") return merged;
   return { ...whole, requirement: requireEach(whole.requirement, step.requirement) };
 }
 
-function approvedAtLeast({ agents }: Policy, { verbKind }: Question, decision: Decision): Decision {
+function withMinimumApproval({ agents }: Policy, { verbKind }: Question, decision: Decision): Decision {
   if (decision.kind !== "allow" || verbKind !== "change" || agents === undefined) return decision;
   const message = "asks for an approval: the rules allow it at once, and an agent changes nothing alone";
   const because = [{ rule: agentsRule, message, holds: true, of: [] }, ...decision.because];

@@ -18,7 +18,7 @@ export function expandQuestion(policy: Verbs, question: Question): readonly Ques
   return [question, ...stepQuestions(question)].flatMap((q) => [withIntent(policy, q), ...impliedBy(policy, q)]);
 }
 
-/** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
+/** Adds the verb's intent, unless the verb is also decided as that intent: then a step covers it, with the rules that relax it. */
 export function withIntent({ verbs }: Verbs, question: Question): Question {
   const { intent, alsoDecidedAs = [] } = getOwn(verbs, question.verb) ?? {};
   if (intent === undefined || intent === "other" || intent === question.verb) return question;
@@ -27,7 +27,7 @@ export function withIntent({ verbs }: Verbs, question: Question): Question {
 
 export function impliedBy(policy: Verbs, question: Question): readonly Question[] {
   const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
-  const shown = question.verbKind === "read" ? shownBy(getOwn(policy.verbs, question.verb), question) : [];
+  const shown = question.verbKind === "read" ? shownDataQuestions(getOwn(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
   const isKnown = (q: ImpliedQuestion) => !q.isTypedWord || getOwn(policy.verbs, verbNamed(q.verb)) !== undefined;
@@ -62,11 +62,11 @@ export function concerns(match: Match, { verb, impliedBy: origin, isTypedWord }:
   // An expression applies only if it names the word. `typed != "promotion"` must not end up restricting the verb that it names.
   if (isTypedWord) return match.if?.expression.includes(verb) === true;
   if (Object.keys(match.args).length > 0) return true;
-  const read = match.if === undefined ? null : readExpression(match.if.expression);
-  return read !== null && read.kind !== "bad" && ["verb", "args"].some((name) => read.expression.names.has(name));
+  const parsed = match.if === undefined ? null : readExpression(match.if.expression);
+  return parsed !== null && parsed.kind !== "bad" && ["verb", "args"].some((name) => parsed.expression.names.has(name));
 }
 
-function shownBy(traits: VerbTraits | undefined, { args, places }: Question): readonly ImpliedQuestion[] {
+function shownDataQuestions(traits: VerbTraits | undefined, { args, places }: Question): readonly ImpliedQuestion[] {
   const { shows = [], showsKinds = [] } = traits ?? {};
   // An outside system needs a rule of its own.
   const inClusters = places.filter(({ system }) => system === undefined);

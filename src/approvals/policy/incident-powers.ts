@@ -12,13 +12,13 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const { open, here } = question.incidents;
   const incident = (here ?? open.find(({ isPrivate }) => !isPrivate))?.id;
   if (incident === undefined) return decision;
-  const elsewhere = here === undefined ? decision : decide({ ...question, incidents: { open } });
-  const tried = triedRules(policy, question, elsewhere);
-  const unused = tried.find(({ isUsed }) => !isUsed);
+  const outsideDecision = here === undefined ? decision : decide({ ...question, incidents: { open } });
+  const candidates = candidateIncidentRules(policy, question, outsideDecision);
+  const unused = candidates.find(({ isUsed }) => !isUsed);
   const unusedNote = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.message}.`;
   if (decision.kind === "deny")
     return unusedNote === null ? decision : { ...decision, reason: `${decision.reason} ${unusedNote}` };
-  const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
+  const used = candidates.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
   if (used === undefined)
     return unusedNote === null ? decision : { ...decision, powers: { incident, isUsed: false, says: unusedNote } };
   const powers: IncidentPowers = {
@@ -30,10 +30,10 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   return { ...decision, powers };
 }
 
-/** The rules that would relax or permit this if their incident counted. `elsewhere` is the decision outside its channel. */
-function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
+/** The rules that would relax or permit this if their incident counted. `outsideDecision` is made outside its channel. */
+function candidateIncidentRules(policy: Policy, question: Question, outsideDecision: Decision) {
   const { rules } = policy;
-  const lacksRule = elsewhere.kind === "deny" && elsewhere.code === "no-rule";
+  const lacksRule = outsideDecision.kind === "deny" && outsideDecision.code === "no-rule";
   const changes = expandQuestion(policy, question).filter(({ verbKind }) => verbKind === "change");
   return rules
     .filter(

@@ -9,11 +9,11 @@ export interface LimitCheck {
   readonly exceeded: string | null;
 }
 
-const within: LimitCheck = { because: [], exceeded: null };
+const noLimits: LimitCheck = { because: [], exceeded: null };
 
 /** `places` are those that the rule matches. Before planning there are no numbers, so only the limit is shown. */
 export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
-  if (rule.limits === undefined || places.length === 0) return within;
+  if (rule.limits === undefined || places.length === 0) return noLimits;
   const isPlanned = places.every((place) => place.name !== "" && place.operation !== undefined);
   const total = planNumbers(places);
   const numbers: Readonly<Record<keyof Limits, number>> = {
@@ -22,14 +22,19 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
     namespaces: total.namespaces,
     deletions: total.deletions,
   };
-  const given = Object.entries(rule.limits) as readonly (readonly [keyof Limits, number])[];
-  const over = given.find(([name, max]) => numbers[name] > max);
-  const because = given.map(([name, max]): Because => {
-    const now = isPlanned ? `${numbers[name]}; ` : "";
-    return { rule: rule.name, message: `limit on ${name}: ${now}at most ${max}`, holds: numbers[name] <= max, of: [] };
+  const limits = Object.entries(rule.limits) as readonly (readonly [keyof Limits, number])[];
+  const exceededLimit = limits.find(([name, max]) => numbers[name] > max);
+  const because = limits.map(([name, max]): Because => {
+    const actual = isPlanned ? `${numbers[name]}; ` : "";
+    return {
+      rule: rule.name,
+      message: `limit on ${name}: ${actual}at most ${max}`,
+      holds: numbers[name] <= max,
+      of: [],
+    };
   });
-  if (over === undefined) return { because, exceeded: null };
-  const [name, max] = over;
+  if (exceededLimit === undefined) return { because, exceeded: null };
+  const [name, max] = exceededLimit;
   const exceeded = `${counted(numbers[name], name.replace(/s$/, ""), name)}; rule ${rule.name} allows at most ${max}.`;
   return { because, exceeded };
 }

@@ -16,8 +16,8 @@ export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | unde
 export function agentConditions(match: Match, { who }: Question): readonly Condition[] {
   const { agent } = match;
   if (agent === undefined) return [];
-  const wanted = typeof agent === "boolean" ? [agent ? "any agent" : "none"] : agent;
-  return [makeCondition("agent", who.agent ?? "none", wanted, yesOrNo(isOfAgent(match, who.agent)))];
+  const expected = typeof agent === "boolean" ? [agent ? "any agent" : "none"] : agent;
+  return [makeCondition("agent", who.agent ?? "none", expected, yesOrNo(isOfAgent(match, who.agent)))];
 }
 
 /** Returns the question as if the agent's person had asked it. */

@@ -12,14 +12,15 @@ import { reachesChange } from "./match-ci.ts";
 const datasetVerbs = ["validate", "quarantine", "unquarantine"];
 
 /** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
-function counts(match: Match, question: Question): boolean {
+function gateApplies(match: Match, question: Question): boolean {
   const verb = question.impliedBy ?? question.verb;
   return datasetVerbs.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
 }
 
 export function gateConditions(match: Match, question: Question): readonly Condition[] {
   if (match.quality === undefined) return [];
-  if (!counts(match, question)) return [{ description: `quality: does not count for ${question.verb}`, holds: "no" }];
+  if (!gateApplies(match, question))
+    return [{ description: `quality: does not count for ${question.verb}`, holds: "no" }];
   const { dataset, is } = match.quality;
   const result = question.gates?.[dataset];
   return [
@@ -38,7 +39,7 @@ export function gatesNeeded(policy: Policy, question: Question): readonly GateCo
   for (const { name, match } of policy.rules) {
     if (match.quality === undefined) continue;
     const mayMatch = (part: Question) =>
-      counts(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
+      gateApplies(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
     if (expandQuestion(policy, question).flatMap(bothWays).some(mayMatch))
       needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
   }

@@ -19,40 +19,43 @@ type PerPlace = (index: number) => readonly Condition[];
 export function ifConditions(match: Match, question: Question): PerPlace {
   const cel = match.if;
   if (cel === undefined) return () => [];
-  const read = readExpression(cel.expression);
-  if (read.kind === "bad") return always({ failed: read.message }, cel.expression);
-  const { expression } = read;
+  const parsed = readExpression(cel.expression);
+  if (parsed.kind === "bad") return forEveryPlace({ failed: parsed.message }, cel.expression);
+  const { expression } = parsed;
   const isPerPlace = expression.names.has("place");
   const steps = evaluationSteps(expression, question) * (isPerPlace ? Math.max(question.places.length, 1) : 1);
   if (steps > maxSteps)
-    return always({ failed: `it would look at too much, with ${question.places.length} objects` }, cel.expression);
-  const given = (): Values => ({
+    return forEveryPlace(
+      { failed: `it would look at too much, with ${question.places.length} objects` },
+      cel.expression,
+    );
+  const buildValues = (): Values => ({
     ...toCelValues(question),
     ...withoutUnknownFields("who", question.who, cel.expression),
     ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, cel.expression),
     now: nowValue(question.now, cel.zone),
   });
-  const values = tryValues(given);
-  if ("failed" in values) return always({ failed: String(values.failed) }, cel.expression);
-  if (!isPerPlace) return always(expression.evaluate(values), cel.expression);
+  const values = tryValues(buildValues);
+  if ("failed" in values) return forEveryPlace({ failed: String(values.failed) }, cel.expression);
+  if (!isPerPlace) return forEveryPlace(expression.evaluate(values), cel.expression);
   return (index) => {
     const place = question.places[index];
-    const here = place === undefined ? values : { ...values, place: placeValue(place) };
-    return [toCondition(expression.evaluate(here), cel.expression)];
+    const placeValues = place === undefined ? values : { ...values, place: placeValue(place) };
+    return [toCondition(expression.evaluate(placeValues), cel.expression)];
   };
 }
 
 /** Removes a person's field entirely if the expression tests it for something that is unknown. */
 function withoutUnknownFields(name: PersonName, who: PolicyRequester, text: string): Values {
-  const left = {
-    groups: isAmong(who.unknownGroups, () => groupsAskedIn(text, name)),
-    onCall: isAmong(who.unknownSchedules, () => schedulesAskedIn(text, name)),
+  const omit = {
+    groups: testsUnknown(who.unknownGroups, () => groupsAskedIn(text, name)),
+    onCall: testsUnknown(who.unknownSchedules, () => schedulesAskedIn(text, name)),
     subject: isSubjectUnknown(who) && readsSubject(text, name),
   };
-  return left.groups || left.onCall || left.subject ? { [name]: whoValue(who, left) } : {};
+  return omit.groups || omit.onCall || omit.subject ? { [name]: whoValue(who, omit) } : {};
 }
 
-function isAmong(unknown: readonly string[] | undefined, findTested: () => readonly string[] | null): boolean {
+function testsUnknown(unknown: readonly string[] | undefined, findTested: () => readonly string[] | null): boolean {
   if (unknown === undefined || unknown.length === 0) return false;
   const tested = findTested();
   return tested === null || unknown.some((name) => tested.includes(name));
@@ -68,7 +71,7 @@ function evaluationSteps({ nodes, loops, searches }: Expression, question: Quest
   return (nodes + searches * searchSteps) * longest ** loops;
 }
 
-function always(outcome: Outcome, expression: string): PerPlace {
+function forEveryPlace(outcome: Outcome, expression: string): PerPlace {
   const condition = [toCondition(outcome, expression)];
   return () => condition;
 }

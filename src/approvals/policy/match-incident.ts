@@ -25,19 +25,20 @@ export function incidentConditions(
   rules: readonly Rule[],
   question: Question,
 ): (place: Place) => readonly Condition[] {
-  const { incident: wanted, verbs } = rule.match;
-  if (wanted === undefined) return () => [];
+  const { incident: ruleSeverities, verbs } = rule.match;
+  if (ruleSeverities === undefined) return () => [];
   if (question.verbKind !== "change") return () => [{ description: "incident: counts only for changes", holds: "no" }];
   const { isUsed, message } = powersUnder(rule, question);
   if (isUsed || relaxes(rule, rules))
     return () => [{ description: `incident: ${message}`, holds: isUsed ? "yes" : "no" }];
   const { incidents, places } = question;
   if (incidents === undefined) return () => [{ description: "incident: not known", holds: "open" }];
-  const demand = `the rule asks for ${wanted.length === severities.length ? "an open one" : wanted.join(" or ")}`;
+  const demand = `the rule asks for ${ruleSeverities.length === severities.length ? "an open one" : ruleSeverities.join(" or ")}`;
   return (place) => {
     // Declaring an incident must not block `halt` or `policy apply`, unless the rule names them.
-    const counts = (incident: OpenIncident) => (places.length === 0 ? verbs.length > 0 : mayBeAbout(incident, place));
-    const found = incidents.open.find((each) => wanted.includes(each.severity) && counts(each));
+    const isRelevant = (incident: OpenIncident) =>
+      places.length === 0 ? verbs.length > 0 : mayBeAbout(incident, place);
+    const found = incidents.open.find((incident) => ruleSeverities.includes(incident.severity) && isRelevant(incident));
     return [{ description: `incident: ${found?.id ?? "none"}; ${demand}`, holds: found === undefined ? "no" : "open" }];
   };
 }
@@ -53,10 +54,10 @@ export function powersUnder(
   rule: Rule,
   { incidents, places }: Question,
 ): { readonly isUsed: boolean; readonly message: string } {
-  const here = incidents?.here;
-  if (here === undefined) return { isUsed: false, message: "it was not requested in the incident's channel" };
-  const { id, severity, setBy, isPrivate } = here;
-  const why = checkIncidentScope(here, places) ?? checkIncidentRule(rule, here);
+  const incident = incidents?.here;
+  if (incident === undefined) return { isUsed: false, message: "it was not requested in the incident's channel" };
+  const { id, severity, setBy, isPrivate } = incident;
+  const why = checkIncidentScope(incident, places) ?? checkIncidentRule(rule, incident);
   const isUsed = why === null;
   if (isPrivate) return { isUsed, message: `${id} is private, and ${isUsed ? "meets" : "does not meet"} the rule` };
   return { isUsed, message: why ?? `${formatSetter(setBy)} set ${id} to ${severity}` };
@@ -87,18 +88,18 @@ function checkIncidentScope(
 }
 
 function checkIncidentRule(
-  { match: { incident: wanted = [] }, effect }: Rule,
+  { match: { incident: ruleSeverities = [] }, effect }: Rule,
   { id, severity, setBy }: ChannelIncident,
 ): string | null {
   if (effect.kind !== "approvals") return "the rule asks for no approval";
-  if (!wanted.includes(severity)) return `${id} is ${severity}, not ${wanted.join(" or ")}`;
+  if (!ruleSeverities.includes(severity)) return `${id} is ${severity}, not ${ruleSeverities.join(" or ")}`;
   if (setBy.kind === "proposed") return `no approver has confirmed ${severity} for the current service of ${id}`;
-  const set = `${formatSetter(setBy)} set ${id} to ${severity}`;
-  if (setBy.kind === "alert" && setBy.hasStopped === true) return `${set}, but has stopped firing`;
-  if (setBy.kind === "alert" && setBy.doubt !== undefined) return `${set}, but ${setBy.doubt}`;
-  if (setBy.kind === "alert") return setBy.isTrusted ? null : `${set}, but is no longer trusted for that`;
-  if (setBy.kind === "involved") return `${set}, but requested this, wrote it or gets the access`;
-  return couldApprove(setBy, effect.requirement) ? null : `${set}, but can't approve under this rule`;
+  const setText = `${formatSetter(setBy)} set ${id} to ${severity}`;
+  if (setBy.kind === "alert" && setBy.hasStopped === true) return `${setText}, but has stopped firing`;
+  if (setBy.kind === "alert" && setBy.doubt !== undefined) return `${setText}, but ${setBy.doubt}`;
+  if (setBy.kind === "alert") return setBy.isTrusted ? null : `${setText}, but is no longer trusted for that`;
+  if (setBy.kind === "involved") return `${setText}, but requested this, wrote it or gets the access`;
+  return couldApprove(setBy, effect.requirement) ? null : `${setText}, but can't approve under this rule`;
 }
 
 function couldApprove(setBy: SeveritySetter, requirement: Requirement): boolean {

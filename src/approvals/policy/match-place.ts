@@ -12,12 +12,12 @@ import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
   const isScope = place.name === "";
-  const areOpen = isScope || place.labelsKnown === false;
-  const check = (what: string, wanted: readonly string[], given: string) => {
-    if (wanted.length === 0) return;
-    const isOpen = given === "" && (isScope || place.system !== undefined);
-    const holds = isOpen && !wanted.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(wanted, given));
-    conditions.push(makeCondition(what, isOpen ? "any" : given || "none", wanted, holds));
+  const areLabelsUnknown = isScope || place.labelsKnown === false;
+  const check = (label: string, patterns: readonly string[], actual: string) => {
+    if (patterns.length === 0) return;
+    const isUnknown = actual === "" && (isScope || place.system !== undefined);
+    const holds = isUnknown && !patterns.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(patterns, actual));
+    conditions.push(makeCondition(label, isUnknown ? "any" : actual || "none", patterns, holds));
   };
   conditions.push(...systemConditions(match, place));
   check("cluster", match.clusters, place.cluster);
@@ -26,15 +26,15 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   check("kind", match.kinds, place.kind);
   check("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
-    const given = getOwn(place.labels, label);
-    const holds = areOpen ? "open" : yesOrNo(given !== undefined && matchesWildcard(value, given));
-    conditions.push(makeCondition(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
+    const actual = getOwn(place.labels, label);
+    const holds = areLabelsUnknown ? "open" : yesOrNo(actual !== undefined && matchesWildcard(value, actual));
+    conditions.push(makeCondition(`label ${label}`, areLabelsUnknown ? "any" : (actual ?? "none"), [value], holds));
   }
   for (const label of match.withoutLabels ?? []) {
-    const given = getOwn(place.labels, label);
-    const holds = areOpen ? "open" : yesOrNo(given === undefined);
+    const actual = getOwn(place.labels, label);
+    const holds = areLabelsUnknown ? "open" : yesOrNo(actual === undefined);
     conditions.push({
-      description: `label ${label}: ${areOpen ? "any" : (given ?? "none")}; the rule asks for none`,
+      description: `label ${label}: ${areLabelsUnknown ? "any" : (actual ?? "none")}; the rule asks for none`,
       holds,
     });
   }
@@ -43,29 +43,29 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
 
 /** A policy never allows a system that was added after it. For a membership, `cluster` also names the system. */
 function systemConditions(
-  { system: wanted, verbs }: Match,
+  { system: patterns, verbs }: Match,
   { system, kind, cluster, keptIn }: Place,
 ): readonly Condition[] {
-  const given = kind === "membership" ? cluster : system;
-  if (wanted !== undefined && keptIn !== undefined && matchesAnyWildcard(wanted, keptIn))
-    return [makeCondition("system", keptIn, wanted, "open")];
+  const actual = kind === "membership" ? cluster : system;
+  if (patterns !== undefined && keptIn !== undefined && matchesAnyWildcard(patterns, keptIn))
+    return [makeCondition("system", keptIn, patterns, "open")];
   // A wildcard in an older rule was not meant to cover the approval service's callers.
-  if (system === approvalService && matchesAnyWildcard(wanted ?? [], system) && !wanted?.includes(system))
+  if (system === approvalService && matchesAnyWildcard(patterns ?? [], system) && !patterns?.includes(system))
     return [{ description: `system: ${system}; the rule names it only by a star`, holds: "open" }];
   if (
     kind !== "membership" &&
     system !== undefined &&
-    matchesAnyWildcard(wanted ?? [], system) &&
+    matchesAnyWildcard(patterns ?? [], system) &&
     !namesSystemVerbs(system, verbs)
   )
     return [{ description: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
-  if (wanted !== undefined)
+  if (patterns !== undefined)
     return [
       makeCondition(
         "system",
-        given ?? "none",
-        wanted,
-        yesOrNo(given !== undefined && matchesAnyWildcard(wanted, given)),
+        actual ?? "none",
+        patterns,
+        yesOrNo(actual !== undefined && matchesAnyWildcard(patterns, actual)),
       ),
     ];
   return system === undefined ? [] : [{ description: `system: ${system}; the rule names none`, holds: "open" }];

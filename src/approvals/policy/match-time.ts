@@ -9,14 +9,15 @@ export function timeConditions(match: Match, now: number): readonly Condition[] 
   const conditions: Condition[] = [];
   const add = (description: string, holds: () => boolean) =>
     conditions.push({ description, holds: evaluateOrUnknown(holds) });
-  if (hours.length > 0) add(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
+  if (hours.length > 0)
+    add(`within ${formatApproverHours([hours])}`, () => hours.some((entry) => isWithin(entry, now)));
   if (outside.length > 0)
-    add(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
+    add(`outside ${formatApproverHours([outside])}`, () => !outside.some((entry) => isWithin(entry, now)));
   const names = (list: typeof calendars) => list.map((calendar) => calendar.name).join(" or ");
   if (calendars.length > 0)
-    add(`on a day of ${names(calendars)}`, () => calendars.some((each) => isOnCalendar(each, now)));
+    add(`on a day of ${names(calendars)}`, () => calendars.some((entry) => isOnCalendar(entry, now)));
   if (outsideCalendars.length > 0)
-    add(`on no day of ${names(outsideCalendars)}`, () => !outsideCalendars.some((each) => isOnCalendar(each, now)));
+    add(`on no day of ${names(outsideCalendars)}`, () => !outsideCalendars.some((entry) => isOnCalendar(entry, now)));
   return conditions;
 }
 

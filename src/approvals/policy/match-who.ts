@@ -10,40 +10,46 @@ import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } 
 import { normalizeArgument } from "./normalize-argument.ts";
 
 /** A rule that names only the verb's intent can restrict the verb, but never allow it. */
-function matchesVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
-  if (matchesAnyWildcard(wanted, verb)) return "yes";
-  return intent !== undefined && matchesAnyWildcard(wanted, intent) ? "open" : "no";
+function verbResult(expected: readonly string[], { verb, intent }: Question): Holds {
+  if (matchesAnyWildcard(expected, verb)) return "yes";
+  return intent !== undefined && matchesAnyWildcard(expected, intent) ? "open" : "no";
 }
 
 export function whatConditions(match: Match, question: Question): readonly Condition[] {
   const conditions: Condition[] = [];
-  const add = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
-    conditions.push(makeCondition(what, given, wanted, yesOrNo(holds)));
+  const add = (label: string, actual: string, expected: readonly string[], holds: boolean) =>
+    conditions.push(makeCondition(label, actual, expected, yesOrNo(holds)));
   if (match.verbs.length > 0)
-    conditions.push(makeCondition("verb", question.verb, match.verbs, matchesVerb(match.verbs, question)));
+    conditions.push(makeCondition("verb", question.verb, match.verbs, verbResult(match.verbs, question)));
   if (match.verbKinds.length > 0)
     add("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
-  if (match.risks.length > 0) add("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
+  if (match.risks.length > 0)
+    add("risks", formatList(question.risks), match.risks, overlap(match.risks, question.risks));
   const { newRisks = [] } = match;
   const added = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
-  if (newRisks.length > 0) add("new risks", list(added), newRisks, overlap(newRisks, added));
+  if (newRisks.length > 0) add("new risks", formatList(added), newRisks, overlap(newRisks, added));
   const { repositories } = match;
   if (repositories !== undefined) {
     // Git hosts ignore the case of repository names.
-    const given = question.repository?.toLowerCase();
-    const wanted = repositories.map((repository) => repository.toLowerCase());
-    add("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
+    const actual = question.repository?.toLowerCase();
+    const expected = repositories.map((repository) => repository.toLowerCase());
+    add("repository", actual ?? "none", repositories, actual !== undefined && matchesAnyWildcard(expected, actual));
   }
   for (const [argument, values] of Object.entries(match.args)) {
-    const given = getOwn(question.args, argument);
-    add(`argument ${argument}`, given ?? "not given", values, given !== undefined && fitsArg(argument, values, given));
+    const actual = getOwn(question.args, argument);
+    add(
+      `argument ${argument}`,
+      actual ?? "not given",
+      values,
+      actual !== undefined && matchesArgument(argument, values, actual),
+    );
   }
   return conditions;
 }
 
-function fitsArg(argument: string, values: readonly string[], given: string): boolean {
-  const alike = values.map((value) => normalizeArgument(argument, value));
-  return matchesAnyWildcard(values, given) || alike.includes(normalizeArgument(argument, given));
+function matchesArgument(argument: string, values: readonly string[], actual: string): boolean {
+  const normalized = values.map((value) => normalizeArgument(argument, value));
+  return matchesAnyWildcard(values, actual) || normalized.includes(normalizeArgument(argument, actual));
 }
 
 /**
@@ -65,32 +71,32 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
  */
 export function withVerifiedGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
-  const requester = verifiedAs(match, who);
-  const grantee = verifiedAs(match.beneficiary ?? {}, beneficiary ?? who);
+  const requester = withoutUnverifiedGroups(match, who);
+  const grantee = withoutUnverifiedGroups(match.beneficiary ?? {}, beneficiary ?? who);
   if (grantee === (beneficiary ?? who)) return requester === who ? question : { ...question, who: requester };
   return { ...question, who: requester, beneficiary: grantee };
 }
 
-function verifiedAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
+function withoutUnverifiedGroups(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
   const { groups, weakGroups = [], unknownGroups = [] } = who;
   if (weakGroups.length === 0 || !requiresSignIn(match)) return who;
-  const sure = groups.filter((group) => !weakGroups.includes(group));
-  return { ...who, groups: sure, unknownGroups: [...unknownGroups, ...weakGroups] };
+  const verified = groups.filter((group) => !weakGroups.includes(group));
+  return { ...who, groups: verified, unknownGroups: [...unknownGroups, ...weakGroups] };
 }
 
 export function requiresSignIn({ assurance = "none" }: Pick<PersonMatch, "assurance">): boolean {
   return assurances.indexOf(assurance) >= assurances.indexOf("linked");
 }
 
-function whoConditions(match: PersonMatch, who: PolicyRequester, whom: string): readonly Condition[] {
+function whoConditions(match: PersonMatch, who: PolicyRequester, subjectLabel: string): readonly Condition[] {
   const conditions: Condition[] = [];
   const { groups, subjects = [], onCall = [], assurance } = match;
-  const prefix = whom === "the asker" ? "" : `${whom}, `;
-  if (groups.length > 0) conditions.push(groupCondition(groups, who, whom));
-  if (subjects.length > 0) conditions.push(subjectCondition(subjects, who, whom));
+  const prefix = subjectLabel === "the asker" ? "" : `${subjectLabel}, `;
+  if (groups.length > 0) conditions.push(groupCondition(groups, who, subjectLabel));
+  if (subjects.length > 0) conditions.push(subjectCondition(subjects, who, subjectLabel));
   if (onCall.length > 0) {
-    const given = who.onCall === undefined ? "not known" : list(who.onCall);
-    conditions.push(makeCondition(`${prefix}on call for`, given, onCall, isOnCall(onCall, who)));
+    const actual = who.onCall === undefined ? "not known" : formatList(who.onCall);
+    conditions.push(makeCondition(`${prefix}on call for`, actual, onCall, onCallResult(onCall, who)));
   }
   if (assurance !== undefined && assurance !== "none")
     conditions.push({
@@ -101,11 +107,12 @@ function whoConditions(match: PersonMatch, who: PolicyRequester, whom: string): 
 }
 
 /** Membership is unknown if the person has not signed in, or the sign-in has expired. */
-function groupCondition(groups: Match["groups"], who: PolicyRequester, whom: string): Condition {
+function groupCondition(groups: Match["groups"], who: PolicyRequester, subjectLabel: string): Condition {
   const unknown = unknownAmong(groups, who);
   const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
-  const given = holds === "unlinked" ? `${list(who.groups)}; not known for ${list(unknown)}` : list(who.groups);
-  return makeCondition(`groups of ${whom}`, given, groups, holds);
+  const actual =
+    holds === "unlinked" ? `${formatList(who.groups)}; not known for ${formatList(unknown)}` : formatList(who.groups);
+  return makeCondition(`groups of ${subjectLabel}`, actual, groups, holds);
 }
 
 export function unknownAmong(
@@ -116,15 +123,15 @@ export function unknownAmong(
 }
 
 /** A person who has not signed in may be any of the subjects that are named by sign-in. */
-function subjectCondition(subjects: readonly string[], who: PolicyRequester, whom: string): Condition {
-  const given = [who.userId, who.subject ?? ""].filter((name) => name !== "");
-  const isNamed = overlap(subjects, given);
-  const mayBe = mayBeNamed(subjects, who);
+function subjectCondition(subjects: readonly string[], who: PolicyRequester, subjectLabel: string): Condition {
+  const actual = [who.userId, who.subject ?? ""].filter((name) => name !== "");
+  const isNamed = overlap(subjects, actual);
+  const mayMatch = mayBeNamed(subjects, who);
   return makeCondition(
-    whom,
-    `${list(given)}${mayBe ? ", not signed in" : ""}`,
+    subjectLabel,
+    `${formatList(actual)}${mayMatch ? ", not signed in" : ""}`,
     subjects,
-    mayBe ? "unlinked" : yesOrNo(isNamed),
+    mayMatch ? "unlinked" : yesOrNo(isNamed),
   );
 }
 
@@ -137,10 +144,13 @@ export function isSubjectUnknown({ subject, assurance }: PolicyRequester): boole
   return !subject && assurances.indexOf(assurance) < assurances.indexOf("linked");
 }
 
-function isOnCall(wanted: readonly string[], { onCall: now, unknownSchedules = [] }: PolicyRequester): Holds {
-  if (now === undefined) return "open";
-  if (overlap(wanted, now)) return "yes";
-  return overlap(wanted, unknownSchedules) ? "open" : "no";
+function onCallResult(
+  expected: readonly string[],
+  { onCall: schedules, unknownSchedules = [] }: PolicyRequester,
+): Holds {
+  if (schedules === undefined) return "open";
+  if (overlap(expected, schedules)) return "yes";
+  return overlap(expected, unknownSchedules) ? "open" : "no";
 }
 
 const assuranceNames = {
@@ -150,10 +160,10 @@ const assuranceNames = {
   "linked-step-up": "a fresh sign-in",
 } as const;
 
-function overlap(wanted: readonly string[], given: readonly string[]): boolean {
-  return wanted.some((name) => given.includes(name));
+function overlap(expected: readonly string[], actual: readonly string[]): boolean {
+  return expected.some((name) => actual.includes(name));
 }
 
-function list(names: readonly string[]): string {
+function formatList(names: readonly string[]): string {
   return names.join(", ") || "none";
 }

@@ -31,14 +31,14 @@ export function matchQuestion(
   name: string,
   match: Match,
   stance: Stance,
-  given: Question,
+  original: Question,
   /** Conditions that depend on more of the rule than its `when`. */
   more: (place: Place) => readonly Condition[] = () => [],
 ): MatchResult {
-  const own = matchAsAsked({ name, match, stance, more }, given);
-  const rewritten = asDeployments(match, given);
-  if (rewritten === null) return own;
-  const matched = { ...own, ofDeployments: matchAsAsked({ name, match, stance, more }, rewritten) };
+  const result = matchWithoutRewrite({ name, match, stance, more }, original);
+  const rewritten = asDeployments(match, original);
+  if (rewritten === null) return result;
+  const matched = { ...result, ofDeployments: matchWithoutRewrite({ name, match, stance, more }, rewritten) };
   return stance === "permits" ? matched : withRollouts(name, matched);
 }
 
@@ -63,39 +63,43 @@ interface Matching {
   readonly more: (place: Place) => readonly Condition[];
 }
 
-function matchAsAsked({ name, match, stance, more }: Matching, given: Question): MatchResult {
-  const question = withVerifiedGroups(match, given);
+function matchWithoutRewrite({ name, match, stance, more }: Matching, original: Question): MatchResult {
+  const question = withVerifiedGroups(match, original);
   const general = [
     ...whatConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),
     ...agentConditions(match, question),
     ...timeConditions(match, question.now),
   ];
-  const places = question.places.length === 0 ? [nowhere] : question.places;
-  const celAt = ifConditions(match, question);
-  const tried = places.map((place, index) => [...placeConditions(match, place), ...celAt(index), ...more(place)]);
-  const outcomes = tried.map((conditions) => combineConditions([...general, ...conditions]));
-  const where = (fits: (holds: Holds) => boolean) =>
-    new Set(outcomes.flatMap((holds, index) => (fits(holds) ? [index] : [])));
-  const nodeOf = (condition: Condition) => because(name, stance, condition);
+  const places = question.places.length === 0 ? [noPlace] : question.places;
+  const celConditionsAt = ifConditions(match, question);
+  const placeResults = places.map((place, index) => [
+    ...placeConditions(match, place),
+    ...celConditionsAt(index),
+    ...more(place),
+  ]);
+  const outcomes = placeResults.map((conditions) => combineConditions([...general, ...conditions]));
+  const placesWhere = (predicate: (holds: Holds) => boolean) =>
+    new Set(outcomes.flatMap((holds, index) => (predicate(holds) ? [index] : [])));
+  const toNode = (condition: Condition) => reasonNode(name, stance, condition);
   return {
-    places: where((holds) => holdsAs(stance, holds)),
-    surely: where((holds) => holds === "yes"),
-    ifLinked: where((holds) => holds === "unlinked"),
-    possibly: where((holds) => holds !== "no"),
+    places: placesWhere((holds) => holdsAs(stance, holds)),
+    surely: placesWhere((holds) => holds === "yes"),
+    ifLinked: placesWhere((holds) => holds === "unlinked"),
+    possibly: placesWhere((holds) => holds !== "no"),
     because: [
-      ...general.map(nodeOf),
-      ...perPlace(
+      ...general.map(toNode),
+      ...groupByPlace(
         name,
         places,
-        tried.map((each) => each.map(nodeOf)),
+        placeResults.map((conditions) => conditions.map(toNode)),
       ),
     ],
   };
 }
 
 /** The placeholder for a question without a cluster, such as `halt`. Only rules without place conditions match it. */
-const nowhere: Place = { cluster: "", environment: "", namespace: null, kind: "", name: "-", labels: {} };
+const noPlace: Place = { cluster: "", environment: "", namespace: null, kind: "", name: "-", labels: {} };
 
 export function describePlace(place: Place): string {
   if (place.cluster === "") return place.name === "-" ? "no cluster" : "all clusters";
@@ -105,16 +109,20 @@ export function describePlace(place: Place): string {
   return `${place.cluster}:${namespace}${object}`;
 }
 
-function because(rule: string, stance: Stance, { description, holds }: Condition): Because {
-  const taken = holds === "open" && stance !== "permits" ? "; taken to match, since this rule restricts" : "";
-  return { rule, message: `${description}${taken}`, holds: holdsAs(stance, holds), of: [] };
+function reasonNode(rule: string, stance: Stance, { description, holds }: Condition): Because {
+  const note = holds === "open" && stance !== "permits" ? "; taken to match, since this rule restricts" : "";
+  return { rule, message: `${description}${note}`, holds: holdsAs(stance, holds), of: [] };
 }
 
-function perPlace(name: string, places: readonly Place[], tried: readonly (readonly Because[])[]): readonly Because[] {
-  if (tried.every((conditions) => conditions.length === 0)) return [];
-  if (tried.length === 1) return tried[0] ?? [];
-  return tried.map((of, index) => {
-    const place = places[index] ?? nowhere;
+function groupByPlace(
+  name: string,
+  places: readonly Place[],
+  placeResults: readonly (readonly Because[])[],
+): readonly Because[] {
+  if (placeResults.every((conditions) => conditions.length === 0)) return [];
+  if (placeResults.length === 1) return placeResults[0] ?? [];
+  return placeResults.map((of, index) => {
+    const place = places[index] ?? noPlace;
     return { rule: name, message: describePlace(place), holds: of.every((condition) => condition.holds), of };
   });
 }

@@ -13,10 +13,10 @@ export function matchedRisks(policy: Policy, request: Pick<Request, "rules" | "p
   if (policy.digest !== request.policyDigest || request.rules.some(isGone)) return () => true;
   // A request names only the rules that require approvals. An allow rule may have replaced a stricter one.
   const rules = policy.rules.filter(({ name, effect }) => effect.kind === "allow" || request.rules.includes(name));
-  return (risk) => rules.some((rule) => asksAbout(rule, risk));
+  return (risk) => rules.some((rule) => ruleTestsRisk(rule, risk));
 }
 
-function asksAbout({ match }: Rule, { kind, isKnown, countsAsNew }: RiskFact): boolean {
+function ruleTestsRisk({ match }: Rule, { kind, isKnown, countsAsNew }: RiskFact): boolean {
   const isNew = isKnown !== true || countsAsNew === true;
   return (
     match.risks.includes(kind) ||

@@ -23,13 +23,15 @@ export function mayEverUse(
   if (isAboutOneself(verb)) return true;
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
-  const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => matchesPerson(match, person));
+  const personRules = rulesMatchingVerb(policy, verb, verbKind).filter(({ match }) => matchesPerson(match, person));
   const deniedEverywhere = denyingRules(policy, verb, verbKind).some(
-    ({ match }) => matchesPerson(match, person) && asksNothingElse(match),
+    ({ match }) => matchesPerson(match, person) && hasNoOtherConditions(match),
   );
   return (
     !deniedEverywhere &&
-    concerned.some((rule) => allows(rule, verb, verbKind) && hasAssurance(rule, person) && mayBeIn(rule, verb, system))
+    personRules.some(
+      (rule) => allows(rule, verb, verbKind) && hasAssurance(rule, person) && mayMatchSystem(rule, verb, system),
+    )
   );
 }
 
@@ -42,16 +44,19 @@ export function allowingRules(
   { name, kind, system }: Pick<AnyAction, "name" | "kind" | "system">,
   cluster: { readonly name: string; readonly environment: string },
 ): readonly Rule[] {
-  const fits = (wanted: readonly string[], given: string) => wanted.length === 0 || matchesAnyWildcard(wanted, given);
-  const isHere = ({ clusters, environments }: Match) =>
-    fits(clusters, cluster.name) && fits(environments, cluster.environment);
+  const matchesOrEmpty = (patterns: readonly string[], value: string) =>
+    patterns.length === 0 || matchesAnyWildcard(patterns, value);
+  const matchesCluster = ({ clusters, environments }: Match) =>
+    matchesOrEmpty(clusters, cluster.name) && matchesOrEmpty(environments, cluster.environment);
   const isDenied = denyingRules(policy, name, kind).some(
     ({ match }) =>
-      isHere(match) && isForEverybody(match) && asksNothingElse({ ...match, clusters: [], environments: [] }),
+      matchesCluster(match) &&
+      isForEverybody(match) &&
+      hasNoOtherConditions({ ...match, clusters: [], environments: [] }),
   );
   if (isDenied) return [];
-  return rulesAbout(policy, name, kind).filter(
-    (rule) => allows(rule, name, kind) && isHere(rule.match) && mayBeIn(rule, name, system),
+  return rulesMatchingVerb(policy, name, kind).filter(
+    (rule) => allows(rule, name, kind) && matchesCluster(rule.match) && mayMatchSystem(rule, name, system),
   );
 }
 
@@ -59,7 +64,7 @@ export function allowingRules(
 function denyingRules(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
   const { intent = verb, shows = [] } = getOwn(policy.verbs, verb) ?? {};
   return [...new Set([verb, typedVerbWord(verb), intent === "other" ? verb : intent, ...shows])]
-    .flatMap((name) => rulesAbout(policy, name, verbKind))
+    .flatMap((name) => rulesMatchingVerb(policy, name, verbKind))
     .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));
 }
 
@@ -74,11 +79,11 @@ function isForEverybody({ groups, subjects = [], agent, assurance }: Match): boo
 
 /** Whether a rule that requires approvals could apply. For a verb that cannot wait, that rule explains the refusal. */
 export function mayBeAskedFor(policy: Policy, verb: string, verbKind: Question["verbKind"], person: Person): boolean {
-  const rules = rulesAbout(policy, verb, verbKind).filter(({ effect }) => effect.kind === "approvals");
+  const rules = rulesMatchingVerb(policy, verb, verbKind).filter(({ effect }) => effect.kind === "approvals");
   return rules.some(({ match }) => matchesPerson(match, person));
 }
 
-function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
+function rulesMatchingVerb(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
   return rulesFor(policy, verb).filter(
     ({ match }) =>
       (match.verbs.length === 0 || matchesAnyWildcard(match.verbs, verb)) &&
@@ -87,13 +92,21 @@ function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]
 }
 
 /** The bot's own verbs that work in outside systems: on their members, or on their stored data. */
-const inSystems: ReadonlySet<string> = new Set(["grant", "extend", "revoke", "shorten", "done", "search", "traces"]);
+const outsideSystemVerbs: ReadonlySet<string> = new Set([
+  "grant",
+  "extend",
+  "revoke",
+  "shorten",
+  "done",
+  "search",
+  "traces",
+]);
 
 /** Whether the rule's `system` condition could match where the verb acts. */
-function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boolean {
+function mayMatchSystem({ match }: Rule, verb: string, system: string | undefined): boolean {
   if (system !== undefined)
     return matchesAnyWildcard(match.system ?? [], system) && namesSystemVerbs(system, match.verbs);
-  return match.system === undefined || inSystems.has(verb);
+  return match.system === undefined || outsideSystemVerbs.has(verb);
 }
 
 function matchesPerson(match: Match, person: Person): boolean {
@@ -109,7 +122,7 @@ function hasAssurance({ match }: Rule, person: Person): boolean {
   return assurances.indexOf(person.assurance) >= assurances.indexOf(match.assurance ?? "none");
 }
 
-function asksNothingElse(match: Match): boolean {
+function hasNoOtherConditions(match: Match): boolean {
   const lists = [match.clusters, match.environments, match.namespaces, match.kinds, match.names, match.risks];
   const times = [match.hours, match.outside, match.calendars, match.outsideCalendars];
   const others = [

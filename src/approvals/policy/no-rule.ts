@@ -16,47 +16,56 @@ export interface MatchedRule {
 }
 
 /** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
-export function noRule(tried: readonly MatchedRule[], question: Question, place: number): Denial {
-  const what = `“${question.verb}”${formatPlace(question.places[place])}`;
-  const waiting = tried.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
-  if (waiting === undefined) {
+export function noRule(rules: readonly MatchedRule[], question: Question, place: number): Denial {
+  const command = `“${question.verb}”${formatPlace(question.places[place])}`;
+  const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
+  if (ruleAfterSignIn === undefined) {
     const system = question.places[place]?.system;
     const needed = `${formatAllowingConditions(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
-    const why = system === undefined ? notAllowed(question.who) : `only a rule with “${needed}” can allow it`;
-    return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${what}: ${why}.` };
+    const why = system === undefined ? formatNotAllowed(question.who) : `only a rule with “${needed}” can allow it`;
+    return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${command}: ${why}.` };
   }
-  const { name, match } = waiting.rule;
+  const { name, match } = ruleAfterSignIn.rule;
   const { who, beneficiary = who } = question;
-  const weak = [...onlyInSlack(match, who), ...onlyInSlack(match.beneficiary ?? { groups: [] }, beneficiary)];
-  const expired = onlyInSlack(match, who).filter((group) => who.unconfirmedGroups?.includes(group) === true);
+  const unverified = [
+    ...slackOnlyGroups(match, who),
+    ...slackOnlyGroups(match.beneficiary ?? { groups: [] }, beneficiary),
+  ];
+  const expired = slackOnlyGroups(match, who).filter((group) => who.unconfirmedGroups?.includes(group) === true);
   if (expired.length > 0) {
-    const reason = `${what} is for people in ${expired.join(" or ")}. The groups of your last sign-in expired, and a Slack user group does not count here.`;
+    const reason = `${command} is for people in ${expired.join(" or ")}. The groups of your last sign-in expired, and a Slack user group does not count here.`;
     return { kind: "deny", code: "groups-too-old", rule: name, reason };
   }
-  if (weak.length > 0) {
-    const reason = `You may not use ${what}: rule ${name} requires sign-in, so the Slack user group of ${weak.join(" or ")} does not count. An admin can add “members” or “idpGroups” to the group.`;
+  if (unverified.length > 0) {
+    const reason = `You may not use ${command}: rule ${name} requires sign-in, so the Slack user group of ${unverified.join(" or ")} does not count. An admin can add “members” or “idpGroups” to the group.`;
     return { kind: "deny", code: "no-rule", rule: "", reason };
   }
-  if (isKnown(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
-    const missing = describeUnknown(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
-    const reason = `${what} is only for giving access to ${formatPeople(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
+  if (isDecidable(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
+    const missing =
+      describeUnknown(match.beneficiary, beneficiary, beneficiaryPronouns) || " The person who gets the access is not.";
+    const reason = `${command} is only for giving access to ${formatPeople(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
     return { kind: "deny", code: "denied-by-policy", rule: name, reason };
   }
-  const whom = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
-  const unknown = describeUnknown(whom, who, you);
+  const people = isDecidable(match, who) ? { ...match, ...match.beneficiary } : match;
+  const unknown = describeUnknown(people, who, requesterPronouns);
   const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
   const only = unknown === "" ? "only " : "";
-  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${formatPeople(whom, unknown)}.${unknown}` };
+  return {
+    kind: "deny",
+    code,
+    rule: name,
+    reason: `${command} is ${only}for ${formatPeople(people, unknown)}.${unknown}`,
+  };
 }
 
 /** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
-function onlyInSlack(match: PersonMatch, who: PolicyRequester): PersonMatch["groups"] {
-  const mine = match.groups.filter((group) => who.groups.includes(group));
-  const isWeak = requiresSignIn(match) && mine.every((group) => who.weakGroups?.includes(group) === true);
-  return isWeak && requiresSignIn(who) ? mine : [];
+function slackOnlyGroups(match: PersonMatch, who: PolicyRequester): PersonMatch["groups"] {
+  const memberships = match.groups.filter((group) => who.groups.includes(group));
+  const isUnverified = requiresSignIn(match) && memberships.every((group) => who.weakGroups?.includes(group) === true);
+  return isUnverified && requiresSignIn(who) ? memberships : [];
 }
 
-function notAllowed({ groups, agent }: PolicyRequester): string {
+function formatNotAllowed({ groups, agent }: PolicyRequester): string {
   if (agent !== undefined) return "no policy rule allows it for this agent";
   if (groups.length === 0) return "no policy rule allows it for you";
   return `no policy rule allows it for your ${plural(groups.length, "group")} (${groups.join(", ")})`;
@@ -64,11 +73,11 @@ function notAllowed({ groups, agent }: PolicyRequester): string {
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
-  const forRequester = describeUnknown(match, who, you);
+  const forRequester = describeUnknown(match, who, requesterPronouns);
   if (forRequester !== "")
     return `${forRequester} If it is not about you, ${who.subject ? "sign in again:" : "type"} \`/ops login\`.`;
   if (beneficiary === undefined) return "";
-  const forOther = describeUnknown(match.beneficiary ?? match, beneficiary, other);
+  const forOther = describeUnknown(match.beneficiary ?? match, beneficiary, beneficiaryPronouns);
   return forOther === "" ? "" : `${forOther} If it is not about them, ask them to type \`/ops login\`.`;
 }
 
@@ -79,8 +88,13 @@ interface Pronouns {
   readonly them: string;
 }
 
-const you: Pronouns = { areNot: "You are", their: "your", are: "you are", them: "you" };
-const other: Pronouns = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
+const requesterPronouns: Pronouns = { areNot: "You are", their: "your", are: "you are", them: "you" };
+const beneficiaryPronouns: Pronouns = {
+  areNot: "The person who gets the access is",
+  their: "their",
+  are: "they are",
+  them: "them",
+};
 
 /** Explains that the rule depends on groups or a sign-in that are unknown for this person; else "". */
 function describeUnknown(match: PersonMatch, who: PolicyRequester, { areNot, their, are, them }: Pronouns): string {
@@ -95,9 +109,9 @@ function describeUnknown(match: PersonMatch, who: PolicyRequester, { areNot, the
 }
 
 /** Whether the rule can be decided for this person without a further sign-in. */
-function isKnown(match: PersonMatch, who: PolicyRequester): boolean {
-  const isSureEnough = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
-  return isSureEnough && describeUnknown(match, who, you) === "";
+function isDecidable(match: PersonMatch, who: PolicyRequester): boolean {
+  const hasAssurance = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
+  return hasAssurance && describeUnknown(match, who, requesterPronouns) === "";
 }
 
 function formatPeople(match: PersonMatch, unknown = ""): string {

@@ -28,11 +28,11 @@ export function opensAt(policy: Policy, question: Question): OpensAt | null {
 
 /** "It is allowed from 08:00 (Europe/Berlin)." */
 export function formatOpensAt({ at, zone, decision }: OpensAt, now: number): string {
-  const then = localTime(at, zone);
-  const isToday = then.date === localTime(now, zone).date;
-  const day = isToday ? "" : `${weekdays[then.day - 1] ?? ""} ${then.date} `;
-  const what = decision.kind === "allow" ? "It is allowed" : "It is allowed with approvals";
-  return `${what} from ${day}${formatTimeOfDay(then.minute)} (${zone}).`;
+  const opening = localTime(at, zone);
+  const isToday = opening.date === localTime(now, zone).date;
+  const day = isToday ? "" : `${weekdays[opening.day - 1] ?? ""} ${opening.date} `;
+  const prefix = decision.kind === "allow" ? "It is allowed" : "It is allowed with approvals";
+  return `${prefix} from ${day}${formatTimeOfDay(opening.minute)} (${zone}).`;
 }
 
 /** Every beginning and end of a window, in order. */
@@ -43,7 +43,7 @@ function policyEdges({ rules, freezes, breakGlass }: Policy, span: Span): readon
     ...freezes.flatMap(({ window }) => edgesOfWindow(window, span)),
   ];
   const last = span.from + span.days * dayMs;
-  const ahead = moments.filter(({ at }) => at > span.from && at <= last);
-  const unique = new Map(ahead.map((moment) => [moment.at, moment]));
+  const upcoming = moments.filter(({ at }) => at > span.from && at <= last);
+  const unique = new Map(upcoming.map((moment) => [moment.at, moment]));
   return [...unique.values()].sort((a, b) => a.at - b.at);
 }

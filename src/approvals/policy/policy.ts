@@ -30,7 +30,7 @@ export function isAboutOneself(verb: string): boolean {
 }
 
 /** A rule that allows all immediate verbs (`actions: own`) does not allow these. */
-const byNameOnly: ReadonlySet<string> = new Set(["unlink"]);
+const nameOnlyVerbs: ReadonlySet<string> = new Set(["unlink"]);
 
 /** The rules that apply to a verb. A verb that takes something from others is allowed only by a rule that names it. */
 export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
@@ -42,7 +42,7 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
   // A watch posts to a channel for months. No wildcard of an older policy was written with that in mind.
   if (verb === "watch")
     return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.some((v) => /^watch\*?$/.test(v)));
-  if (!byNameOnly.has(verb)) return rules;
+  if (!nameOnlyVerbs.has(verb)) return rules;
   return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.length > 0);
 }
 
@@ -63,28 +63,30 @@ function decideWithSteps(policy: Policy, question: Question): Decision {
   if (question.steps === undefined) return decideOne(policy, question);
   const unfrozen = { ...policy, freezes: [] };
   return stepQuestions(question).reduce(
-    (whole, step) => {
+    (combined, step) => {
       const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
       if (step.sideEffect !== undefined)
-        return withPart(whole, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
+        return withPart(combined, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
       const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
-      return isSamePlan ? withPart(whole, decision, countsAs(question, step)) : withStep(whole, decision, step.step);
+      return isSamePlan
+        ? withPart(combined, decision, formatCountsAs(question, step))
+        : withStep(combined, decision, step.step);
     },
     decideOne(policy, question),
   );
 }
 
 function decideOne(policy: Policy, question: Question): Decision {
-  const decision = decideAsAsked(policy, question);
+  const decision = decideWithBreakGlass(policy, question);
   const { cataloguedRisks: catalogued = [] } = question;
   if (catalogued.length === 0) return decision;
   // The risk catalogue grows. A newly known risk must not match a more lenient rule, or one that replaces a stricter
   // one.
   const risks = question.risks.filter((risk) => !catalogued.includes(risk));
-  return stricterDecision(decision, decideAsAsked(policy, { ...question, risks }));
+  return stricterDecision(decision, decideWithBreakGlass(policy, { ...question, risks }));
 }
 
-function decideAsAsked(policy: Policy, question: Question): Decision {
+function decideWithBreakGlass(policy: Policy, question: Question): Decision {
   if (question.verb !== "breakglass") return decideWithImplied(policy, question);
   // The rules say who may use the verb; the section says for which requests.
   const decision = decideByRules(policy, { ...question, places: [], risks: [] });
@@ -92,15 +94,15 @@ function decideAsAsked(policy: Policy, question: Question): Decision {
 }
 
 function decideWithImplied(policy: Policy, question: Question): Decision {
-  const whole = decideByRules(policy, withIntent(policy, question));
-  return impliedBy(policy, question).reduce((sum, part) => {
-    if (sum.kind === "deny" || !isRestricted(policy, part)) return sum;
-    const prefix = countsAs(question, part);
-    return withPart(sum, decideByRules(policy, part, question), prefix);
-  }, whole);
+  const combined = decideByRules(policy, withIntent(policy, question));
+  return impliedBy(policy, question).reduce((combined, part) => {
+    if (combined.kind === "deny" || !isRestricted(policy, part)) return combined;
+    const prefix = formatCountsAs(question, part);
+    return withPart(combined, decideByRules(policy, part, question), prefix);
+  }, combined);
 }
 
-function countsAs({ verb }: Question, part: Question): string {
+function formatCountsAs({ verb }: Question, part: Question): string {
   return part.verb === verb ? "" : `“${verb}” counts as “${part.verb}” here. `;
 }
 
@@ -116,23 +118,25 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   const all = rulesFor(policy, question.verb)
     .filter((rule) => rule.replaces !== null || concerns(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
-  const tried = all.filter(({ rule }) => concerns(rule.match, question));
+  const matchedRules = all.filter(({ rule }) => concerns(rule.match, question));
   const replacing = [...all, ...(origin === undefined ? [] : replacingRules(policy, origin, question))];
-  const inForce = rulesInForce(tried, replacing, Math.max(question.places.length, 1));
-  const measured = new Map(tried.map(({ rule }) => [rule, checkLimits(rule, rulePlaces(rule, inForce, question))]));
+  const inForce = rulesInForce(matchedRules, replacing, Math.max(question.places.length, 1));
+  const limitChecks = new Map(
+    matchedRules.map(({ rule }) => [rule, checkLimits(rule, rulePlaces(rule, inForce, question))]),
+  );
   const because = [
     ...policy.freezes.filter((candidate) => candidate === freeze).map(freezeNode),
-    ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
+    ...matchedRules.map((entry) => ruleNode(entry, inForce, limitChecks.get(entry.rule))),
   ];
   const shared = { because, policy: policy.digest };
-  const sharedBy = (...deciding: readonly Pick<Rule, "match">[]) =>
+  const sharedFieldsFor = (...deciding: readonly Pick<Rule, "match">[]) =>
     deciding.some(({ match }) => dependsOnExpiredGroups(match, question.who))
       ? { ...shared, needsFreshGroups: true as const }
       : shared;
   const replacersOf = ({ name }: Rule): readonly Rule[] =>
     replacing.flatMap(({ rule, matched }) => (rule.replaces === name && matched.possibly.size > 0 ? [rule] : []));
   // A gate opens by itself, so permanent denials are reported first.
-  for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
+  for (const { rule } of matchedRules.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
       if (isGate(rule))
         return {
@@ -148,36 +152,36 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
         code: "denied-by-policy",
         rule: rule.name,
         reason,
-        ...sharedBy(rule, ...replacersOf(rule)),
+        ...sharedFieldsFor(rule, ...replacersOf(rule)),
       };
     }
   }
-  const uncovered = origin === undefined ? uncoveredPlace(tried, inForce) : -1;
+  const uncovered = origin === undefined ? findUncoveredPlace(matchedRules, inForce) : -1;
   if (uncovered >= 0) {
-    const allowing = tried.filter(
+    const allowing = matchedRules.filter(
       ({ rule, matched }) => rule.effect.kind !== "deny" && matched.possibly.has(uncovered),
     );
-    return { ...noRule(tried, question, uncovered), ...sharedBy(...allowing.map(({ rule }) => rule)) };
+    return { ...noRule(matchedRules, question, uncovered), ...sharedFieldsFor(...allowing.map(({ rule }) => rule)) };
   }
-  for (const [rule, { exceeded }] of measured)
+  for (const [rule, { exceeded }] of limitChecks)
     if (exceeded !== null)
       return {
         kind: "deny",
         code: "over-limit",
         rule: rule.name,
         reason: exceeded,
-        ...sharedBy(rule, ...replacersOf(rule)),
+        ...sharedFieldsFor(rule, ...replacersOf(rule)),
       };
   if (freeze !== undefined)
-    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...sharedBy(freeze) };
-  const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
+    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...sharedFieldsFor(freeze) };
+  const deciding = matchedRules.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
   const requirement = combinedRequirement(deciding);
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
-    return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
+    return { kind: "deny", code: "denied-by-policy", rule: "", reason: formatNeedsApproval(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
   const approvalRules = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
   if (onlyExplainsRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
-  if (question.verbKind !== "change") return { ...cannotWait(question, approvalRules), ...shared };
+  if (question.verbKind !== "change") return { ...cannotWaitDenial(question, approvalRules), ...shared };
   return { kind: "approvals", rules: approvalRules, requirement, ...shared };
 }
 
@@ -208,15 +212,15 @@ const alwaysNeedApproval: ReadonlySet<string> = new Set([
 ]);
 
 /** Reads and immediate verbs cannot wait for votes, and running them without votes would ignore the rule. */
-function cannotWait({ verb, verbKind }: Question, approvalRules: readonly string[]): Denial {
+function cannotWaitDenial({ verb, verbKind }: Question, approvalRules: readonly string[]): Denial {
   const [rule = ""] = approvalRules;
-  const which = approvalRules.length === 1 ? `rule “${rule}” asks` : `rules “${approvalRules.join("” and “")}” ask`;
-  const what = verbKind === "read" ? "only reads" : "runs at once";
-  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${approvalRules.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
+  const rulesText = approvalRules.length === 1 ? `rule “${rule}” asks` : `rules “${approvalRules.join("” and “")}” ask`;
+  const behaviour = verbKind === "read" ? "only reads" : "runs at once";
+  const reason = `“${verb}” ${behaviour}, so it can't wait for the approvals that ${rulesText} for. An admin can add “actions: change” to ${approvalRules.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
   return { kind: "deny", code: "cannot-wait", rule, reason };
 }
 
-function neverAlone(verb: string): string {
+function formatNeedsApproval(verb: string): string {
   return `“${verb}” always needs an approval, and the matching rules ask for none. An admin must add a rule that asks for one.`;
 }
 
@@ -252,33 +256,41 @@ function matchRule(rule: Rule, { rules }: Policy, question: Question): MatchResu
  * of replacements, which loading rejects, no rule counts.
  */
 function rulesInForce(
-  tried: readonly MatchedRule[],
+  matchedRules: readonly MatchedRule[],
   replacing: readonly MatchedRule[],
   places: number,
 ): readonly ReadonlySet<Rule>[] {
   return Array.from({ length: places }, (_, place) => {
-    const sure = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
+    const certainRules = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
     // A rule that matches a Rollout only as a Deployment keeps its exceptions for Deployments.
     const applies = ({ rule, matched }: MatchedRule): boolean => {
       const asDeployment = matched.onlyAsDeployment?.has(place) === true;
-      const more = asDeployment ? replacing.filter((r) => r.matched.ofDeployments?.surely.has(place)) : [];
-      return counts(rule, asDeployment ? [...sure, ...more.map((r) => r.rule)] : sure, new Set());
+      const deploymentRules = asDeployment ? replacing.filter((r) => r.matched.ofDeployments?.surely.has(place)) : [];
+      return isUnreplaced(
+        rule,
+        asDeployment ? [...certainRules, ...deploymentRules.map((r) => r.rule)] : certainRules,
+        new Set(),
+      );
     };
-    return new Set(tried.filter((r) => r.matched.places.has(place) && applies(r)).map(({ rule }) => rule));
+    return new Set(matchedRules.filter((r) => r.matched.places.has(place) && applies(r)).map(({ rule }) => rule));
   });
 }
 
-function counts(rule: Rule, sure: readonly Rule[], seen: ReadonlySet<Rule>): boolean {
+function isUnreplaced(rule: Rule, certainRules: readonly Rule[], seen: ReadonlySet<Rule>): boolean {
   if (seen.has(rule)) return false;
-  const further = new Set([...seen, rule]);
-  return !sure.some((other) => other.replaces === rule.name && other !== rule && counts(other, sure, further));
+  const visited = new Set([...seen, rule]);
+  return !certainRules.some(
+    (other) => other.replaces === rule.name && other !== rule && isUnreplaced(other, certainRules, visited),
+  );
 }
 
 /** The first place that no rule certainly allows, or -1. A rule that only may match adds demands but allows nothing. */
-function uncoveredPlace(tried: readonly MatchedRule[], inForce: readonly ReadonlySet<Rule>[]): number {
+function findUncoveredPlace(matchedRules: readonly MatchedRule[], inForce: readonly ReadonlySet<Rule>[]): number {
   return inForce.findIndex(
     (rules, place) =>
-      !tried.some(({ rule, matched }) => rule.effect.kind !== "deny" && rules.has(rule) && matched.surely.has(place)),
+      !matchedRules.some(
+        ({ rule, matched }) => rule.effect.kind !== "deny" && rules.has(rule) && matched.surely.has(place),
+      ),
   );
 }
 

@@ -12,7 +12,7 @@ export function toQuestion({ beneficiary, reason, ...input }: QuestionInput): Qu
   return {
     ...input,
     args: normalizeArgs(input.args),
-    ...(beneficiary === null || isSame(input.who, beneficiary) ? {} : { beneficiary }),
+    ...(beneficiary === null || isSamePerson(input.who, beneficiary) ? {} : { beneficiary }),
     risks: [...new Set(input.risks)],
     ...(reason === undefined ? {} : { reason }),
   };
@@ -23,7 +23,7 @@ function normalizeArgs(args: Question["args"]): Question["args"] {
   return args.as === undefined ? args : { ...args, as: args.as.toLowerCase() };
 }
 
-function isSame(who: PolicyRequester, other: PolicyRequester): boolean {
+function isSamePerson(who: PolicyRequester, other: PolicyRequester): boolean {
   if (who.userId !== "" && who.userId === other.userId) return true;
   return who.subject !== undefined && who.subject !== null && who.subject === other.subject;
 }

@@ -5,7 +5,7 @@ import { statementVerb } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /** Longer reasons are refused: Slack's input blocks hold 3,000 characters. */
-const maxReason = 3_000;
+const maxReasonLength = 3_000;
 
 export type Compiled =
   | { readonly kind: "pattern"; readonly isIn: (text: string) => boolean }
@@ -24,23 +24,23 @@ export function compilePattern(pattern: string): Compiled {
 /** Returns the pattern's first match in the text, or null if there is none or the pattern is invalid. */
 export function findPattern(pattern: string, text: string): string | null {
   try {
-    const matcher = RE2JS.compile(pattern).matcher(text.slice(0, maxReason));
+    const matcher = RE2JS.compile(pattern).matcher(text.slice(0, maxReasonLength));
     return matcher.find() && matcher.group() !== "" ? matcher.group() : null;
   } catch {
     return null;
   }
 }
 
-/** Returns null if the reason is valid. `what` is a verb such as "approve". An invalid pattern refuses every reason. */
-export function checkReason(rule: ReasonRule, reason: string | null, what: string): Refusal | null {
+/** Returns null if the reason is valid. `action` is a verb such as "approve". An invalid pattern refuses every reason. */
+export function checkReason(rule: ReasonRule, reason: string | null, action: string): Refusal | null {
   const text = (reason ?? "").trim();
-  if (text.length > maxReason)
-    return refuse("bad-argument", `The reason has ${text.length} characters.`, `Use at most ${maxReason}.`);
+  if (text.length > maxReasonLength)
+    return refuse("bad-argument", `The reason has ${text.length} characters.`, `Use at most ${maxReasonLength}.`);
   if (rule.kind === "optional") return null;
   const hint = `For example: ${exampleFor(rule)}`;
-  if (text === "") return refuse("reason-required", `You need a reason to ${what} this.`, hint);
+  if (text === "") return refuse("reason-required", `You need a reason to ${action} this.`, hint);
   if (rule.kind === "required") return null;
-  const missing = [rule, ...(rule.also ?? [])].find(({ pattern }) => !isIn(pattern, text));
+  const missing = [rule, ...(rule.also ?? [])].find(({ pattern }) => !containsPattern(pattern, text));
   if (missing === undefined) return null;
   return refuse("reason-pattern", `The reason “${text}” does not match ${missing.pattern}.`, hint);
 }
@@ -56,7 +56,7 @@ function exampleFor(rule: ReasonRule): string {
   return rule.kind === "pattern" ? formatExamples(rule) : "it crashes since 14:00";
 }
 
-function isIn(pattern: string, text: string): boolean {
+function containsPattern(pattern: string, text: string): boolean {
   const compiled = compilePattern(pattern);
   return compiled.kind === "pattern" && compiled.isIn(text);
 }

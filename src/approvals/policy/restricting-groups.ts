@@ -14,7 +14,7 @@ export function restrictingGroups({
   freezes,
   groups = [],
 }: Pick<Policy, "rules" | "freezes"> & Partial<Pick<Policy, "groups">>): ReadonlySet<GroupName> {
-  const testedGroups = ({ if: condition }: Match): readonly GroupName[] => {
+  const groupsInExpression = ({ if: condition }: Match): readonly GroupName[] => {
     if (condition === undefined) return [];
     const tested = personVariables.map((whose) => groupsAskedIn(condition.expression, whose));
     return groups.map((group) => group.name).filter((name) => tested.some((names) => names?.includes(name) !== false));
@@ -23,7 +23,7 @@ export function restrictingGroups({
     ...rules.flatMap(({ match, effect }) => (effect.kind === "allow" ? [] : groupsIn(match))),
     ...rules.flatMap(({ effect }) => (effect.kind === "approvals" ? effect.requirement.vetoGroups : [])),
     ...freezes.flatMap(({ match }) => groupsIn(match)),
-    ...[...rules, ...freezes].flatMap(({ match }) => testedGroups(match)),
+    ...[...rules, ...freezes].flatMap(({ match }) => groupsInExpression(match)),
   ]);
 }
 

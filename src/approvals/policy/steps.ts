@@ -43,12 +43,12 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
   if (whole.kind === "deny" || step.kind === "allow") return whole;
   if (step.kind === "deny") return { ...step, reason: `${prefix}${step.reason}` };
   if (whole.kind === "allow") return step;
-  const others = step.rules.filter((rule) => !whole.rules.includes(rule));
-  if (others.length === 0 && covers(whole.requirement, step.requirement)) return whole;
-  const isOther = ({ rule }: Because): boolean => others.includes(rule);
+  const newRules = step.rules.filter((rule) => !whole.rules.includes(rule));
+  if (newRules.length === 0 && covers(whole.requirement, step.requirement)) return whole;
+  const isOther = ({ rule }: Because): boolean => newRules.includes(rule);
   return {
     ...whole,
-    rules: [...whole.rules, ...others],
+    rules: [...whole.rules, ...newRules],
     because: [...whole.because.filter((node) => !isOther(node)), ...step.because.filter(isOther)],
     requirement: requireEach(whole.requirement, step.requirement),
   };
@@ -57,8 +57,8 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
 /** Whether the votes that met one requirement surely meet the other. */
 export function covers(met: Requirement | null, required: Requirement): boolean {
   if (met === null) return false;
-  const [have, need] = [withVoteConditions(met), withVoteConditions(required)];
-  return (need.kind === "each" ? need.of : [need]).every((part) => impliesNeed(have, part));
+  const [metNeed, need] = [withVoteConditions(met), withVoteConditions(required)];
+  return (need.kind === "each" ? need.of : [need]).every((part) => impliesNeed(metNeed, part));
 }
 
 /** Whether people have approved enough for this decision. The built-in rule for agents only asks that somebody has. */
@@ -68,8 +68,8 @@ export function isEnough(met: Requirement | null, decision: Exclude<Decision, { 
 }
 
 /** A step needs no votes of its own while those of its runbook are enough. */
-export function withParentVotes(under: ParentRun, decision: Decision): Decision {
-  if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
+export function withParentVotes(parentRun: ParentRun, decision: Decision): Decision {
+  if (decision.kind !== "approvals" || !isEnough(parentRun.met, decision)) return decision;
   const { rules, because, policy } = decision;
   return { kind: "allow", rules, because, policy };
 }

@@ -6,7 +6,7 @@ import { isAtLeast, minAssurance } from "../quorum/assurance.ts";
 import { hasSameConditions } from "../quorum/vote-conditions.ts";
 
 export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): VoteConditions {
-  const assurance = higher(a.assurance, b.assurance);
+  const assurance = higherAssurance(a.assurance, b.assurance);
   const stepUp = stricterStepUp(a.stepUp, b.stepUp);
   const hours = union(a.hours ?? [], b.hours ?? []);
   return {
@@ -18,15 +18,17 @@ export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): Vo
 
 /** Whether a vote that meets the conditions `met` always meets `other` too. */
 export function impliesConditions(met: VoteConditions, other: VoteConditions): boolean {
-  const both = stricterVoteConditions(met, other);
-  return minAssurance(both) === minAssurance(met) && hasSameConditions(withoutAssurance(both), withoutAssurance(met));
+  const merged = stricterVoteConditions(met, other);
+  return (
+    minAssurance(merged) === minAssurance(met) && hasSameConditions(withoutAssurance(merged), withoutAssurance(met))
+  );
 }
 
 function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteConditions {
   return others;
 }
 
-/** The part that only concerns a rule's own votes. */
+/** Returns the conditions that concern only a rule's own votes. */
 export function mergeStepUpConditions({ assurance, stepUp }: VoteConditions): VoteConditions {
   return {
     ...(assurance === "linked-step-up" ? { assurance } : {}),
@@ -34,7 +36,7 @@ export function mergeStepUpConditions({ assurance, stepUp }: VoteConditions): Vo
   };
 }
 
-/** The part that concerns every vote of the request: the assurance and the hours. */
+/** Returns the conditions that concern every vote of the request: the assurance and the hours. */
 export function mergeSharedConditions({ assurance, hours }: VoteConditions): VoteConditions {
   return {
     ...(assurance === undefined ? {} : { assurance: assurance === "linked-step-up" ? "linked" : assurance }),
@@ -42,7 +44,7 @@ export function mergeSharedConditions({ assurance, hours }: VoteConditions): Vot
   };
 }
 
-function higher(a: Assurance | undefined, b: Assurance | undefined): Assurance | undefined {
+function higherAssurance(a: Assurance | undefined, b: Assurance | undefined): Assurance | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return isAtLeast(a, b) ? a : b;
 }
@@ -52,13 +54,13 @@ function stricterStepUp(a: StepUp | undefined, b: StepUp | undefined): StepUp | 
   if (a === undefined || b === undefined) return a ?? b;
   const shared = a.acr.filter((acr) => b.acr.includes(acr));
   const acr = a.acr.length === 0 ? b.acr : b.acr.length === 0 ? a.acr : shared;
-  const isNever =
+  const isImpossible =
     a.impossible === true || b.impossible === true || (a.acr.length > 0 && b.acr.length > 0 && shared.length === 0);
   return {
     maxAgeMs: Math.min(a.maxAgeMs, b.maxAgeMs),
     acr,
     amr: union(a.amr, b.amr),
-    ...(isNever ? { impossible: true } : {}),
+    ...(isImpossible ? { impossible: true } : {}),
   };
 }
 

@@ -25,35 +25,35 @@ import {
  * not change the meaning.
  */
 export function stricter(a: Requirement, b: Requirement): Requirement {
-  if (isShared(a, b)) return each(a, b);
+  if (allowSharedApprovers(a, b)) return mergeSeparately(a, b);
   const [ours, theirs] =
-    isPlain(a, b) && hasSameConditions(mergeStepUpConditions(a), mergeStepUpConditions(b))
+    hasNoVoteConditions(a, b) && hasSameConditions(mergeStepUpConditions(a), mergeStepUpConditions(b))
       ? [a.need, b.need]
-      : [votesBeside(a, b), votesBeside(b, a)];
-  return withoutRedundantConditions({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
+      : [needWithSharedConditions(a, b), needWithSharedConditions(b, a)];
+  return withoutRedundantConditions({ ...strictestFields(a, b), need: bothNeeds(ours, theirs) });
 }
 
 /**
  * Merges a request's original requirement with the current one. Votes that meet each separately are enough, since no
  * policy ever required both at once.
  */
-export function requireEach(before: Requirement, now: Requirement): Requirement {
-  return each(withAllExplicit(before), withAllExplicit(now));
+export function requireEach(before: Requirement, current: Requirement): Requirement {
+  return mergeSeparately(withAllExplicit(before), withAllExplicit(current));
 }
 
 /** Each requirement is counted separately, with the voters who count for it. */
-function each(a: Requirement, b: Requirement): Requirement {
-  const isAlike = isPlain(a, b) && hasSameConditions(voteConditionsOf(a), voteConditionsOf(b));
+function mergeSeparately(a: Requirement, b: Requirement): Requirement {
+  const isAlike = hasNoVoteConditions(a, b) && hasSameConditions(voteConditionsOf(a), voteConditionsOf(b));
   const need = isAlike ? eachNeed(a.need, b.need) : eachNeed(withVoteConditions(a), withVoteConditions(b));
-  return withoutRedundantConditions({ ...strictest(a, b), need });
+  return withoutRedundantConditions({ ...strictestFields(a, b), need });
 }
 
 /** Whether no vote has conditions of its own. */
-function isPlain(...requirements: readonly Requirement[]): boolean {
+function hasNoVoteConditions(...requirements: readonly Requirement[]): boolean {
   return requirements.every(({ need }) => votesIn(need).every(({ cast }) => cast === undefined));
 }
 
-function isShared(a: Requirement, b: Requirement): boolean {
+function allowSharedApprovers(a: Requirement, b: Requirement): boolean {
   return a.onePersonMeets === "several-rules" && b.onePersonMeets === "several-rules";
 }
 
@@ -69,7 +69,7 @@ function withoutRedundantConditions(requirement: Requirement): Requirement {
  * A rule's votes when another rule also applies. A fresh sign-in is required only of the votes for its own rule; all
  * other conditions apply to every vote.
  */
-function votesBeside(rule: Requirement, other: Requirement): Need {
+function needWithSharedConditions(rule: Requirement, other: Requirement): Need {
   return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, mergeSharedConditions(other)));
 }
 
@@ -78,9 +78,9 @@ function withAllExplicit({ said: _, ...requirement }: Requirement): Requirement 
 }
 
 /** The top-level fields are the strictest of all. Each vote's own `cast` says what is required of that vote. */
-function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
+function strictestFields(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
   return {
-    ...(isShared(a, b) ? { onePersonMeets: "several-rules" } : {}),
+    ...(allowSharedApprovers(a, b) ? { onePersonMeets: "several-rules" } : {}),
     ...mergeExplicitFields(a, b),
     denyThreshold: minExplicit("denyThreshold", a, b),
     vetoGroups: union(a.vetoGroups, b.vetoGroups),
@@ -89,7 +89,7 @@ function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
     reasonToAsk: stricterReason(a.reasonToAsk, b.reasonToAsk),
     reasonToApprove: stricterReason(a.reasonToApprove, b.reasonToApprove),
     tell: union(a.tell, b.tell),
-    ...unions(a, b),
+    ...mergeOptionalLists(a, b),
     ...mergeNotifications(a, b),
     ...stricterVoteConditions(a, b),
   };
@@ -121,7 +121,10 @@ function stricterReason(a: ReasonRule, b: ReasonRule): ReasonRule {
 }
 
 /** Fields that neither has stay absent, so that requirements stored without them still compare equal. */
-function unions(a: Requirement, b: Requirement): Pick<Requirement, "tellPeople" | "tellGroups" | "tickets"> {
+function mergeOptionalLists(
+  a: Requirement,
+  b: Requirement,
+): Pick<Requirement, "tellPeople" | "tellGroups" | "tickets"> {
   const tickets = [...(a.tickets ?? []), ...(b.tickets ?? [])];
   const byKey = new Map(tickets.map((ticket) => [JSON.stringify([ticket.pattern, ticket.link]), ticket]));
   return {

@@ -12,8 +12,8 @@ const clockSkewMs = 30_000;
 
 export type AssuranceDemands = Pick<Requirement, "assurance" | "stepUp">;
 
-export function isAtLeast(given: Assurance, min: Assurance): boolean {
-  return assurances.indexOf(given) >= assurances.indexOf(min);
+export function isAtLeast(assurance: Assurance, min: Assurance): boolean {
+  return assurances.indexOf(assurance) >= assurances.indexOf(min);
 }
 
 /** A step-up (a sign-in for each vote) needs a linked account, so it raises the minimum to `linked`. */
@@ -35,9 +35,9 @@ export function verifiedGroups(
 }
 
 /** Whether the person is linked as required. A fresh sign-in is checked only at the vote, not again at the start. */
-export function meetsAssurance(demands: AssuranceDemands, now: Assurance): boolean {
+export function meetsAssurance(demands: AssuranceDemands, assurance: Assurance): boolean {
   const min = minAssurance(demands);
-  return isAtLeast(now, isAtLeast(min, "linked") ? "linked" : min);
+  return isAtLeast(assurance, isAtLeast(min, "linked") ? "linked" : min);
 }
 
 /** Whether a vote was cast with the required assurance. Votes older than account linking have none. */

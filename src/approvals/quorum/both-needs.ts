@@ -26,13 +26,17 @@ export function bothNeeds(a: Need, b: Need): Need {
   if (needKey(a) === needKey(b)) return a;
   const [ours, theirs] = [splitNeed(a), splitNeed(b)];
   const counts = new Map(ours.counts);
-  for (const [key, votes] of theirs.counts) counts.set(key, higher(counts.get(key) ?? votes, votes));
-  const needs = [...[...counts.values()].flatMap(votesAs), ...ours.others, ...notYetIn(theirs.others, ours.others)];
+  for (const [key, votes] of theirs.counts) counts.set(key, higherCount(counts.get(key) ?? votes, votes));
+  const needs = [
+    ...[...counts.values()].flatMap(groupByConditions),
+    ...ours.others,
+    ...withoutExisting(theirs.others, ours.others),
+  ];
   const [only] = needs;
   return needs.length === 1 && only !== undefined ? only : { kind: "all", of: needs };
 }
 
-function higher({ votes: a, casts }: CountedNeed, { votes: b, casts: others }: CountedNeed): CountedNeed {
+function higherCount({ votes: a, casts }: CountedNeed, { votes: b, casts: others }: CountedNeed): CountedNeed {
   const votes = toVotes(a, Math.max(a.count, b.count), Math.max(distinctGroupCount(a), distinctGroupCount(b)));
   const [more, fewer] = casts.length >= others.length ? [casts, others] : [others, casts];
   return { votes, casts: more.map((cast, index) => bothConditions(cast, fewer[index])) };
@@ -44,7 +48,7 @@ function bothConditions(a: VoteConditions | undefined, b: VoteConditions | undef
 }
 
 /** Groups votes with equal conditions. Where distinct groups are required, each vote must meet all the conditions. */
-function votesAs({ votes, casts }: CountedNeed): readonly Votes[] {
+function groupByConditions({ votes, casts }: CountedNeed): readonly Votes[] {
   if (casts.every((cast) => cast === undefined)) return [votes];
   if (distinctGroupCount(votes) > 1) return [withConditions(votes, casts.reduce(bothConditions))];
   const runs: Votes[] = [];
@@ -72,19 +76,19 @@ function toVotes({ groups }: Votes, count: number, distinctGroups: number): Vote
 function splitNeed(need: Need): Parts {
   const others: Need[] = [];
   const leaves: Votes[] = [];
-  for (const part of flat(need)) {
+  for (const part of flattenNeed(need)) {
     if (part.kind === "votes" && isMeetable(part)) leaves.push(part);
     else others.push(part);
   }
   const counts = new Map<string, CountedNeed>();
-  for (const [key, same] of Map.groupBy(leaves, groupKey)) {
-    const [first, ...rest] = same.toSorted(bySize);
+  for (const [key, sameGroup] of Map.groupBy(leaves, groupKey)) {
+    const [first, ...rest] = sameGroup.toSorted(bySize);
     if (first === undefined) continue;
     const added = rest.filter((votes) => distinctGroupCount(first) === 1 || distinctGroupCount(votes) === 1);
-    const casts = same
+    const casts = sameGroup
       .filter((votes) => votes === first || added.includes(votes))
       .flatMap(({ count, cast }) => Array.from({ length: count }, () => cast));
-    counts.set(key, { votes: added.reduce(sum, first), casts });
+    counts.set(key, { votes: added.reduce(addVotes, first), casts });
     others.push(...rest.filter((votes) => distinctGroupCount(first) > 1 && distinctGroupCount(votes) > 1));
   }
   return { counts, others };
@@ -103,7 +107,7 @@ function bySize(a: Votes, b: Votes): number {
   );
 }
 
-function sum(a: Votes, b: Votes): Votes {
+function addVotes(a: Votes, b: Votes): Votes {
   return toVotes(a, a.count + b.count, Math.max(distinctGroupCount(a), distinctGroupCount(b)));
 }
 
@@ -112,17 +116,17 @@ function isMeetable({ count, distinctGroups = 1 }: Votes): boolean {
   return Number.isInteger(count) && count > 0 && Number.isInteger(distinctGroups) && distinctGroups <= count;
 }
 
-function flat(need: Need): readonly Need[] {
-  return need.kind === "all" && need.of.length > 0 ? need.of.flatMap(flat) : [need];
+function flattenNeed(need: Need): readonly Need[] {
+  return need.kind === "all" && need.of.length > 0 ? need.of.flatMap(flattenNeed) : [need];
 }
 
 /** The parts that are not already in `known`. A part that is required twice must be there twice. */
-function notYetIn(parts: readonly Need[], known: readonly Need[]): readonly Need[] {
-  const left = known.map(needKey);
+function withoutExisting(parts: readonly Need[], known: readonly Need[]): readonly Need[] {
+  const remainingKeys = known.map(needKey);
   return parts.filter((part) => {
-    const index = left.indexOf(needKey(part));
+    const index = remainingKeys.indexOf(needKey(part));
     if (index < 0) return true;
-    left.splice(index, 1);
+    remainingKeys.splice(index, 1);
     return false;
   });
 }

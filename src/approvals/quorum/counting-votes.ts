@@ -46,17 +46,19 @@ export function invalidVoteReason(request: Request, vote: Vote, eligibilities: E
   const { requirement } = request;
   if (requirement === null) return null;
   const { all } = rightsOn(request, vote.human, eligibility);
-  if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroup;
-  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const reasons = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility));
-  return reasons.includes(null) ? null : (reasons[0] ?? notInGroup);
+  if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroupReason;
+  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const reasons = modes.map(({ asked }) =>
+    invalidApprovalReason({ ...request, requirement: asked }, vote, eligibility),
+  );
+  return reasons.includes(null) ? null : (reasons[0] ?? notInGroupReason);
 }
 
 export const groupsExpired = "must sign in again, since their group membership expired";
-const notInGroup = "is no longer in a group that can approve it";
+const notInGroupReason = "is no longer in a group that can approve it";
 
 /** Returns why the approval does not count, or null. All votes of the requirement must have the same conditions. */
-function checkIsApproval(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {
+function invalidApprovalReason(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {
   const { requirement } = request;
   const rights = rightsOn(request, vote.human, eligibility);
   if (!meetsAssurance(requirement, eligibility.assurance)) return "is no longer signed in";
@@ -76,11 +78,14 @@ export function approvingVoters(request: Request, eligibilities: Eligibilities):
     const { human } = vote;
     const eligibility = eligibilities.get(human);
     if (eligibility === undefined) return [];
-    const ways = listVoteModes(requirement).filter(
-      ({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, eligibility) === null,
+    const modes = listVoteModes(requirement).filter(
+      ({ asked }) => invalidApprovalReason({ ...request, requirement: asked }, vote, eligibility) === null,
     );
     return [
-      { human: canonicalHumanId(human, eligibility.alsoKnownAs), ...slotsOn(request, { human, eligibility, ways }) },
+      {
+        human: canonicalHumanId(human, eligibility.alsoKnownAs),
+        ...slotsOn(request, { human, eligibility, ways: modes }),
+      },
     ];
   });
 }

@@ -11,7 +11,7 @@ export function describeDemands(requirement: Requirement): readonly string[] {
   return [
     ...(assurance === "none" ? [] : [`assurance ${assurance}`]),
     ...(stepUp === undefined ? [] : [formatStepUp(stepUp)]),
-    ...hours.map((each) => `hours ${formatApproverHours([each])}`),
+    ...hours.map((windows) => `hours ${formatApproverHours([windows])}`),
     ...tickets.map(({ pattern }) => `a ticket ${pattern}`),
     ...formatReasonRule(requirement.reasonToAsk, "a reason to ask"),
     ...formatReasonRule(requirement.reasonToApprove, "a reason to approve"),
@@ -24,7 +24,7 @@ function formatStepUp({ maxAgeMs, acr, amr }: StepUp): string {
   return [`a fresh sign-in of at most ${formatDuration(maxAgeMs)}`, ...strength].join(", ");
 }
 
-function formatReasonRule(rule: ReasonRule, what: string): readonly string[] {
+function formatReasonRule(rule: ReasonRule, label: string): readonly string[] {
   if (rule.kind === "optional") return [];
-  return [rule.kind === "required" ? what : `${what} like ${rule.pattern}`];
+  return [rule.kind === "required" ? label : `${label} like ${rule.pattern}`];
 }

@@ -21,24 +21,24 @@ export function impliesNeed(met: Need, other: Need): boolean {
   if (needKey(met) === needKey(other)) return true;
   // Nobody meets an empty need.
   if (met.kind !== "votes" && met.of.length === 0) return false;
-  if (met.kind === "any") return met.of.every((way) => impliesNeed(way, other));
-  if (other.kind === "any") return other.of.some((way) => impliesNeed(met, way));
-  if (met.kind !== "votes") return partsMeet(met, other) || met.of.some((part) => impliesNeed(part, other));
-  return other.kind === "votes" && votesMeet(met, other);
+  if (met.kind === "any") return met.of.every((alternative) => impliesNeed(alternative, other));
+  if (other.kind === "any") return other.of.some((alternative) => impliesNeed(met, alternative));
+  if (met.kind !== "votes") return partsImply(met, other) || met.of.some((part) => impliesNeed(part, other));
+  return other.kind === "votes" && votesImply(met, other);
 }
 
 /** Compares the two needs part by part. */
-function partsMeet(met: Exclude<Need, Votes>, other: Need): boolean {
+function partsImply(met: Exclude<Need, Votes>, other: Need): boolean {
   if (other.kind !== met.kind || other.of.length !== met.of.length) return false;
   return other.of.every((part, index) => {
-    const same = met.of[index];
-    return same !== undefined && impliesNeed(same, part);
+    const counterpart = met.of[index];
+    return counterpart !== undefined && impliesNeed(counterpart, part);
   });
 }
 
-function votesMeet(met: Votes, other: Votes): boolean {
-  const [groups, wider] = [new Set(met.groups), new Set(other.groups)];
-  const isWithin = wider.size === 0 || (groups.size > 0 && met.groups.every((group) => wider.has(group)));
+function votesImply(met: Votes, other: Votes): boolean {
+  const [groups, otherGroups] = [new Set(met.groups), new Set(other.groups)];
+  const isWithin = otherGroups.size === 0 || (groups.size > 0 && met.groups.every((group) => otherGroups.has(group)));
   const isDistinct = (other.distinctGroups ?? 1) <= (met.distinctGroups ?? 1);
   return (
     isWithin &&

@@ -2,9 +2,9 @@
 import type { Need } from "../../core/policy/policy.ts";
 import { openPart, solve, type Voter } from "./quorum.ts";
 
-/** `able` counts the people who can help with a need that has no alternatives. */
-export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Need) => number): Need {
-  const [first, ...others] = [...waysIn(need)];
+/** `countApprovers` counts the people who can help with a need that has no alternatives. */
+export function easiestWay(need: Need, voters: readonly Voter[], countApprovers: (way: Need) => number): Need {
+  const [first, ...others] = [...listAlternatives(need)];
   if (first === undefined || others.length === 0) return first ?? need;
   const measured = [first, ...others].map((way) => {
     const { missing } = solve(openPart(way, voters), voters);
@@ -13,13 +13,13 @@ export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Nee
   const min = Math.min(...measured.map(({ missing }) => missing));
   const nearest = measured.filter(({ missing }) => missing === min).map(({ way }) => way);
   if (nearest.length === 1) return nearest[0] ?? need;
-  return nearest.map((way) => ({ way, able: able(way) })).reduce((a, b) => (b.able > a.able ? b : a)).way;
+  return nearest.map((way) => ({ way, able: countApprovers(way) })).reduce((a, b) => (b.able > a.able ? b : a)).way;
 }
 
 /** Yields every alternative of the need. */
-function* waysIn(need: Need): Generator<Need> {
+function* listAlternatives(need: Need): Generator<Need> {
   if (need.kind === "votes") yield need;
-  else if (need.kind === "any") for (const part of need.of) yield* waysIn(part);
+  else if (need.kind === "any") for (const part of need.of) yield* listAlternatives(part);
   else for (const of of product(need.of)) yield { ...need, of };
 }
 
@@ -29,5 +29,5 @@ function* product(needs: readonly Need[]): Generator<readonly Need[]> {
     yield [];
     return;
   }
-  for (const head of waysIn(first)) for (const tail of product(others)) yield [head, ...tail];
+  for (const head of listAlternatives(first)) for (const tail of product(others)) yield [head, ...tail];
 }

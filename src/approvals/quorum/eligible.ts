@@ -54,41 +54,43 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
       !isOwn(request, person.human, alsoKnownAs),
   );
   const withRequirement = { ...request, requirement };
-  const placed = others.map((candidate) => ({
+  const withSlots = others.map((candidate) => ({
     candidate,
     places: bestSlotsOn(withRequirement, candidate.person.human, candidate),
   }));
   const helps = cachedCanHelp(open, voters);
-  const able = placed.filter(({ places }) => helps(places));
-  const ways = listVoteModes(requirement);
-  const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
-  const ableHumans = onePerHuman(able.map(({ candidate }) => candidate));
-  const helpingWith = (way: Need) => {
-    const helpsThere = cachedCanHelp(openPart(way, voters), voters);
-    return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ candidate }) => candidate));
+  const helpers = withSlots.filter(({ places }) => helps(places));
+  const modes = listVoteModes(requirement);
+  const slotsForGroups = (groups: readonly GroupName[]) => ({ groups: modes.flatMap(({ as }) => as(groups)) });
+  const approvers = onePerHuman(helpers.map(({ candidate }) => candidate));
+  const approversFor = (alternative: Need) => {
+    const helpsAlternative = cachedCanHelp(openPart(alternative, voters), voters);
+    return onePerHuman(helpers.filter(({ places }) => helpsAlternative(places)).map(({ candidate }) => candidate));
   };
-  const isForAnybody = (way: Need): boolean => canHelp(openPart(way, voters), voters, among([]));
-  const way = easiestWay(requirement.need, voters, (option) =>
-    isForAnybody(option) ? Number.POSITIVE_INFINITY : helpingWith(option).size,
+  const isForAnybody = (alternative: Need): boolean =>
+    canHelp(openPart(alternative, voters), voters, slotsForGroups([]));
+  const alternative = easiestWay(requirement.need, voters, (option) =>
+    isForAnybody(option) ? Number.POSITIVE_INFINITY : approversFor(option).size,
   );
-  const easiest = helpingWith(way);
+  const easiest = approversFor(alternative);
   const unsure = others.filter(
-    (c) => !ableHumans.has(c.person.human) && canHelp(open, voters, among(rightsOn(request, c.person.human, c).all)),
+    (c) =>
+      !approvers.has(c.person.human) && canHelp(open, voters, slotsForGroups(rightsOn(request, c.person.human, c).all)),
   );
   const counts = {
     able: easiest.size,
-    others: ableHumans.size - easiest.size,
+    others: approvers.size - easiest.size,
     unsure: onePerHuman(unsure).size,
-    isAnybody: isForAnybody(way),
+    isAnybody: isForAnybody(alternative),
   };
-  const byName = (refs: ReadonlyMap<HumanId, PersonRef>) =>
+  const sortedByName = (refs: ReadonlyMap<HumanId, PersonRef>) =>
     [...refs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const eligible = byName(ableHumans);
-  const lapsed = byName(onePerHuman(unsure.filter((c) => (c.lapsedGroups ?? c.unconfirmedGroups) !== undefined)));
-  const needed = formatRemainingNeed(way, voters);
-  const { isAnybody, unsure: later } = counts;
-  const message = `${needed} (${whoCan(counts)})`;
-  return { message, needed, isAnybody, unsure: later, eligible, easiest: byName(easiest), lapsed };
+  const eligible = sortedByName(approvers);
+  const lapsed = sortedByName(onePerHuman(unsure.filter((c) => (c.lapsedGroups ?? c.unconfirmedGroups) !== undefined)));
+  const needed = formatRemainingNeed(alternative, voters);
+  const { isAnybody, unsure: signInCount } = counts;
+  const message = `${needed} (${formatApproverCounts(counts)})`;
+  return { message, needed, isAnybody, unsure: signInCount, eligible, easiest: sortedByName(easiest), lapsed };
 }
 
 const nothingMore: Waiting = {
@@ -102,7 +104,7 @@ const nothingMore: Waiting = {
 };
 
 /** Caches the answer for each set of groups: there are many people and few groups. */
-function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
+function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Slots) => boolean {
   const cache = new Map<string, boolean>();
   return (places) => {
     const key = JSON.stringify(places);
@@ -112,23 +114,23 @@ function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Places) =
   };
 }
 
-type Places = Pick<Voter, "groups" | "delegated">;
+type Slots = Pick<Voter, "groups" | "delegated">;
 
 function onePerHuman(candidates: readonly Candidate[]): ReadonlyMap<HumanId, PersonRef> {
   return new Map(candidates.map(({ person }) => [person.human, person]));
 }
 
 /** If a person in no group can approve, so can every full member of the workspace but the requester. */
-function whoCan(counts: {
+function formatApproverCounts(counts: {
   readonly able: number;
   readonly others: number;
   readonly unsure: number;
   readonly isAnybody: boolean;
 }): string {
   if (counts.isAnybody) return "everybody but the requester can approve";
-  const able = counted(counts.able, "person can approve", "people can approve");
+  const helpers = counted(counts.able, "person can approve", "people can approve");
   const others = counts.others === 0 ? "" : `, ${counts.others} more ${inAnotherWay}`;
-  return `${able}${others}${counts.unsure === 0 ? "" : `, ${counts.unsure} more once they sign in`}`;
+  return `${helpers}${others}${counts.unsure === 0 ? "" : `, ${counts.unsure} more once they sign in`}`;
 }
 
 export const inAnotherWay = "could instead";

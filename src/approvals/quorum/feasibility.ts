@@ -14,21 +14,21 @@ export function couldEverMeet(need: Need, eligible: readonly Voter[]): boolean {
  * of the workspace, who are never listed.
  */
 export function withAnybody(need: Need, people: readonly Voter[]): readonly Voter[] {
-  const others = Array.from({ length: askedOfAnybody(need) }, (_, index) => ({
+  const others = Array.from({ length: countGrouplessVotes(need) }, (_, index) => ({
     human: asHumanId(`anybody ${index}`),
     groups: [],
   }));
   return [...people, ...others];
 }
 
-function askedOfAnybody(need: Need): number {
+function countGrouplessVotes(need: Need): number {
   if (need.kind === "votes") return need.groups.length === 0 ? need.count : 0;
-  return need.of.reduce((sum, part) => sum + askedOfAnybody(part), 0);
+  return need.of.reduce((sum, part) => sum + countGrouplessVotes(part), 0);
 }
 
 /** Counts the alternatives of a need. Loading keeps this small, since each is solved separately. */
 export function countAlternatives(need: Need): number {
-  if (need.kind === "votes") return choose(need.groups.length, need.distinctGroups ?? 1);
+  if (need.kind === "votes") return binomial(need.groups.length, need.distinctGroups ?? 1);
   const counts = need.of.map(countAlternatives);
   // Parts that are counted separately are solved separately.
   return need.kind === "any" || need.kind === "each"
@@ -36,10 +36,10 @@ export function countAlternatives(need: Need): number {
     : counts.reduce((p, count) => p * count, 1);
 }
 
-/** `all` choose `some`. Groups need to be told apart only if two or more are required. */
-function choose(all: number, some: number): number {
-  if (some <= 1) return 1;
+/** The binomial coefficient. Groups need to be told apart only if two or more are required. */
+function binomial(n: number, k: number): number {
+  if (k <= 1) return 1;
   let ways = 1;
-  for (let index = 0; index < some; index += 1) ways = (ways * (all - index)) / (index + 1);
+  for (let index = 0; index < k; index += 1) ways = (ways * (n - index)) / (index + 1);
   return Math.max(1, Math.round(ways));
 }

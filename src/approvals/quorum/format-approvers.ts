@@ -7,11 +7,15 @@ const maxNames = 6;
 /** "Chloe is on call; Ben or Ana can too", "Ben or Ana", "nobody can approve now" */
 export function formatWhoCanApprove(eligible: readonly PersonRef[], onCall: ReadonlySet<string>): string {
   if (eligible.length === 0) return "nobody can approve now";
-  const first = eligible.filter(({ userId }) => onCall.has(userId)).map(({ name }) => name);
+  const onCallNames = eligible.filter(({ userId }) => onCall.has(userId)).map(({ name }) => name);
   const others = eligible.filter(({ userId }) => !onCall.has(userId)).map(({ name }) => name);
-  const shift = first.length === 0 ? [] : [`${formatNameList(first)} ${first.length === 1 ? "is" : "are"} on call`];
-  const rest = others.length === 0 ? [] : [`${formatNameList(others, "or")}${first.length === 0 ? "" : " can too"}`];
-  return [...shift, ...rest].join("; ");
+  const onCallText =
+    onCallNames.length === 0
+      ? []
+      : [`${formatNameList(onCallNames)} ${onCallNames.length === 1 ? "is" : "are"} on call`];
+  const rest =
+    others.length === 0 ? [] : [`${formatNameList(others, "or")}${onCallNames.length === 0 ? "" : " can too"}`];
+  return [...onCallText, ...rest].join("; ");
 }
 
 /** "Ben", "Ben and Ana", "Ben, Ana and 3 others" */

@@ -22,13 +22,13 @@ function approvalLabel({ need }: Requirement): string {
   return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
 }
 
-function formatVoteConditions(asked: Requirement, each: string): readonly string[] {
-  const { stepUp } = asked;
-  const min = minAssurance(asked);
+function formatVoteConditions(requirement: Requirement, label: string): readonly string[] {
+  const { stepUp } = requirement;
+  const min = minAssurance(requirement);
   const lines: string[] = [];
   if (stepUp !== undefined)
-    lines.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
-  else if (min === "linked-step-up") lines.push(`${each} needs a fresh sign-in.`);
+    lines.push(`${label} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
+  else if (min === "linked-step-up") lines.push(`${label} needs a fresh sign-in.`);
   else if (min === "linked") lines.push("Only people who are signed in can approve (`/ops login`).");
   if (min === "linked" || min === "linked-step-up") lines.push("Slack's user groups do not count for it.");
   return lines;

@@ -6,28 +6,28 @@ import { type Missing, openPart, solve, stagesMet, type Voter } from "./quorum.t
 /** "1 approval from payments-leads and 2 approvals from platform or security"; of stages "…, then 1 approval from security". */
 export function formatRemainingNeed(need: Need, voters: readonly Voter[]): string {
   const { missing } = solve(openPart(need, voters), voters);
-  const now = formatNested(need, missing) ?? formatMissingApprovals(missing);
-  return [now, ...formatLaterStages(need, voters)].join(", then ");
+  const current = formatNested(need, missing) ?? formatMissingApprovals(missing);
+  return [current, ...formatLaterStages(need, voters)].join(", then ");
 }
 
 /** Where one approval counts for two rules, "1 from a and 2 from a or b" would read like three. */
 function formatNested(need: Need, missing: readonly Missing[]): string | null {
   if (need.kind !== "each" || need.of.some((part) => part.kind !== "votes" || (part.distinctGroups ?? 1) > 1))
     return null;
-  const [few, many, third] = missing.toSorted((a, b) => a.count - b.count);
-  if (few === undefined || many === undefined || third !== undefined) return null;
-  const isWithin = many.groups.length === 0 || few.groups.every((group) => many.groups.includes(group));
+  const [smaller, larger, third] = missing.toSorted((a, b) => a.count - b.count);
+  if (smaller === undefined || larger === undefined || third !== undefined) return null;
+  const isWithin = larger.groups.length === 0 || smaller.groups.every((group) => larger.groups.includes(group));
   return isWithin
-    ? `${formatMissingApprovals([many])}, at least ${few.count} of them from ${formatGroups(few.groups)}`
+    ? `${formatMissingApprovals([larger])}, at least ${smaller.count} of them from ${formatGroups(smaller.groups)}`
     : null;
 }
 
 export function formatMissingApprovals(missing: readonly Missing[]): string {
   if (missing.length === 0) return "nothing more";
-  return missing.map(({ count, groups }) => `${approvals(count)} ${formatGroups(groups)}`).join(" and ");
+  return missing.map(({ count, groups }) => `${formatApprovalsFrom(count)} ${formatGroups(groups)}`).join(" and ");
 }
 
-function approvals(count: number): string {
+function formatApprovalsFrom(count: number): string {
   return counted(count, "approval from", "approvals from");
 }
 
@@ -36,9 +36,9 @@ export function formatNeed(need: Need): string {
   return formatNeedWith(need, (count) => `${count} of`);
 }
 
-/** The same for people: "2 approvals from platform". */
+/** Formats a whole need for people: "2 approvals from platform". */
 export function formatInitialNeed(need: Need): string {
-  return formatNeedWith(need, approvals);
+  return formatNeedWith(need, formatApprovalsFrom);
 }
 
 function formatNeedWith(need: Need, formatCount: (count: number) => string): string {
@@ -68,7 +68,9 @@ function formatLaterStages(need: Need, voters: readonly Voter[]): readonly strin
     const more = countMissing(need.of.slice(0, index + 1), voters) - countMissing(need.of.slice(0, index), voters);
     if (more <= 0) return [];
     return [
-      stage.kind === "votes" ? `${approvals(more)} ${formatGroups(stage.groups)}` : `(${formatInitialNeed(stage)})`,
+      stage.kind === "votes"
+        ? `${formatApprovalsFrom(more)} ${formatGroups(stage.groups)}`
+        : `(${formatInitialNeed(stage)})`,
     ];
   });
 }

@@ -31,25 +31,25 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
   const { requirement } = request;
   const { human, choice, action = choice } = ballot;
   const eligibility = eligibilities.get(human);
-  const cannot = `You can't ${action} ${request.id}`;
+  const prefix = `You can't ${action} ${request.id}`;
   const needed = `Still needed: ${request.says}.`;
-  const own = checkNotOwn(request, human, eligibility?.alsoKnownAs);
-  if (own !== null)
+  const ownReason = checkNotOwn(request, human, eligibility?.alsoKnownAs);
+  if (ownReason !== null)
     return refuse(
       "own-request",
-      `${cannot}: ${own}.`,
+      `${prefix}: ${ownReason}.`,
       choice === "deny" ? `To take it back: \`/ops cancel ${request.id}\`` : needed,
     );
   if (eligibility?.active !== true)
-    return refuse("not-a-member", `${cannot}: only full members of this workspace can vote.`, needed);
+    return refuse("not-a-member", `${prefix}: only full members of this workspace can vote.`, needed);
   if (requirement === null)
     return refuse("request-over", `${request.id} needs no approvals.`, `To stop it: \`/ops cancel ${request.id}\``);
   const rights = rightsOn(request, human, eligibility);
   if (choice === "deny" && mayStop(requirement, rights.all)) return null;
   if (!canFill(requirement.need, rights.all))
-    return refuse("not-eligible", `${cannot}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
-  const ways = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
-  const refusals = ways.map((way) => {
+    return refuse("not-eligible", `${prefix}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
+  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
+  const refusals = modes.map((way) => {
     const vote = { request, requirement: way.asked, now };
     const voter = { eligibility, rights: rightsOn({ ...request, requirement: way.asked }, human, eligibility) };
     return checkAssurance(vote, voter) ?? checkStage(vote, { ...voter, way, eligibilities }) ?? checkHours(vote);
@@ -73,30 +73,30 @@ function checkAssurance(
   { request, requirement, now }: VoteContext,
   { eligibility, rights }: { readonly eligibility: Eligibility; readonly rights: Rights },
 ): Refusal | null {
-  const notYet = `You can't approve ${request.id} yet`;
+  const prefix = `You can't approve ${request.id} yet`;
   const hint = "Sign in, then open the card again: `/ops login`";
   if (!meetsAssurance(requirement, eligibility.assurance))
-    return refuse("not-linked", `${notYet}: you are not signed in with your company account.`, hint);
+    return refuse("not-linked", `${prefix}: you are not signed in with your company account.`, hint);
   if (canFill(requirement.need, approvingGroups(rights))) return null;
-  const among = (groups: readonly GroupName[] = []) =>
+  const formatNeededGroups = (groups: readonly GroupName[] = []) =>
     groups.filter((group) => canFill(requirement.need, [group])).join(" and ");
-  const weak = among(eligibility.weakGroups);
-  const lapsed = among([...(eligibility.lapsedGroups ?? []), ...(eligibility.unconfirmedGroups ?? [])]);
+  const unverified = formatNeededGroups(eligibility.weakGroups);
+  const lapsed = formatNeededGroups([...(eligibility.lapsedGroups ?? []), ...(eligibility.unconfirmedGroups ?? [])]);
   if (lapsed !== "")
     return refuse(
       "groups-too-old",
-      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (eligibility.heardAt ?? 0))} ago.`,
+      `${prefix}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (eligibility.heardAt ?? 0))} ago.`,
       `${signInAgainHint}. Then open the card again.`,
     );
-  if (weak === "")
+  if (unverified === "")
     return refuse(
       "not-linked",
-      `${notYet}: the person whom you stand in for is not signed in.`,
+      `${prefix}: the person whom you stand in for is not signed in.`,
       "Ask them to type `/ops login`, or ask another approver.",
     );
   return refuse(
     "not-linked",
-    `${notYet}: only Slack's user groups say that you are in ${weak}, and this needs your company account.`,
+    `${prefix}: only Slack's user groups say that you are in ${unverified}, and this needs your company account.`,
     "If the identity provider has you in that group now, sign in again: `/ops login`. Otherwise ask another approver.",
   );
 }

@@ -9,10 +9,10 @@ export function checkNotOwn(
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
 ): string | null {
-  const isThem = (who: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, who.human);
-  if (isThem(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
-  if (request.beneficiary !== undefined && isThem(request.beneficiary)) return "you get the access";
-  if (!request.authors.some(isThem)) return null;
+  const isSameHuman = (who: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, who.human);
+  if (isSameHuman(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
+  if (request.beneficiary !== undefined && isSameHuman(request.beneficiary)) return "you get the access";
+  if (!request.authors.some(isSameHuman)) return null;
   return request.plan?.triggeredBy === undefined ? "you wrote what it applies" : "you triggered the run";
 }
 

@@ -35,13 +35,13 @@ export function solve(need: Need, voters: readonly Voter[]): QuorumResult {
     const missing = need.of.flatMap((part) => solve(part, voters).missing);
     return { met: missing.length === 0, missing: withoutImplied(missing) };
   }
-  const ways = [...voteAssignments(onePerHuman(voters))].map(onePerHuman);
+  const assignments = [...voteAssignments(onePerHuman(voters))].map(onePerHuman);
   let nearest: readonly Missing[] | null = null;
   for (const leaves of alternatives(need)) {
     if (leaves.length === 0 || !leaves.every((leaf) => Number.isInteger(leaf.count) && leaf.count > 0)) continue;
-    const missing = fillBest(leaves, ways);
+    const missing = fewestMissing(leaves, assignments);
     if (missing.length === 0) return { met: true, missing };
-    if (nearest === null || total(missing) < total(nearest)) nearest = missing;
+    if (nearest === null || totalMissing(missing) < totalMissing(nearest)) nearest = missing;
   }
   // An empty choice, or a need of zero approvals, can never be met. Loading rejects both.
   return { met: false, missing: nearest ?? [{ count: 1, groups: [] }] };
@@ -62,9 +62,14 @@ function withoutImplied(missing: readonly Missing[]): readonly Missing[] {
 /** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
 export function canHelp(need: Need, voters: readonly Voter[], extra: Pick<Voter, "groups" | "delegated">): boolean {
   if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, extra));
-  const waysOf = (people: readonly Voter[]) => [...voteAssignments(onePerHuman(people))].map(onePerHuman);
-  const [before, after] = [waysOf(voters), waysOf([...voters, { ...extra, human: asHumanId("one more") }])];
-  return [...alternatives(need)].some((leaves) => total(fillBest(leaves, after)) < total(fillBest(leaves, before)));
+  const assignmentsOf = (people: readonly Voter[]) => [...voteAssignments(onePerHuman(people))].map(onePerHuman);
+  const [before, after] = [
+    assignmentsOf(voters),
+    assignmentsOf([...voters, { ...extra, human: asHumanId("one more") }]),
+  ];
+  return [...alternatives(need)].some(
+    (leaves) => totalMissing(fewestMissing(leaves, after)) < totalMissing(fewestMissing(leaves, before)),
+  );
 }
 
 /** How many of the stages, from the first one on, are met by all of the voters together. */
@@ -88,8 +93,8 @@ export function openPart(need: Need, voters: readonly Voter[]): Need {
 /** How many stages are open in the whole need; it grows when one is met. */
 export function countOpen(need: Need, voters: readonly Voter[]): number {
   if (need.kind === "votes") return 0;
-  const inside = need.of.reduce((sum, part) => sum + countOpen(part, voters), 0);
-  return need.kind === "stages" ? inside + stagesMet(need.of, voters) : inside;
+  const nested = need.of.reduce((sum, part) => sum + countOpen(part, voters), 0);
+  return need.kind === "stages" ? nested + stagesMet(need.of, voters) : nested;
 }
 
 /** Every group that a need names. */
@@ -113,8 +118,8 @@ function* alternatives(need: Need): Generator<readonly Leaf[]> {
 /** With `distinctGroups`: one vote from each group of a subset, and the rest from any of the groups. */
 function* needLeaves(need: Extract<Need, { kind: "votes" }>): Generator<readonly Leaf[]> {
   const { count, groups, distinctGroups = 1 } = need;
-  const leaf = (many: number, groups: readonly GroupName[]): Leaf => ({
-    count: many,
+  const leaf = (votes: number, groups: readonly GroupName[]): Leaf => ({
+    count: votes,
     groups,
     places: slotGroupsFor({ ...need, groups }),
   });
@@ -124,8 +129,8 @@ function* needLeaves(need: Extract<Need, { kind: "votes" }>): Generator<readonly
   }
   if (!Number.isInteger(distinctGroups) || distinctGroups < 1 || distinctGroups > count) return;
   const others = count > distinctGroups ? [leaf(count - distinctGroups, groups)] : [];
-  for (const some of subsets([...new Set(groups)], distinctGroups))
-    yield [...some.map((group) => leaf(1, [group])), ...others];
+  for (const subset of subsets([...new Set(groups)], distinctGroups))
+    yield [...subset.map((group) => leaf(1, [group])), ...others];
 }
 
 function* subsets<T>(items: readonly T[], size: number): Generator<readonly T[]> {
@@ -147,18 +152,18 @@ function* product(needs: readonly Need[]): Generator<readonly Leaf[]> {
 }
 
 /** Returns what is missing under the vote assignment that leaves the fewest slots empty. */
-function fillBest(leaves: readonly Leaf[], ways: readonly (readonly Voter[])[]): readonly Missing[] {
+function fewestMissing(leaves: readonly Leaf[], assignments: readonly (readonly Voter[])[]): readonly Missing[] {
   let best: readonly Missing[] | null = null;
-  for (const people of ways) {
-    const missing = fill(leaves, people);
+  for (const people of assignments) {
+    const missing = unfilledSlots(leaves, people);
     if (missing.length === 0) return missing;
-    if (best === null || total(missing) < total(best)) best = missing;
+    if (best === null || totalMissing(missing) < totalMissing(best)) best = missing;
   }
   return best ?? [];
 }
 
 /** Matches people to slots with Kuhn's algorithm (augmenting paths), and returns the empty slots for each leaf. */
-function fill(leaves: readonly Leaf[], people: readonly Voter[]): readonly Missing[] {
+function unfilledSlots(leaves: readonly Leaf[], people: readonly Voter[]): readonly Missing[] {
   const slots = leaves.flatMap((leaf) => Array.from({ length: leaf.count }, () => leaf));
   const slotOf = new Map<number, number>();
   const missing = new Map<Leaf, number>();
@@ -180,8 +185,8 @@ function assignSlot(
   for (const [index, person] of people.entries()) {
     if (tried.has(index) || !(places.length === 0 || places.some((place) => person.groups.includes(place)))) continue;
     tried.add(index);
-    const held = slotOf.get(index);
-    if (held === undefined || assignSlot(held, slots, people, slotOf, tried)) {
+    const heldSlot = slotOf.get(index);
+    if (heldSlot === undefined || assignSlot(heldSlot, slots, people, slotOf, tried)) {
       slotOf.set(index, slot);
       return true;
     }
@@ -199,6 +204,6 @@ function onePerHuman(voters: readonly Voter[]): readonly Voter[] {
   return people.sort((a, b) => (a.human < b.human ? -1 : 1));
 }
 
-function total(missing: readonly Missing[]): number {
+function totalMissing(missing: readonly Missing[]): number {
   return missing.reduce((sum, slot) => sum + slot.count, 0);
 }

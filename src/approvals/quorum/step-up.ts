@@ -40,13 +40,13 @@ export function checkFreshSignIn(
  */
 export function stepUpFor(request: Request, vote: Cast, eligibilities: Eligibilities): StepUp | null {
   const { lacking, counts } = stepUpOptions(request, vote, eligibilities);
-  const asked = lacking.flatMap((way) => way.asked.stepUp ?? []);
-  const all = asked.reduce<StepUp | null>((before, stepUp) => {
-    const both = before === null ? stepUp : stricterVoteConditions({ stepUp: before }, { stepUp }).stepUp;
-    return both === undefined || (before !== null && both.impossible === true) ? before : both;
+  const stepUps = lacking.flatMap((mode) => mode.asked.stepUp ?? []);
+  const all = stepUps.reduce<StepUp | null>((before, stepUp) => {
+    const merged = before === null ? stepUp : stricterVoteConditions({ stepUp: before }, { stepUp }).stepUp;
+    return merged === undefined || (before !== null && merged.impossible === true) ? before : merged;
   }, null);
   if (all === null) return null;
-  const otherwise = counts ? [{ maxAgeMs: all.maxAgeMs, acr: [], amr: [] }] : asked.length > 1 ? asked : [];
+  const otherwise = counts ? [{ maxAgeMs: all.maxAgeMs, acr: [], amr: [] }] : stepUps.length > 1 ? stepUps : [];
   return otherwise.length === 0 ? all : { ...all, otherwise };
 }
 
@@ -68,9 +68,9 @@ function stepUpOptions(request: Request, vote: Cast, eligibilities: Eligibilitie
   const self = canonicalHumanId(vote.human, eligibility.alsoKnownAs);
   const others = approvingVoters(request, eligibilities).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
-  const helps = (way: VoteMode): boolean =>
-    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, eligibility, ways: [way] }));
-  return { lacking: lacking.filter(helps), counts: modes.some((way) => !lacking.includes(way) && helps(way)) };
+  const helps = (mode: VoteMode): boolean =>
+    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, eligibility, ways: [mode] }));
+  return { lacking: lacking.filter(helps), counts: modes.some((mode) => !lacking.includes(mode) && helps(mode)) };
 }
 
 /** Whether the sign-in is recent enough, whatever else it lacks. */

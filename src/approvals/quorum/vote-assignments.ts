@@ -22,14 +22,14 @@ const maxAssignments = 4_096;
  */
 export function* voteAssignments(voters: readonly AssignableVoter[]): Generator<readonly VotingRight[]> {
   const choices = voters.map(listVotingRights);
-  const ways = choices.reduce((count, places) => Math.min(maxAssignments, count * places.length), 1);
-  for (let way = 0; way < ways; way += 1) {
-    let rest = way;
-    yield choices.map((places) => {
-      const place = places[rest % places.length];
-      rest = Math.floor(rest / places.length);
-      if (place === undefined) throw new Error("everybody has a place of their own");
-      return place;
+  const assignmentCount = choices.reduce((count, rights) => Math.min(maxAssignments, count * rights.length), 1);
+  for (let index = 0; index < assignmentCount; index += 1) {
+    let rest = index;
+    yield choices.map((rights) => {
+      const right = rights[rest % rights.length];
+      rest = Math.floor(rest / rights.length);
+      if (right === undefined) throw new Error("everybody has a place of their own");
+      return right;
     });
   }
 }

@@ -65,24 +65,24 @@ export function listVoteModes(requirement: Requirement): readonly VoteMode[] {
   return [...new Map(casts.map((cast) => [voteConditionsKey(cast), cast])).values()].map((cast) => {
     const only = (need: Need): Need => votesWithConditions(need, cast);
     const asked = { ...others, ...cast, need: only(requirement.need) };
-    return { asked, only, as: (groups) => [anybody, ...groups].map((group) => groupAs(group, cast)) };
+    return { asked, only, as: (groups) => [anybody, ...groups].map((group) => tagGroup(group, cast)) };
   });
 }
 
 function votesWithConditions(need: Need, cast: VoteConditions): Need {
-  const same = votesIn(need).filter((votes) => votes.cast !== undefined && hasSameConditions(votes.cast, cast));
-  return { kind: "any", of: same.map(({ cast: _, ...votes }) => votes) };
+  const matching = votesIn(need).filter((votes) => votes.cast !== undefined && hasSameConditions(votes.cast, cast));
+  return { kind: "any", of: matching.map(({ cast: _, ...votes }) => votes) };
 }
 
 /** The group names that fill this slot: plain names, or tagged ones if the vote has conditions of its own. */
 export function slotGroupsFor({ groups, cast }: Votes): readonly GroupName[] {
   if (cast === undefined) return groups;
-  return (groups.length === 0 ? [anybody] : groups).map((group) => groupAs(group, cast));
+  return (groups.length === 0 ? [anybody] : groups).map((group) => tagGroup(group, cast));
 }
 
 /** Stands for every voter, whatever groups they are in. */
 const anybody = asGroupName("");
 
-function groupAs(group: GroupName, cast: VoteConditions): GroupName {
+function tagGroup(group: GroupName, cast: VoteConditions): GroupName {
   return asGroupName(`${group}\n${voteConditionsKey(cast)}`);
 }

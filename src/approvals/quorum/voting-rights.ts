@@ -19,14 +19,14 @@ export interface Rights {
   readonly all: readonly GroupName[];
 }
 
-type Holding = Pick<Eligibility, "groups" | "weakGroups" | "lapsedGroups" | "delegated" | "alsoKnownAs">;
-type Own = Pick<Request, "requirement" | "requester" | "authors" | "beneficiary">;
+type Memberships = Pick<Eligibility, "groups" | "weakGroups" | "lapsedGroups" | "delegated" | "alsoKnownAs">;
+type RequestParties = Pick<Request, "requirement" | "requester" | "authors" | "beneficiary">;
 
 /**
  * Nobody's right is used on their own request, not even by a delegate. An unverified group stays unverified when
  * delegated.
  */
-export function rightsOn(request: Own, human: HumanId, eligibility: Holding): Rights {
+export function rightsOn(request: RequestParties, human: HumanId, eligibility: Memberships): Rights {
   const demands = request.requirement ?? {};
   const self = canonicalHumanId(human, eligibility.alsoKnownAs);
   const delegations = (eligibility.delegated ?? []).filter(
@@ -34,7 +34,7 @@ export function rightsOn(request: Own, human: HumanId, eligibility: Holding): Ri
   );
   const delegated = delegations.map((delegation) => ({
     by: delegatorId(delegation),
-    groups: countsFor(demands, delegation),
+    groups: delegatedGroups(demands, delegation),
   }));
   return {
     groups: verifiedGroups(demands, eligibility),
@@ -48,7 +48,10 @@ export function rightsOn(request: Own, human: HumanId, eligibility: Holding): Ri
 }
 
 /** The slots that a person's approval can fill in these vote modes, in the form that the quorum solver takes. */
-export function slotsOn(request: Own, { human, eligibility, ways }: Casts): Pick<Voter, "groups" | "delegated"> {
+export function slotsOn(
+  request: RequestParties,
+  { human, eligibility, ways }: VoterModes,
+): Pick<Voter, "groups" | "delegated"> {
   const rights = ways.map(({ asked, as }) => {
     const { groups, delegated } = rightsOn({ ...request, requirement: asked }, human, eligibility);
     return { groups: as(groups), lent: delegated.map((d) => ({ by: d.by, groups: as(d.groups) })) };
@@ -57,17 +60,17 @@ export function slotsOn(request: Own, { human, eligibility, ways }: Casts): Pick
   return { groups: rights.flatMap((right) => right.groups), ...(delegated.length === 0 ? {} : { delegated }) };
 }
 
-interface Casts {
+interface VoterModes {
   readonly human: HumanId;
-  readonly eligibility: Holding;
+  readonly eligibility: Memberships;
   readonly ways: readonly VoteMode[];
 }
 
 /** The slots that the approval could fill, assuming that a fresh sign-in follows. */
 export function bestSlotsOn(
-  request: Own & { readonly requirement: Requirement },
+  request: RequestParties & { readonly requirement: Requirement },
   human: HumanId,
-  eligibility: Holding & Pick<Eligibility, "assurance">,
+  eligibility: Memberships & Pick<Eligibility, "assurance">,
 ): Pick<Voter, "groups" | "delegated"> {
   const ways = listVoteModes(request.requirement).filter(({ asked }) => meetsAssurance(asked, eligibility.assurance));
   return slotsOn(request, { human, eligibility, ways });
@@ -79,7 +82,7 @@ export function approvingGroups({ groups, delegated }: Rights): readonly GroupNa
 }
 
 /** Where sign-in is required, the delegator must be verified as well as a direct voter. */
-function countsFor(
+function delegatedGroups(
   demands: AssuranceDemands,
   { groups, weakGroups, assurance }: DelegatedRights,
 ): readonly GroupName[] {

@@ -14,12 +14,12 @@ export const availabilityRisks: RiskFamily = (change) =>
 
 function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts = [fact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
-  const lost = lostWith(change);
+  const lost = describeDataLoss(change);
   if (lost !== null) facts.unshift(fact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
   return facts;
 }
 
-function lostWith(change: PreviewedChange): string | null {
+function describeDataLoss(change: PreviewedChange): string | null {
   if (isKind(change, "", "Namespace")) return "everything in the namespace is deleted, volumes included";
   if (isKind(change, "", "PersistentVolumeClaim")) return "its volume may be deleted with all data on it";
   if (isKind(change, "", "PersistentVolume")) {
@@ -78,13 +78,13 @@ function restartRisks(change: PreviewedChange): readonly RiskFact[] {
   if (strategy === "OnDelete" || at(change.after ?? undefined, "spec", "paused") === true) return [];
   if (numberAt(change.after ?? undefined, 1, "spec", "replicas") === 0) return [];
   if ((change.pods?.staying ?? 0) > 0) return [];
-  const all =
+  const recreateNote =
     textAt(change.after ?? undefined, "spec", "strategy", "type") === "Recreate" ? ", all at once (Recreate)" : "";
   return [
     fact(
       "all-pods-restart",
-      all === "" ? "low" : "medium",
-      `Every pod of ${nameOf(change)} is replaced${all}.`,
+      recreateNote === "" ? "low" : "medium",
+      `Every pod of ${nameOf(change)} is replaced${recreateNote}.`,
       change,
     ),
   ];

@@ -17,12 +17,12 @@ interface EffectRisk {
   readonly on: readonly PreviewedChange["operation"][];
 }
 
-const any = ["create", "update", "delete"] as const;
+const allOperations = ["create", "update", "delete"] as const;
 const writes = ["create", "update"] as const;
 
 export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk>> = {
   entrance: { kind: "network-exposure", level: "high", text: "lets traffic in from outside", on: writes },
-  traffic: { kind: "network-exposure", level: "high", text: "decides who may reach whom", on: any },
+  traffic: { kind: "network-exposure", level: "high", text: "decides who may reach whom", on: allOperations },
   pods: { kind: "runs-code", level: "low", text: "runs code in pods", on: writes },
   elsewhere: {
     kind: "runs-code",
@@ -31,10 +31,15 @@ export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk
     text: "brings what is kept elsewhere, which this plan does not show",
   },
   nodes: { kind: "runs-code", level: "high", text: "decides what runs on nodes or in proxies", on: writes },
-  rights: { kind: "rbac-change", level: "high", text: "decides who may do what", on: any },
-  admission: { kind: "admission-webhook", level: "high", text: "decides what the cluster admits", on: any },
-  kinds: { kind: "api-extension", level: "high", text: "decides what kinds of object there are", on: any },
-  certificates: { kind: "certificate-approval", level: "high", text: "decides whose certificates count", on: any },
+  rights: { kind: "rbac-change", level: "high", text: "decides who may do what", on: allOperations },
+  admission: { kind: "admission-webhook", level: "high", text: "decides what the cluster admits", on: allOperations },
+  kinds: { kind: "api-extension", level: "high", text: "decides what kinds of object there are", on: allOperations },
+  certificates: {
+    kind: "certificate-approval",
+    level: "high",
+    text: "decides whose certificates count",
+    on: allOperations,
+  },
   secrets: { kind: "secret-change", level: "medium", text: "writes Secrets or hands them on", on: writes },
   data: { kind: "data-loss", level: "high", text: "may take its data with it", on: ["delete"] },
   erases: { kind: "data-loss", level: "high", text: "deletes data", on: ["create"] },
@@ -60,8 +65,8 @@ function toRiskFacts(effect: Exclude<Effect, "nothing">, change: PreviewedChange
   const effectText = hosts === "" ? text : `opens ${hosts} to the outside`;
   // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
   const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
-  const known = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
-  return [{ ...fact(kind, level, `${nameOf(change)} ${effectText}.`, change), catalogued: true, ...known }];
+  const knownFields = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
+  return [{ ...fact(kind, level, `${nameOf(change)} ${effectText}.`, change), catalogued: true, ...knownFields }];
 }
 
 /** The object without its metadata, status and replica count. */

@@ -15,13 +15,13 @@ export const controlRisks: RiskFamily = (change) => {
     ...admissionRisks(change),
     ...extensionRisks(change),
     ...certificateRisks(change),
-    ...namespaceSecurity(change),
-    ...nodeVolume(change),
+    ...namespaceSecurityRisks(change),
+    ...nodeVolumeRisks(change),
     ...accountRisks(change),
   ];
 };
 
-const done = { create: "is created", update: "changes", delete: "is deleted" } as const;
+const operationText = { create: "is created", update: "changes", delete: "is deleted" } as const;
 
 const admissionGroups = [
   "admissionregistration.k8s.io",
@@ -37,7 +37,7 @@ function admissionRisks(change: PreviewedChange): readonly RiskFact[] {
     fact(
       "admission-webhook",
       "high",
-      `${nameOf(change)} ${done[change.operation]}: what the cluster admits may change.`,
+      `${nameOf(change)} ${operationText[change.operation]}: what the cluster admits may change.`,
       change,
     ),
   ];
@@ -46,8 +46,15 @@ function admissionRisks(change: PreviewedChange): readonly RiskFact[] {
 function extensionRisks(change: PreviewedChange): readonly RiskFact[] {
   const isCrd = isKind(change, "apiextensions.k8s.io", "CustomResourceDefinition");
   if (!isCrd && !isKind(change, "apiregistration.k8s.io", "APIService")) return [];
-  const what = isCrd ? "a kind of object" : "who answers a part of the API";
-  return [fact("api-extension", "high", `${nameOf(change)} ${done[change.operation]}: it decides ${what}.`, change)];
+  const subject = isCrd ? "a kind of object" : "who answers a part of the API";
+  return [
+    fact(
+      "api-extension",
+      "high",
+      `${nameOf(change)} ${operationText[change.operation]}: it decides ${subject}.`,
+      change,
+    ),
+  ];
 }
 
 function isApproval({ call }: PreviewedChange): boolean {
@@ -59,7 +66,7 @@ function certificateRisks(change: PreviewedChange): readonly RiskFact[] {
     const signer = textAt(change.after ?? change.before ?? undefined, "spec", "signerName");
     const message = isApproval(change)
       ? `The certificate request ${change.object.name} for the signer ${signer || "unknown"} is decided.`
-      : `The certificate request ${change.object.name} ${done[change.operation]}.`;
+      : `The certificate request ${change.object.name} ${operationText[change.operation]}.`;
     return [fact("certificate-approval", isApproval(change) ? "high" : "medium", message, change)];
   }
   const isSigner =
@@ -70,7 +77,7 @@ function certificateRisks(change: PreviewedChange): readonly RiskFact[] {
         fact(
           "certificate-approval",
           "high",
-          `${nameOf(change)} ${done[change.operation]}: whom certificates come from.`,
+          `${nameOf(change)} ${operationText[change.operation]}: whom certificates come from.`,
           change,
         ),
       ]
@@ -79,7 +86,7 @@ function certificateRisks(change: PreviewedChange): readonly RiskFact[] {
 
 const securityLabel = "pod-security.kubernetes.io/";
 
-function namespaceSecurity(change: PreviewedChange): readonly RiskFact[] {
+function namespaceSecurityRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!isKind(change, "", "Namespace") || change.operation === "delete") return [];
   const [before, after] = [securityLabels(change.before), securityLabels(change.after)];
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
@@ -104,7 +111,7 @@ function securityLabels(namespace: JsonObject | null): Readonly<Record<string, s
   );
 }
 
-function nodeVolume(change: PreviewedChange): readonly RiskFact[] {
+function nodeVolumeRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!isKind(change, "", "PersistentVolume")) return [];
   const type = ["hostPath", "local"].find((kind) => at(change.after ?? undefined, "spec", kind) !== undefined);
   if (type === undefined) return [];
@@ -135,12 +142,12 @@ function accountRisks(change: PreviewedChange): readonly RiskFact[] {
     textAt(change.after ?? undefined, "type") !== "kubernetes.io/service-account-token"
   )
     return [];
-  const whose = textAt(change.after ?? undefined, "metadata", "annotations", "kubernetes.io/service-account.name");
+  const account = textAt(change.after ?? undefined, "metadata", "annotations", "kubernetes.io/service-account.name");
   return [
     fact(
       "service-account-power",
       "high",
-      `The Secret ${change.object.name} gets a lasting token of the service account ${whose}.`,
+      `The Secret ${change.object.name} gets a lasting token of the service account ${account}.`,
       change,
     ),
   ];

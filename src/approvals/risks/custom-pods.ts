@@ -7,8 +7,8 @@ import { risksOfPod } from "./pods.ts";
 
 /** Deeper than any known pod description. */
 const maxDepth = 12;
-const single = ["container", "script", "stepTemplate"] as const;
-const lists = ["steps", "sidecars", "initContainers", "extraContainers", "sidecarContainers"] as const;
+const singleContainerFields = ["container", "script", "stepTemplate"] as const;
+const containerListFields = ["steps", "sidecars", "initContainers", "extraContainers", "sidecarContainers"] as const;
 const podFields = [
   "hostNetwork",
   "hostPID",
@@ -60,11 +60,11 @@ function collect(value: Json, path: readonly (string | number)[], search: Search
 /** Reads the map as a pod spec; empty if it has no pod fields. */
 function toPodSpec(value: JsonObject): JsonObject {
   // Virtual machines and others have volume types that pods don't.
-  const own = listAt(value, "volumes").filter((volume) =>
+  const podVolumes = listAt(value, "volumes").filter((volume) =>
     ["hostPath", "projected"].some((type) => at(volume, type) !== undefined),
   );
   const patch = readPatch(textAt(value, "podSpecPatch"));
-  const volumes = [...own, ...listAt(patch, "volumes")];
+  const volumes = [...podVolumes, ...listAt(patch, "volumes")];
   const containers = [...findContainers(value), ...listAt(patch, "containers")];
   return {
     ...pick(value, podFields),
@@ -77,18 +77,18 @@ function toPodSpec(value: JsonObject): JsonObject {
 /** Argo's `podSpecPatch` is a YAML or JSON string. Reads only the settings that give a pod access to its node. */
 function readPatch(patch: string): JsonObject {
   const isOn = (field: string) => new RegExp(`\\b${field}["']?\\s*:\\s*true\\b`).test(patch);
-  const spaces = ["hostNetwork", "hostPID", "hostIPC"].filter(isOn).map((field) => [field, true]);
+  const hostNamespaces = ["hostNetwork", "hostPID", "hostIPC"].filter(isOn).map((field) => [field, true]);
   const [, path] = /\bhostPath["']?\s*:[\s{]*["']?path["']?\s*:\s*["']?([^\s"',}]+)/.exec(patch) ?? [];
   return {
-    ...Object.fromEntries(spaces),
+    ...Object.fromEntries(hostNamespaces),
     ...(path === undefined ? {} : { volumes: [{ name: "patch", hostPath: { path } }] }),
     ...(isOn("privileged") ? { containers: [{ name: "patch", securityContext: { privileged: true } }] } : {}),
   };
 }
 
 function findContainers(value: JsonObject): readonly Json[] {
-  const listed = lists.flatMap((field) => listAt(value, field)).filter(isContainer);
-  const all = [...single.map((field) => value[field] ?? null).filter(isJsonObject), ...listed];
+  const listed = containerListFields.flatMap((field) => listAt(value, field)).filter(isContainer);
+  const all = [...singleContainerFields.map((field) => value[field] ?? null).filter(isJsonObject), ...listed];
   // An operator's settings next to an image, such as those of a collector, become its container.
   return isContainer(value) ? [...all, pick(value, ["image", ...containerFields])] : all;
 }

@@ -7,7 +7,7 @@ import { sameJson } from "./fact.ts";
 
 const maxDepth = 12;
 /** A reference to an object has none of these. */
-const contents = ["metadata", "spec", "data", "rules", "roleRef"] as const;
+const contentFields = ["metadata", "spec", "data", "rules", "roleRef"] as const;
 
 /** Returns each new or changed embedded object as a change of its own. */
 export function findEmbedded(change: PreviewedChange): readonly PreviewedChange[] {
@@ -18,17 +18,17 @@ export function findEmbedded(change: PreviewedChange): readonly PreviewedChange[
     .map(([path, after]) => asChange(change, before.get(path) ?? null, after));
 }
 
-type Placed = readonly [path: string, object: JsonObject];
+type ObjectAtPath = readonly [path: string, object: JsonObject];
 
-function findObjects(value: Json, path: string, depth = 0): readonly Placed[] {
+function findObjects(value: Json, path: string, depth = 0): readonly ObjectAtPath[] {
   if (depth > maxDepth || typeof value !== "object" || value === null) return [];
-  if (isJsonObject(value) && isObject(value)) return [[path, value]];
+  if (isJsonObject(value) && isKubernetesObject(value)) return [[path, value]];
   return Object.entries(value).flatMap(([key, item]: [string, Json]) => findObjects(item, `${path}/${key}`, depth + 1));
 }
 
-function isObject(value: JsonObject): boolean {
+function isKubernetesObject(value: JsonObject): boolean {
   const isNamed = textAt(value, "apiVersion") !== "" && textAt(value, "kind") !== "";
-  return isNamed && contents.some((field) => typeof value[field] === "object");
+  return isNamed && contentFields.some((field) => typeof value[field] === "object");
 }
 
 function asChange(outer: PreviewedChange, before: JsonObject | null, after: JsonObject): PreviewedChange {

@@ -7,8 +7,8 @@ import { formatHosts } from "./hosts.ts";
 
 export const exposureRisks: RiskFamily = (change) => {
   if (isKind(change, "", "Service")) return serviceRisks(change);
-  if (isPolicy(change)) return networkPolicyRisks(change);
-  if (!isEntrance(change) || change.operation === "delete" || !changes(change, "spec")) return [];
+  if (isNetworkPolicy(change)) return networkPolicyRisks(change);
+  if (!isIngressOrRoute(change) || change.operation === "delete" || !changes(change, "spec")) return [];
   const hasDefault = at(change.after ?? undefined, "spec", "defaultBackend") !== undefined;
   const hosts = (hasDefault ? "" : formatHosts(change.after)) || "every host";
   return [fact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
@@ -16,15 +16,17 @@ export const exposureRisks: RiskFamily = (change) => {
 
 /** A Service that is already exposed is reported only if its exposure or its target changes. */
 function serviceRisks(change: PreviewedChange): readonly RiskFact[] {
-  const ways = openings(change.after);
+  const exposures = listExposures(change.after);
   const isSame = ["type", "externalIPs", "ports", "selector", "loadBalancerSourceRanges"].every(
     (field) => !changes(change, "spec", field),
   );
-  if (ways.length === 0 || isSame) return [];
-  return [fact("network-exposure", "high", `${nameOf(change)} is open to the outside: ${ways.join(", ")}.`, change)];
+  if (exposures.length === 0 || isSame) return [];
+  return [
+    fact("network-exposure", "high", `${nameOf(change)} is open to the outside: ${exposures.join(", ")}.`, change),
+  ];
 }
 
-function openings(service: JsonObject | null): readonly string[] {
+function listExposures(service: JsonObject | null): readonly string[] {
   const type = textAt(service ?? undefined, "spec", "type");
   const ips = readStrings(listAt(service ?? undefined, "spec", "externalIPs"));
   return [
@@ -33,7 +35,7 @@ function openings(service: JsonObject | null): readonly string[] {
   ];
 }
 
-function isEntrance(change: PreviewedChange): boolean {
+function isIngressOrRoute(change: PreviewedChange): boolean {
   if (isKind(change, "networking.k8s.io", "Ingress") || isKind(change, "extensions", "Ingress")) return true;
   if (isKind(change, "route.openshift.io", "Route")) return true;
   return isKind(
@@ -48,7 +50,7 @@ function isEntrance(change: PreviewedChange): boolean {
   );
 }
 
-function isPolicy(change: PreviewedChange): boolean {
+function isNetworkPolicy(change: PreviewedChange): boolean {
   if (isKind(change, "networking.k8s.io", "NetworkPolicy")) return true;
   if (
     isKind(
@@ -66,7 +68,7 @@ function isPolicy(change: PreviewedChange): boolean {
 /** Any change counts: a new policy blocks something, unless it is the first that allows. */
 function networkPolicyRisks(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation === "update" && !changes(change, "spec")) return [];
-  const done = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
+  const operationText = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.operation === "create" ? "medium" : "high";
-  return [fact("network-exposure", level, `${nameOf(change)} ${done}: who may reach whom changes.`, change)];
+  return [fact("network-exposure", level, `${nameOf(change)} ${operationText}: who may reach whom changes.`, change)];
 }

@@ -12,10 +12,10 @@ export function accountReasons({ spec }: PodSpec): readonly string[] {
   const reasons: string[] = [];
   if (account !== "" && account !== "default") reasons.push(`runs as the service account ${account}`);
   if (at(spec, "automountServiceAccountToken") === true) reasons.push("mounts its service account's token explicitly");
-  const projected = listAt(spec, "volumes").some((volume) =>
+  const hasProjectedToken = listAt(spec, "volumes").some((volume) =>
     listAt(volume, "projected", "sources").some((source) => at(source, "serviceAccountToken") !== undefined),
   );
-  return projected ? [...reasons, "mounts a service account token as a volume"] : reasons;
+  return hasProjectedToken ? [...reasons, "mounts a service account token as a volume"] : reasons;
 }
 
 export interface Tagged {

@@ -17,33 +17,35 @@ export const podRisks: RiskFamily = (change) => {
 
 /** `before`: the pods that the object had. */
 export function risksOfPod(pod: PodSpec, change: PreviewedChange, before: readonly PodSpec[]): readonly RiskFact[] {
-  const was = before.find((old) => old.path.join("/") === pod.path.join("/"));
-  return podSpecRisks(pod, change, was).map((risk) => markPreexisting(risk, pod, was));
+  const oldPod = before.find((old) => old.path.join("/") === pod.path.join("/"));
+  return podSpecRisks(pod, change, oldPod).map((risk) => markPreexisting(risk, pod, oldPod));
 }
 
-function podSpecRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
-  const facts = [...securityLevelRisks(pod, change, was)];
+function podSpecRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSpec | undefined): readonly RiskFact[] {
+  const facts = [...securityLevelRisks(pod, change, oldPod)];
   const name = nameOf(change);
   const paths = hostPaths(pod.spec);
   if (paths.length > 0)
     facts.push(fact("host-path", "high", `${name} mounts ${paths.join(", ")} of its node.`, change));
-  const spaces = hostNamespaces(pod);
-  if (spaces.length > 0)
-    facts.push(fact("host-namespace", "high", `${name} shares its node's namespaces: ${spaces.join(", ")}.`, change));
+  const namespaces = hostNamespaces(pod);
+  if (namespaces.length > 0)
+    facts.push(
+      fact("host-namespace", "high", `${name} shares its node's namespaces: ${namespaces.join(", ")}.`, change),
+    );
   return [...facts, ...accountRisks(pod, change), ...imageRisks(pod, change)];
 }
 
-function securityLevelRisks(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
+function securityLevelRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSpec | undefined): readonly RiskFact[] {
   const forbidden = baselineViolations(pod);
   if (forbidden.length > 0) {
     const message = `Only the privileged Pod Security level admits ${nameOf(change)}: ${forbidden.join("; ")}.`;
     return [fact("pod-privileged", "high", message, change)];
   }
-  const loose = restrictedViolations(pod);
-  if (loose.length === 0) return [];
+  const violations = restrictedViolations(pod);
+  if (violations.length === 0) return [];
 
-  const isNew = was !== undefined && [...baselineViolations(was), ...restrictedViolations(was)].length === 0;
-  const message = `The restricted Pod Security level does not admit ${nameOf(change)}: ${loose.join("; ")}.`;
+  const isNew = oldPod !== undefined && [...baselineViolations(oldPod), ...restrictedViolations(oldPod)].length === 0;
+  const message = `The restricted Pod Security level does not admit ${nameOf(change)}: ${violations.join("; ")}.`;
   return [fact("pod-baseline", isNew ? "medium" : "low", message, change)];
 }
 

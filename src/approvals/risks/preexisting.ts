@@ -9,7 +9,7 @@ import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 
 /** For each of these risks, all reasons that make it true. Other risks are about the change, not about the pod. */
-const reasons: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly string[]>>> = {
+const reasonsByKind: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly string[]>>> = {
   "pod-privileged": baselineViolations,
   "pod-baseline": (pod) => [...baselineViolations(pod), ...restrictedViolations(pod)],
   "host-path": ({ spec }) => hostPaths(spec),
@@ -19,7 +19,7 @@ const reasons: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly stri
 };
 
 /** These give control of the node or cluster to the pod's code, so different code is a new risk. */
-const powers: ReadonlySet<RiskKind> = new Set([
+const controlRiskKinds: ReadonlySet<RiskKind> = new Set([
   "pod-privileged",
   "host-path",
   "host-namespace",
@@ -27,15 +27,15 @@ const powers: ReadonlySet<RiskKind> = new Set([
 ]);
 
 /** A risk stays new if any of its reasons is new, or if there was no earlier pod. */
-export function markPreexisting(fact: RiskFact, pod: PodSpec, was: PodSpec | undefined): RiskFact {
-  const reason = reasons[fact.kind];
-  if (was === undefined || reason === undefined) return fact;
-  if (powers.has(fact.kind) && !sameJson(whatRuns(pod), whatRuns(was))) return fact;
-  const before = new Set(reason(was));
+export function markPreexisting(fact: RiskFact, pod: PodSpec, oldPod: PodSpec | undefined): RiskFact {
+  const reason = reasonsByKind[fact.kind];
+  if (oldPod === undefined || reason === undefined) return fact;
+  if (controlRiskKinds.has(fact.kind) && !sameJson(containerCode(pod), containerCode(oldPod))) return fact;
+  const before = new Set(reason(oldPod));
   return reason(pod).every((reason) => before.has(reason)) ? { ...fact, isKnown: true } : fact;
 }
 
-function whatRuns(pod: PodSpec): Json {
+function containerCode(pod: PodSpec): Json {
   return containersOf(pod).map(({ name, container: { image, command, args, env, envFrom, volumeMounts } }) =>
     [name, image, command, args, env, envFrom, volumeMounts].map((value) => value ?? null),
   );

@@ -5,7 +5,7 @@ import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../
 import { readStrings } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
 
-const capabilities = new Set(
+const allowedCapabilities = new Set(
   "AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(
     " ",
   ),
@@ -34,7 +34,7 @@ export function baselineViolations(pod: PodSpec): readonly string[] {
       .filter((field) => at(spec, field) === true)
       .map((field) => `${field} is true`),
     ...hostPaths(spec).map((path) => `it mounts the node's ${path}`),
-    ...sysctls(spec).map((name) => `it sets the sysctl ${name}`),
+    ...unsafeSysctls(spec).map((name) => `it sets the sysctl ${name}`),
     ...contextViolations(mapAt(spec, "securityContext"), "the pod"),
     ...annotationViolations(pod),
     ...containersOf(pod).flatMap(containerViolations),
@@ -48,7 +48,7 @@ export function hostPaths(spec: JsonObject): readonly string[] {
     .map((volume) => textAt(volume, "hostPath", "path"));
 }
 
-function sysctls(spec: JsonObject): readonly string[] {
+function unsafeSysctls(spec: JsonObject): readonly string[] {
   return listAt(spec, "securityContext", "sysctls")
     .map((sysctl) => textAt(sysctl, "name"))
     .filter((name) => !safeSysctls.has(name));
@@ -57,7 +57,7 @@ function sysctls(spec: JsonObject): readonly string[] {
 function containerViolations({ name, container }: Container): readonly string[] {
   const context = mapAt(container, "securityContext");
   const added = readStrings(listAt(context, "capabilities", "add")).filter(
-    (capability) => !capabilities.has(capability),
+    (capability) => !allowedCapabilities.has(capability),
   );
   const ports = listAt(container, "ports")
     .map((port) => at(port, "hostPort"))
@@ -80,19 +80,19 @@ const profiles = [
 const profileTypes = new Set(["RuntimeDefault", "Localhost"]);
 
 /** Settings that a pod and a container both have. */
-function contextViolations(context: JsonObject, who: string): readonly string[] {
+function contextViolations(context: JsonObject, subject: string): readonly string[] {
   const violations: string[] = [];
-  if (at(context, "windowsOptions", "hostProcess") === true) violations.push(`${who} is a Windows HostProcess`);
-  for (const [field, what] of profiles) {
+  if (at(context, "windowsOptions", "hostProcess") === true) violations.push(`${subject} is a Windows HostProcess`);
+  for (const [field, profileName] of profiles) {
     const type = textAt(context, field, "type");
     if (isJsonObject(at(context, field)) && !profileTypes.has(type))
-      violations.push(`${who} has the ${what} profile ${type || "none"}`);
+      violations.push(`${subject} has the ${profileName} profile ${type || "none"}`);
   }
   const seLinux = mapAt(context, "seLinuxOptions");
   if (!seLinuxTypes.has(textAt(seLinux, "type")))
-    violations.push(`${who} has the SELinux type ${textAt(seLinux, "type")}`);
+    violations.push(`${subject} has the SELinux type ${textAt(seLinux, "type")}`);
   for (const field of ["user", "role"])
-    if (textAt(seLinux, field) !== "") violations.push(`${who} has the SELinux ${field} ${textAt(seLinux, field)}`);
+    if (textAt(seLinux, field) !== "") violations.push(`${subject} has the SELinux ${field} ${textAt(seLinux, field)}`);
   return violations;
 }
 

@@ -14,17 +14,17 @@ export function restrictedViolations(pod: PodSpec): readonly string[] {
   const context = mapAt(spec, "securityContext");
   const isLinux = textAt(spec, "os", "name") !== "windows";
   return [
-    ...volumes(spec),
+    ...volumeViolations(spec),
     ...(at(context, "runAsNonRoot") === false ? ["the pod may run as root (runAsNonRoot is false)"] : []),
     ...(at(context, "runAsUser") === 0 ? ["the pod runs as user 0"] : []),
     ...containersOf(pod).flatMap((container) => [
-      ...runsAsRoot(container, context),
-      ...(isLinux ? linuxOnly(container, context) : []),
+      ...rootViolations(container, context),
+      ...(isLinux ? linuxViolations(container, context) : []),
     ]),
   ];
 }
 
-function volumes(spec: JsonObject): readonly string[] {
+function volumeViolations(spec: JsonObject): readonly string[] {
   return listAt(spec, "volumes")
     .filter(isJsonObject)
     .flatMap((volume) => Object.keys(volume).filter((key) => key !== "name" && !volumeTypes.has(key)))
@@ -32,24 +32,25 @@ function volumes(spec: JsonObject): readonly string[] {
 }
 
 /** A container's own setting wins over the pod's; unset is not enough. */
-function runsAsRoot({ name, container }: Container, pod: JsonObject): readonly string[] {
-  const own = mapAt(container, "securityContext");
-  const nonRoot = at(own, "runAsNonRoot") ?? at(pod, "runAsNonRoot");
+function rootViolations({ name, container }: Container, pod: JsonObject): readonly string[] {
+  const context = mapAt(container, "securityContext");
+  const nonRoot = at(context, "runAsNonRoot") ?? at(pod, "runAsNonRoot");
   const violations: string[] = [];
   if (nonRoot !== true) violations.push(`container ${name} may run as root (runAsNonRoot is not true)`);
-  if (at(own, "runAsUser") === 0) violations.push(`container ${name} runs as user 0`);
+  if (at(context, "runAsUser") === 0) violations.push(`container ${name} runs as user 0`);
   return violations;
 }
 
-function linuxOnly({ name, container }: Container, pod: JsonObject): readonly string[] {
-  const own = mapAt(container, "securityContext");
+function linuxViolations({ name, container }: Container, pod: JsonObject): readonly string[] {
+  const context = mapAt(container, "securityContext");
   const violations: string[] = [];
-  if (at(own, "allowPrivilegeEscalation") !== false) violations.push(`container ${name} may escalate its privileges`);
-  const seccomp = textAt(own, "seccompProfile", "type") || textAt(pod, "seccompProfile", "type");
+  if (at(context, "allowPrivilegeEscalation") !== false)
+    violations.push(`container ${name} may escalate its privileges`);
+  const seccomp = textAt(context, "seccompProfile", "type") || textAt(pod, "seccompProfile", "type");
   if (!seccompTypes.has(seccomp)) violations.push(`container ${name} has no seccomp profile`);
-  if (!readStrings(listAt(own, "capabilities", "drop")).includes("ALL"))
+  if (!readStrings(listAt(context, "capabilities", "drop")).includes("ALL"))
     violations.push(`container ${name} does not drop ALL capabilities`);
-  const added = readStrings(listAt(own, "capabilities", "add")).filter(
+  const added = readStrings(listAt(context, "capabilities", "add")).filter(
     (capability) => capability !== "NET_BIND_SERVICE",
   );
   return [...violations, ...added.map((capability) => `container ${name} adds the capability ${capability}`)];

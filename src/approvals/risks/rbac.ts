@@ -13,9 +13,9 @@ export const rbacRisks: RiskFamily = (change) => {
     !changes(change, "metadata", "labels")
   )
     return [];
-  const done = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
+  const operationText = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.object.kind.kind.startsWith("Cluster") ? "high" : "medium";
-  const facts = [fact("rbac-change", level, `${nameOf(change)} ${done}${subjectsText(change)}.`, change)];
+  const facts = [fact("rbac-change", level, `${nameOf(change)} ${operationText}${subjectsText(change)}.`, change)];
   const powers = change.after === null ? [] : [...escalations(change.after), ...bindingEscalations(change.after)];
   if (powers.length > 0)
     facts.push(
@@ -31,8 +31,8 @@ export const rbacRisks: RiskFamily = (change) => {
 
 function subjectsText({ after, before }: PreviewedChange): string {
   const subjects = listAt(after ?? before ?? undefined, "subjects").map((subject) => {
-    const place = textAt(subject, "namespace");
-    return `${textAt(subject, "kind")} ${place === "" ? "" : `${place}/`}${textAt(subject, "name")}`;
+    const namespace = textAt(subject, "namespace");
+    return `${textAt(subject, "kind")} ${namespace === "" ? "" : `${namespace}/`}${textAt(subject, "name")}`;
   });
   return subjects.length === 0
     ? ""
@@ -49,9 +49,9 @@ export function escalations(role: JsonObject): readonly string[] {
   return powers;
 }
 
-const reads = ["get", "list", "watch", "*"];
-const writes = ["create", "update", "patch", "delete", "deletecollection", "*"];
-const makes = ["create", "update", "patch", "*"];
+const readVerbs = ["get", "list", "watch", "*"];
+const writeVerbs = ["create", "update", "patch", "delete", "deletecollection", "*"];
+const createVerbs = ["create", "update", "patch", "*"];
 
 interface Power {
   readonly group: string;
@@ -66,21 +66,21 @@ const powers: readonly Power[] = [
   {
     group,
     resources: ["roles", "clusterroles", "rolebindings", "clusterrolebindings"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it writes roles or bindings",
   },
-  { group: "", resources: ["secrets"], verbs: reads, text: "it reads Secrets" },
+  { group: "", resources: ["secrets"], verbs: readVerbs, text: "it reads Secrets" },
   {
     group: "",
     resources: ["secrets"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it writes Secrets, and so can make service account tokens",
   },
   { group: "", resources: ["serviceaccounts/token"], verbs: ["create", "*"], text: "it makes service account tokens" },
   {
     group: "",
     resources: ["nodes/proxy"],
-    verbs: [...reads, ...writes],
+    verbs: [...readVerbs, ...writeVerbs],
     text: "it reaches the kubelet by nodes/proxy",
   },
   {
@@ -89,30 +89,40 @@ const powers: readonly Power[] = [
     verbs: ["create", "get", "*"],
     text: "it runs commands in pods",
   },
-  { group: "", resources: ["pods/ephemeralcontainers"], verbs: makes, text: "it adds containers to running pods" },
+  {
+    group: "",
+    resources: ["pods/ephemeralcontainers"],
+    verbs: createVerbs,
+    text: "it adds containers to running pods",
+  },
   {
     group: "",
     resources: ["pods", "replicationcontrollers", "podtemplates"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it creates pods, under any service account",
   },
   {
     group: "apps",
     resources: ["deployments", "daemonsets", "statefulsets", "replicasets"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it creates workloads, under any service account",
   },
   {
     group: "argoproj.io",
     resources: ["rollouts", "experiments", "analysisruns"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it creates workloads, under any service account",
   },
-  { group: "batch", resources: ["jobs", "cronjobs"], verbs: makes, text: "it creates jobs, under any service account" },
+  {
+    group: "batch",
+    resources: ["jobs", "cronjobs"],
+    verbs: createVerbs,
+    text: "it creates jobs, under any service account",
+  },
   {
     group: "",
     resources: ["persistentvolumes"],
-    verbs: makes,
+    verbs: createVerbs,
     text: "it creates PersistentVolumes, also on a node's own paths",
   },
   {
@@ -143,16 +153,21 @@ const powers: readonly Power[] = [
       "mutatingadmissionpolicies",
       "mutatingadmissionpolicybindings",
     ],
-    verbs: writes,
+    verbs: writeVerbs,
     text: "it changes admission webhooks or policies",
   },
   {
     group: "apiextensions.k8s.io",
     resources: ["customresourcedefinitions"],
-    verbs: writes,
+    verbs: writeVerbs,
     text: "it changes what kinds there are",
   },
-  { group: "apiregistration.k8s.io", resources: ["apiservices"], verbs: writes, text: "it changes who serves the API" },
+  {
+    group: "apiregistration.k8s.io",
+    resources: ["apiservices"],
+    verbs: writeVerbs,
+    text: "it changes who serves the API",
+  },
 ];
 
 function ruleEscalations(rule: JsonObject): string[] {
@@ -169,20 +184,20 @@ function ruleEscalations(rule: JsonObject): string[] {
   if (verbs.includes("impersonate")) found.push(`it impersonates ${resources.join(", ")}`);
   for (const power of powers) {
     const inGroup = groups.includes(power.group) || groups.includes("*");
-    const onResource = power.resources.some((resource) => resources.some((given) => covers(given, resource)));
+    const onResource = power.resources.some((resource) => resources.some((granted) => covers(granted, resource)));
     if (inGroup && onResource && power.verbs.some((verb) => verbs.includes(verb) || verbs.includes("*")))
       found.push(power.text);
   }
   return found;
 }
 
-function covers(given: string, resource: string): boolean {
-  if (given === "*" || given === resource) return true;
+function covers(granted: string, resource: string): boolean {
+  if (granted === "*" || granted === resource) return true;
   const [, sub] = resource.split("/");
-  return sub !== undefined && given === `*/${sub}`;
+  return sub !== undefined && granted === `*/${sub}`;
 }
 
-const everybody = new Set([
+const broadSubjects = new Set([
   "system:authenticated",
   "system:unauthenticated",
   "system:anonymous",
@@ -197,7 +212,8 @@ function bindingEscalations(binding: JsonObject): readonly string[] {
   if (strongRoles.has(role) || role.startsWith("system:")) found.push(`it gives the role ${role}`);
   for (const subject of listAt(binding, "subjects")) {
     const name = textAt(subject, "name");
-    if (everybody.has(name) || name.startsWith("system:serviceaccounts:")) found.push(`it gives ${role} to ${name}`);
+    if (broadSubjects.has(name) || name.startsWith("system:serviceaccounts:"))
+      found.push(`it gives ${role} to ${name}`);
   }
   return found;
 }

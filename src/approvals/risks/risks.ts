@@ -42,9 +42,12 @@ function changeRisks(change: PlannedChange): readonly RiskFact[] {
 /** Leaves out a catalogue fact if the object itself already gave one of that kind. */
 function objectRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts = families.flatMap((family) => family(change));
-  const byKind = cataloguedRisks(change).filter((fact) => !facts.some(({ kind }) => kind === fact.kind));
-  const own = withSparkRisks([...facts, ...byKind, ...customPodRisks(change)], change);
-  return [...own, ...embeddedRisks(change).filter((fact) => !own.some(({ kind }) => kind === fact.kind))];
+  const catalogueFacts = cataloguedRisks(change).filter((fact) => !facts.some(({ kind }) => kind === fact.kind));
+  const directRisks = withSparkRisks([...facts, ...catalogueFacts, ...customPodRisks(change)], change);
+  return [
+    ...directRisks,
+    ...embeddedRisks(change).filter((fact) => !directRisks.some(({ kind }) => kind === fact.kind)),
+  ];
 }
 
 /** Risks of the objects embedded in a custom resource. */

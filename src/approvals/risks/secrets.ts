@@ -14,8 +14,8 @@ export const secretRisks: RiskFamily = (change) => {
 };
 
 function changedKeys(before: Json | undefined, after: Json | undefined): readonly string[] {
-  const [old, now] = [isJsonObject(before) ? before : {}, isJsonObject(after) ? after : {}];
-  return [...new Set([...Object.keys(old), ...Object.keys(now)])].filter(
-    (key) => !sameJson(at(old, key), at(now, key)),
+  const [old, updated] = [isJsonObject(before) ? before : {}, isJsonObject(after) ? after : {}];
+  return [...new Set([...Object.keys(old), ...Object.keys(updated)])].filter(
+    (key) => !sameJson(at(old, key), at(updated, key)),
   );
 }

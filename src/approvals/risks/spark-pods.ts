@@ -8,27 +8,27 @@ import { risksOfPod } from "./pods.ts";
 
 /** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */
 export function withSparkRisks(reported: readonly RiskFact[], change: PreviewedChange): readonly RiskFact[] {
-  const own = sparkRisks(change).map((risk) => ({ ...risk, catalogued: true }));
+  const risks = sparkRisks(change).map((risk) => ({ ...risk, catalogued: true }));
   const isReplaced = (old: RiskFact) =>
     old.catalogued === true &&
     old.kind !== "runs-code" &&
-    own.some(
+    risks.some(
       (risk) => risk.kind === old.kind && risk.level === old.level && (risk.isKnown !== true || old.isKnown === true),
     );
-  return [...reported.filter((old) => !isReplaced(old)), ...own];
+  return [...reported.filter((old) => !isReplaced(old)), ...risks];
 }
 
 function sparkRisks(change: PreviewedChange): readonly RiskFact[] {
   const { object, before, after } = change;
   if (object.kind.group !== "sparkoperator.k8s.io" || !object.kind.kind.endsWith("SparkApplication") || after === null)
     return [];
-  const [was, is] = [before, after].map((app) => {
+  const [oldSpec, newSpec] = [before, after].map((app) => {
     const { suspend: _suspend, ...spec } = mapAt(app, "spec");
     return spec;
   });
   // Suspending starts no pods, but resuming starts the same pods again.
   const isResumed = at(before, "spec", "suspend") === true && at(after, "spec", "suspend") !== true;
-  if (before !== null && sameJson(was, is) && !isResumed) return [];
+  if (before !== null && sameJson(oldSpec, newSpec) && !isResumed) return [];
   const specOf = (app: JsonObject) =>
     mapAt(app, "spec", ...(object.kind.kind === "SparkApplication" ? [] : ["template"]));
   const old = before === null ? [] : sparkPodSpecs(specOf(before));
@@ -50,8 +50,8 @@ const sparkPodSpecs = (spec: JsonObject): readonly PodSpec[] =>
   ["driver", "executor"].map((role) => toPodSpec(spec, role));
 
 function toPodSpec(spec: JsonObject, role: string): PodSpec {
-  const own = mapAt(spec, role);
-  const template = mapAt(own, "template", "spec");
+  const roleSpec = mapAt(spec, role);
+  const template = mapAt(roleSpec, "template", "spec");
   const conf = (key: string) => textAt(spec, "sparkConf", `spark.kubernetes.${key}`);
   const [first = {}, ...others] = listAt(template, "containers").filter(isJsonObject);
   const { mainApplicationFile = null, mainClass = null, deps = null, sparkConf = null } = spec;
@@ -59,29 +59,29 @@ function toPodSpec(spec: JsonObject, role: string): PodSpec {
     ...first,
     name: role,
     image:
-      textAt(own, "image") ||
+      textAt(roleSpec, "image") ||
       conf(`${role}.container.image`) ||
       conf("container.image") ||
       textAt(spec, "image") ||
       textAt(first, "image"),
     // The code is listed here, because different code in a privileged pod is a new risk.
-    args: [mainApplicationFile, mainClass, deps, sparkConf, own.javaOptions ?? null, ...listAt(spec, "arguments")],
-    env: [...listAt(first, "env"), ...listAt(own, "env"), mapAt(own, "envVars")],
-    securityContext: { ...mapAt(first, "securityContext"), ...mapAt(own, "securityContext") },
+    args: [mainApplicationFile, mainClass, deps, sparkConf, roleSpec.javaOptions ?? null, ...listAt(spec, "arguments")],
+    env: [...listAt(first, "env"), ...listAt(roleSpec, "env"), mapAt(roleSpec, "envVars")],
+    securityContext: { ...mapAt(first, "securityContext"), ...mapAt(roleSpec, "securityContext") },
   };
   const account = (side: string) =>
     textAt(spec, side, "serviceAccount") || conf(`authenticate.${side}.serviceAccountName`);
   return {
     path: ["spec", role],
-    annotations: { ...mapAt(own, "template", "metadata", "annotations"), ...mapAt(own, "annotations") },
+    annotations: { ...mapAt(roleSpec, "template", "metadata", "annotations"), ...mapAt(roleSpec, "annotations") },
     spec: {
       ...template,
-      hostNetwork: own.hostNetwork === true || template.hostNetwork === true,
+      hostNetwork: roleSpec.hostNetwork === true || template.hostNetwork === true,
       // Executors without an account get the driver's.
       serviceAccountName: account(role) || account("driver") || textAt(template, "serviceAccountName"),
-      securityContext: { ...mapAt(template, "securityContext"), ...mapAt(own, "podSecurityContext") },
-      containers: [main, ...others, ...listAt(own, "sidecars")],
-      initContainers: [...listAt(template, "initContainers"), ...listAt(own, "initContainers")],
+      securityContext: { ...mapAt(template, "securityContext"), ...mapAt(roleSpec, "podSecurityContext") },
+      containers: [main, ...others, ...listAt(roleSpec, "sidecars")],
+      initContainers: [...listAt(template, "initContainers"), ...listAt(roleSpec, "initContainers")],
       volumes: [...listAt(template, "volumes"), ...listAt(spec, "volumes"), ...confVolumes(spec, role)],
     },
   };

@@ -17,51 +17,56 @@ export function runCase(policy: Policy, question: Question, expect: Expectation)
 
 function differences(decision: Decision, expect: Expectation): readonly string[] {
   if (expect.kind === "allow") return decision.kind === "allow" ? [] : [formatMismatch("allowed", decision)];
-  if (expect.kind === "deny") return denialDiffers(decision, expect.by);
+  if (expect.kind === "deny") return denialDifferences(decision, expect.by);
   if (decision.kind !== "approvals") return [formatMismatch(`asked for ${expect.need ?? "approvals"}`, decision)];
-  return requirementDiffers(decision, expect);
+  return requirementDifferences(decision, expect);
 }
 
-function denialDiffers(decision: Decision, by: string | null): readonly string[] {
-  const expected = `refused${by === null ? "" : ` by ${by}`}`;
+function denialDifferences(decision: Decision, deniedBy: string | null): readonly string[] {
+  const expected = `refused${deniedBy === null ? "" : ` by ${deniedBy}`}`;
   if (decision.kind !== "deny") return [formatMismatch(expected, decision)];
-  return by === null || by === decision.rule || by === decision.code ? [] : [formatMismatch(expected, decision)];
+  return deniedBy === null || deniedBy === decision.rule || deniedBy === decision.code
+    ? []
+    : [formatMismatch(expected, decision)];
 }
 
 type Approvals = Extract<Expectation, { kind: "approvals" }>;
 
-function requirementDiffers(decision: Extract<Decision, { kind: "approvals" }>, expect: Approvals): readonly string[] {
+function requirementDifferences(
+  decision: Extract<Decision, { kind: "approvals" }>,
+  expect: Approvals,
+): readonly string[] {
   const { requirement } = decision;
   return [
-    ...differs(
+    ...fieldDifference(
       "need",
-      expect.need === undefined ? undefined : inOrder(expect.need),
-      inOrder(formatNeed(requirement.need)),
+      expect.need === undefined ? undefined : normalizeNeed(expect.need),
+      normalizeNeed(formatNeed(requirement.need)),
     ),
-    ...differs("rules", sorted(expect.rules), sorted(decision.rules)),
-    ...differs("stepUp", expect.stepUp, requirement.stepUp !== undefined),
-    ...differs("assurance", expect.assurance, requirement.assurance ?? "none"),
-    ...differs("ticket", expect.ticket, (requirement.tickets ?? []).length > 0),
-    ...differs("veto", sorted(expect.veto), sorted(requirement.vetoGroups)),
+    ...fieldDifference("rules", formatSorted(expect.rules), formatSorted(decision.rules)),
+    ...fieldDifference("stepUp", expect.stepUp, requirement.stepUp !== undefined),
+    ...fieldDifference("assurance", expect.assurance, requirement.assurance ?? "none"),
+    ...fieldDifference("ticket", expect.ticket, (requirement.tickets ?? []).length > 0),
+    ...fieldDifference("veto", formatSorted(expect.veto), formatSorted(requirement.vetoGroups)),
   ];
 }
 
-function differs(what: string, expected: string | boolean | undefined, is: string | boolean | undefined) {
-  return expected === undefined || expected === is
+function fieldDifference(field: string, expected: string | boolean | undefined, actual: string | boolean | undefined) {
+  return expected === undefined || expected === actual
     ? []
-    : [`${what}: expected ${expected || "none"}, came ${is || "none"}`];
+    : [`${field}: expected ${expected || "none"}, came ${actual || "none"}`];
 }
 
 /**
  * Normalizes the order of "and" parts, and accepts the form of `why`: "2 approvals from platform". Nested needs are
  * compared as written.
  */
-function inOrder(need: string): string {
+function normalizeNeed(need: string): string {
   const short = need.replace(/ approvals? from /g, " of ");
   return short.includes("(") ? short : short.split(" and ").sort().join(" and ");
 }
 
-function sorted(names: readonly string[] | undefined): string | undefined {
+function formatSorted(names: readonly string[] | undefined): string | undefined {
   return names === undefined ? undefined : [...names].sort().join(", ");
 }
 

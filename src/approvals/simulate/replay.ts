@@ -37,38 +37,38 @@ export interface Replay {
 export class PolicyReplayer {
   readonly #policy: Policy;
   readonly #differing: Replayed[] = [];
-  #asked = 0;
-  #unknown = 0;
+  #replayedCount = 0;
+  #skippedCount = 0;
 
   constructor(policy: Policy) {
     this.#policy = policy;
   }
 
   take(record: AuditRecord): void {
-    const was = recordedOutcome(record);
-    if (was === null) return;
+    const recorded = recordedOutcome(record);
+    if (recorded === null) return;
     const question = questionFrom(record.details);
     if (question === null) {
-      this.#unknown += 1;
+      this.#skippedCount += 1;
       return;
     }
-    this.#asked += 1;
+    this.#replayedCount += 1;
     const decision = decidePolicy(this.#policy, withPolicyGroups(this.#policy, question));
-    const now = decidedOutcome(decision, was);
-    if (formatOutcome(now) === formatOutcome(was)) return;
+    const replayedOutcome = decidedOutcome(decision, recorded);
+    if (formatOutcome(replayedOutcome) === formatOutcome(recorded)) return;
     this.#differing.push({
       record: { seq: record.seq, at: record.at, request: record.request },
       command: textAt(record.details, "command"),
       by: record.actor?.name ?? question.who.userId,
-      was: formatOutcome(was),
-      now: formatOutcome(now),
+      was: formatOutcome(recorded),
+      now: formatOutcome(replayedOutcome),
       because: headline(decision),
-      isWeaker: isWeaker(was, now),
+      isWeaker: isWeaker(recorded, replayedOutcome),
     });
   }
 
   result(): Replay {
-    return { asked: this.#asked, unknown: this.#unknown, differing: this.#differing };
+    return { asked: this.#replayedCount, unknown: this.#skippedCount, differing: this.#differing };
   }
 }
 
@@ -86,7 +86,7 @@ function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
     const demands = details.demands === undefined ? null : listAt(details, "demands").map(String);
     return { description: needs === "" ? "allowed" : `needs ${needs}`, demands };
   }
-  const byPolicy = [
+  const isPolicyRefusal = [
     "denied-by-policy",
     "no-rule",
     "frozen",
@@ -96,19 +96,19 @@ function recordedOutcome({ code, details }: AuditRecord): Outcome | null {
     "groups-too-old",
     "cannot-wait",
   ].includes(textAt(details, "refusal"));
-  return code === "request.refused" && byPolicy ? { description: "refused", demands: [] } : null;
+  return code === "request.refused" && isPolicyRefusal ? { description: "refused", demands: [] } : null;
 }
 
-function decidedOutcome(decision: Decision, was: Outcome): Outcome {
+function decidedOutcome(decision: Decision, recorded: Outcome): Outcome {
   if (decision.kind !== "approvals")
     return {
       description: decision.kind === "allow" ? "allowed" : "refused",
-      demands: was.demands === null ? null : [],
+      demands: recorded.demands === null ? null : [],
     };
   const { requirement } = decision;
   return {
     description: `needs ${formatNeed(requirement.need)}`,
-    demands: was.demands === null ? null : describeDemands(requirement),
+    demands: recorded.demands === null ? null : describeDemands(requirement),
   };
 }
 
@@ -122,16 +122,16 @@ function formatOutcome({ description, demands }: Outcome): string {
  * Weaker means a more lenient outcome, fewer approvers in total, or one demand less. People must judge two different
  * needs of equal size.
  */
-function isWeaker(was: Outcome, now: Outcome): boolean {
-  const [before, after] = [strength(was.description), strength(now.description)];
+function isWeaker(recorded: Outcome, replayedOutcome: Outcome): boolean {
+  const [before, after] = [strictness(recorded.description), strictness(replayedOutcome.description)];
   if (after !== before) return after < before;
   return (
-    countVotes(now.description) < countVotes(was.description) ||
-    (was.demands ?? []).some((demand) => now.demands?.includes(demand) === false)
+    countVotes(replayedOutcome.description) < countVotes(recorded.description) ||
+    (recorded.demands ?? []).some((demand) => replayedOutcome.demands?.includes(demand) === false)
   );
 }
 
-function strength(outcome: string): number {
+function strictness(outcome: string): number {
   return ["allowed", "needs", "refused"].indexOf(outcome.split(" ")[0] ?? "");
 }
 
@@ -146,26 +146,26 @@ function countVotes(outcome: string): number {
 function withPolicyGroups(policy: Policy, question: Question): Question {
   // No incidents were recorded if the old policy had no rule about them.
   const { who, incidents = noIncidents } = question;
-  const replayed = { ...question, who: regrouped(policy, who), incidents };
+  const replayed = { ...question, who: withNewGroups(policy, who), incidents };
   const { here } = incidents;
   if (here?.setBy.kind !== "person") return replayed;
-  const setBy = { ...here.setBy, who: regrouped(policy, here.setBy.who) };
+  const setBy = { ...here.setBy, who: withNewGroups(policy, here.setBy.who) };
   return { ...replayed, incidents: { ...incidents, here: { ...here, setBy } } };
 }
 
-function regrouped(policy: Policy, who: PolicyRequester): PolicyRequester {
+function withNewGroups(policy: Policy, who: PolicyRequester): PolicyRequester {
   const groups = policy.groups.flatMap((group): GroupName[] => {
     if (group.members.includes(who.userId)) return [group.name];
-    const isListed = isOnlyListed(group);
+    const isListed = hasOnlyListedMembers(group);
     return !isListed && who.groups.includes(group.name) ? [group.name] : [];
   });
   const known = groupsAbove(policy.groups, groups);
   const unknown = groupsAbove(policy.groups, who.unknownGroups ?? []).filter((name) => !known.includes(name));
-  const unsure = unknown.length === 0 ? {} : { unknownGroups: unknown };
+  const unknownField = unknown.length === 0 ? {} : { unknownGroups: unknown };
   const { unknownGroups: _, ...others } = who;
-  return { ...others, groups: known, ...unsure };
+  return { ...others, groups: known, ...unknownField };
 }
 
-function isOnlyListed(group: Policy["groups"][number]): boolean {
+function hasOnlyListedMembers(group: Policy["groups"][number]): boolean {
   return group.slackUserGroup === null && (group.idpGroups ?? []).length === 0;
 }

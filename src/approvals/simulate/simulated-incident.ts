@@ -13,16 +13,19 @@ export interface SimulationContext extends Pick<Question, "verb" | "who" | "bene
   readonly trusted: Readonly<Record<string, Severity>>;
 }
 
-export function simulatedIncidents(given: SimulatedIncident | undefined, context: SimulationContext): IncidentFacts {
-  if (given === undefined) return noIncidents;
-  const { severity, on = context.places[0], drill: isDrill = false } = given;
+export function simulatedIncidents(
+  simulated: SimulatedIncident | undefined,
+  context: SimulationContext,
+): IncidentFacts {
+  if (simulated === undefined) return noIncidents;
+  const { severity, on = context.places[0], drill: isDrill = false } = simulated;
   const scope = on === undefined ? null : { cluster: on.cluster, namespace: on.namespace };
   const incident = { id: "inc-1", severity, scope, isPrivate: false };
   const open = isDrill ? [] : [incident];
-  if (given.elsewhere === true) return { open };
+  if (simulated.elsewhere === true) return { open };
   return {
     open,
-    here: { ...incident, state: "open", isDrill, verb: context.verb, setBy: simulatedSetter(given, context) },
+    here: { ...incident, state: "open", isDrill, verb: context.verb, setBy: simulatedSetter(simulated, context) },
   };
 }
 
@@ -36,7 +39,7 @@ function simulatedSetter(
       : { kind: "alert", name: alert, isTrusted: trusted[alert] === severity };
   const { userId: name = "somebody else", subject } = setBy;
   const isInvolved = [who, beneficiary].some(
-    (each) => each?.userId === name || (subject !== undefined && each?.subject === subject),
+    (person) => person?.userId === name || (subject !== undefined && person?.subject === subject),
   );
   return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: simulatedRequester(people, setBy) };
 }

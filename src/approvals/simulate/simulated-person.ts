@@ -17,12 +17,12 @@ export function simulatedRequester({ groups, issuer }: KnownPeople, person: Simu
   const { userId = "", onCall = [], assurance = issuer === null ? "directory" : "linked" } = person;
   const isSignedIn = assurances.indexOf(assurance) >= assurances.indexOf("linked");
   const listed = groups.filter(({ members }) => userId !== "" && members.includes(userId)).map(({ name }) => name);
-  const mine = groupsAbove(groups, person.groups?.map(asGroupName) ?? listed);
+  const memberships = groupsAbove(groups, person.groups?.map(asGroupName) ?? listed);
   const fromIdp = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
-  const unknown = isSignedIn ? [] : groupsAbove(groups, fromIdp).filter((name) => !mine.includes(name));
+  const unknown = isSignedIn ? [] : groupsAbove(groups, fromIdp).filter((name) => !memberships.includes(name));
   return {
     userId,
-    groups: mine,
+    groups: memberships,
     assurance,
     onCall,
     subject: isSignedIn ? (person.subject ?? (issuer === null ? null : `${issuer}#${userId || "somebody"}`)) : null,

@@ -31,20 +31,26 @@ export function knownRequesters(
   { policy, identity, onCall }: Settings,
   members: GroupMembers,
 ): readonly PolicyRequester[] {
-  const sure = new Map<string, GroupName[]>([[outsider, []]]);
-  const all = new Map<string, GroupName[]>([[outsider, []]]);
-  const join = (to: typeof all, who: string, group: GroupName) => to.set(who, [...(to.get(who) ?? []), group]);
-  const enough = 1 + Math.max(0, ...policy.rules.map(votesAsked)) * 2;
+  const verifiedGroupsByUser = new Map<string, GroupName[]>([[outsider, []]]);
+  const groupsByUser = new Map<string, GroupName[]>([[outsider, []]]);
+  const join = (target: typeof groupsByUser, who: string, group: GroupName) =>
+    target.set(who, [...(target.get(who) ?? []), group]);
+  const idpMemberCount = 1 + Math.max(0, ...policy.rules.map(countRequiredVotes)) * 2;
   for (const { name, members: listed, idpGroups = [] } of policy.groups) {
-    const unknown = idpGroups.length === 0 ? [] : Array.from({ length: enough }, (_, at) => `member ${at} of ${name}`);
+    const unknown =
+      idpGroups.length === 0 ? [] : Array.from({ length: idpMemberCount }, (_, at) => `member ${at} of ${name}`);
     for (const who of [...(members.get(name) ?? listed), ...unknown]) {
-      join(all, who, name);
-      if (listed.includes(who) || unknown.includes(who)) join(sure, who, name);
+      join(groupsByUser, who, name);
+      if (listed.includes(who) || unknown.includes(who)) join(verifiedGroupsByUser, who, name);
     }
   }
-  for (const who of policy.rules.flatMap(({ match }) => match.subjects ?? [])) all.set(who, all.get(who) ?? []);
-  return [...all].map(([userId, own]) => {
-    const [groups, verified] = [groupsAbove(policy.groups, own), groupsAbove(policy.groups, sure.get(userId) ?? [])];
+  for (const who of policy.rules.flatMap(({ match }) => match.subjects ?? []))
+    groupsByUser.set(who, groupsByUser.get(who) ?? []);
+  return [...groupsByUser].map(([userId, ownGroups]) => {
+    const [groups, verified] = [
+      groupsAbove(policy.groups, ownGroups),
+      groupsAbove(policy.groups, verifiedGroupsByUser.get(userId) ?? []),
+    ];
     return {
       userId,
       groups,
@@ -57,26 +63,31 @@ export function knownRequesters(
   });
 }
 
-function votesAsked({ effect }: Rule): number {
+function countRequiredVotes({ effect }: Rule): number {
   return effect.kind === "approvals" ? votesIn(effect.requirement.need).reduce((sum, { count }) => sum + count, 0) : 0;
 }
 
 /** Returns one person for each set of groups, because the others would get the same decision. */
 export function matchingRequesters(match: Match, people: readonly PolicyRequester[]): readonly PolicyRequester[] {
   const { groups, subjects = [] } = match;
-  return distinct(
+  return distinctByGroups(
     people.filter((who) => {
       if (requiresSignIn(match) && who.subject === null) return false;
-      const own = requiresSignIn(match) ? who.groups.filter((group) => !who.weakGroups?.includes(group)) : who.groups;
-      if (groups.length > 0 && !groups.some((group) => own.includes(group))) return false;
+      const ownGroups = requiresSignIn(match)
+        ? who.groups.filter((group) => !who.weakGroups?.includes(group))
+        : who.groups;
+      if (groups.length > 0 && !groups.some((group) => ownGroups.includes(group))) return false;
       return subjects.length === 0 || subjects.includes(who.userId);
     }),
   );
 }
 
-function distinct(people: readonly PolicyRequester[], named: readonly string[] = []): readonly PolicyRequester[] {
+function distinctByGroups(
+  people: readonly PolicyRequester[],
+  namedUsers: readonly string[] = [],
+): readonly PolicyRequester[] {
   const key = ({ groups, weakGroups, userId }: PolicyRequester) =>
-    JSON.stringify([groups, weakGroups, named.includes(userId) ? userId : ""]);
+    JSON.stringify([groups, weakGroups, namedUsers.includes(userId) ? userId : ""]);
   return [...new Map(people.map((who) => [key(who), who])).values()];
 }
 
@@ -93,27 +104,27 @@ export function missingApprovals(
     [...byHuman].map(([human, { groups }]) => ({ human, groups })),
   );
   // All people have the same assurance here.
-  const ways = listVoteModes(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
-  const counted = (ways.length === 0 ? [] : voters).map(({ human, groups }) => {
+  const modes = listVoteModes(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
+  const countedVoters = (modes.length === 0 ? [] : voters).map(({ human, groups }) => {
     const eligibility = { groups, weakGroups: byHuman.get(human)?.weakGroups ?? [] };
-    return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
+    return { human, groups: modes.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
   });
-  const { met, missing } = solve(requirement.need, counted);
+  const { met, missing } = solve(requirement.need, countedVoters);
   return met ? null : formatMissingApprovals(missing);
 }
 
 /** Returns why nobody could get a `policy apply` approved, in a sentence, or null if somebody could. */
 export function checkPolicyCanChange(config: Settings, members: GroupMembers, now: number): string | null {
   const people = knownRequesters(config, members);
-  const named = config.policy.rules.flatMap(({ match }) => match.subjects ?? []);
+  const namedUsers = config.policy.rules.flatMap(({ match }) => match.subjects ?? []);
   const reasons: string[] = [];
   let denial = "";
-  for (const who of distinct(people, named))
-    for (const at of momentsFrom(config, now)) {
+  for (const who of distinctByGroups(people, namedUsers))
+    for (const at of timesToTry(config, now)) {
       const decision = decideApply(config, who, at);
       if (decision.kind === "allow") return null;
       if (decision.kind === "deny") {
-        if (decision.code === "no-rule" && dependsOnMore(config)) return null;
+        if (decision.code === "no-rule" && hasUntriedConditions(config)) return null;
         if (decision.code !== "no-rule") denial = decision.reason;
         continue;
       }
@@ -125,7 +136,7 @@ export function checkPolicyCanChange(config: Settings, members: GroupMembers, no
 }
 
 /** The times to try: each hour of a week if any rule has hours, else only now. */
-function momentsFrom({ policy }: Settings, now: number): readonly number[] {
+function timesToTry({ policy }: Settings, now: number): readonly number[] {
   const hasHours = policy.rules.some(({ match }) => (match.hours ?? match.outside) !== undefined);
   return Array.from({ length: hasHours ? 7 * 24 : 1 }, (_, hour) => now + hour * hourMs);
 }
@@ -147,7 +158,7 @@ function decideApply({ policy }: Settings, who: PolicyRequester, now: number): D
 }
 
 /** A rule that names the verb may match with a reason, on a day or in an incident that is not tried here. */
-function dependsOnMore({ policy }: Settings): boolean {
+function hasUntriedConditions({ policy }: Settings): boolean {
   return policy.rules.some(
     ({ effect, match }) =>
       effect.kind === "approvals" &&

@@ -37,7 +37,7 @@ export const refusal = text("The refusal's code (refusals.md).");
 export const sampleDigest: Digest = digestOfText("an example");
 export const sampleTime = 1_793_000_000_000;
 
-const ada: AuditActor = {
+const sampleActor: AuditActor = {
   human: asHumanId("slack:T024BE7LD/U061F7AUR"),
   userId: "U061F7AUR",
   name: "Ada",
@@ -50,14 +50,21 @@ type EventFields = Partial<AuditEvent> & Pick<AuditEvent, "code" | "details">;
 
 /** An event by the bot itself, without a request. */
 export function byBot(fields: EventFields): AuditEvent {
-  const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
-  return { outcome: "ok", ...nothing, ...fields };
+  const emptyFields = { actor: null, request: null, version: null, digest: null, channel: null };
+  return { outcome: "ok", ...emptyFields, ...fields };
 }
 
 /** An event by the bot in the name of a service account. */
 export function byAccount(fields: EventFields): AuditEvent {
   const id = "account:reports";
-  const actor = { ...ada, human: asHumanId(id), userId: id, name: "Reports", teamId: "", assurance: "linked" } as const;
+  const actor = {
+    ...sampleActor,
+    human: asHumanId(id),
+    userId: id,
+    name: "Reports",
+    teamId: "",
+    assurance: "linked",
+  } as const;
   return byBot({ actor, channel: "C024BE91L", ...fields });
 }
 
@@ -69,12 +76,12 @@ export function requestEvent(fields: EventFields): AuditEvent {
 
 /** An event by a person about a request. */
 export function byPerson(fields: EventFields): AuditEvent {
-  return requestEvent({ actor: ada, ...fields });
+  return requestEvent({ actor: sampleActor, ...fields });
 }
 
 /** An event by a person, without a request. */
 export function byPersonAlone(fields: EventFields): AuditEvent {
-  return byBot({ actor: ada, channel: "C024BE91L", ...fields });
+  return byBot({ actor: sampleActor, channel: "C024BE91L", ...fields });
 }
 
 /** Set for a command that was typed in a private incident, or is about one. */

@@ -22,15 +22,15 @@ const subject = {
   issuer: text("The identity provider."),
   subject: text("The subject there."),
 };
-const linked = {
+const linkDetails = {
   ...subject,
   groups: texts("The person's groups, as the identity provider names them."),
   signIn,
   ended: texts("Slack accounts whose links ended with it."),
   says,
 };
-const ada = { userId: "U061F7AUR", issuer: "https://id.example.com", subject: "248289761001" };
-const sample = { ...ada, groups: ["sre"], signIn: "Zm9yIGV4YW1wbGUh", ended: [] };
+const sampleSubject = { userId: "U061F7AUR", issuer: "https://id.example.com", subject: "248289761001" };
+const sample = { ...sampleSubject, groups: ["sre"], signIn: "Zm9yIGV4YW1wbGUh", ended: [] };
 
 export const identityEvents = {
   "identity.begun": {
@@ -39,18 +39,18 @@ export const identityEvents = {
     success: byPersonAlone({
       code: "identity.begun",
       channel: null,
-      details: { userId: ada.userId, signIn: sample.signIn, purpose: "link", expiresAt: sampleTime },
+      details: { userId: sampleSubject.userId, signIn: sample.signIn, purpose: "link", expiresAt: sampleTime },
     }),
     failure: "identity.refused",
   },
   "identity.linked": {
-    details: linked,
+    details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn"],
     success: byPersonAlone({ code: "identity.linked", channel: null, details: sample }),
     failure: "identity.refused",
   },
   "identity.relinked": {
-    details: linked,
+    details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn", "ended"],
     success: byPersonAlone({
       code: "identity.relinked",
@@ -60,31 +60,31 @@ export const identityEvents = {
     failure: "identity.refused",
   },
   "identity.refreshed": {
-    details: linked,
+    details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn"],
     success: byPersonAlone({ code: "identity.refreshed", channel: null, details: sample }),
     failure: "identity.refused",
   },
   "identity.renewed": {
-    details: { ...subject, groups: linked.groups, says },
+    details: { ...subject, groups: linkDetails.groups, says },
     required: ["userId", "issuer", "subject", "groups"],
-    success: byBot({ code: "identity.renewed", details: { ...ada, groups: sample.groups } }),
+    success: byBot({ code: "identity.renewed", details: { ...sampleSubject, groups: sample.groups } }),
     failure: "identity.unrenewed",
   },
   "identity.unrenewed": {
     details: { ...subject, says },
     required: ["userId", "issuer", "subject", "says"],
-    success: byBot({ code: "identity.unrenewed", details: { ...ada, says: "Renewal was switched off." } }),
+    success: byBot({ code: "identity.unrenewed", details: { ...sampleSubject, says: "Renewal was switched off." } }),
     failure: byBot({
       code: "identity.unrenewed",
       outcome: "refused",
-      details: { ...ada, says: "Example Corp sign-in no longer accepts the sign-in (invalid_grant)." },
+      details: { ...sampleSubject, says: "Example Corp sign-in no longer accepts the sign-in (invalid_grant)." },
     }),
   },
   "identity.unlinked": {
     details: { ...subject, why: textOrNull("The reason that was given."), says },
     required: ["userId", "issuer", "subject"],
-    success: byPersonAlone({ code: "identity.unlinked", channel: null, details: { ...ada, why: null } }),
+    success: byPersonAlone({ code: "identity.unlinked", channel: null, details: { ...sampleSubject, why: null } }),
     failure: "request.refused",
   },
   "identity.proven": {
@@ -103,7 +103,7 @@ export const identityEvents = {
       request: "r-4k7m2qx" as RequestId,
       channel: null,
       details: {
-        ...ada,
+        ...sampleSubject,
         signIn: sample.signIn,
         purpose: "vote",
         authenticatedAt: sampleTime,
@@ -130,7 +130,7 @@ export const identityEvents = {
       details: {
         leg: "slack",
         refusal: "sign-in-refused",
-        userId: ada.userId,
+        userId: sampleSubject.userId,
         signIn: sample.signIn,
         purpose: "link",
         says: "This link is for another Slack account (U061F7AUR) than the one that you just signed in with (U024BE7LH).",

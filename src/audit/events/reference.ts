@@ -29,10 +29,10 @@ ${Object.entries(notRecorded)
 
 Everything else is.
 
-${codes.map((code) => section(code, eventKinds[code])).join("\n")}`;
+${codes.map((code) => renderSection(code, eventKinds[code])).join("\n")}`;
 }
 
-function section(code: AuditCode, kind: EventKind): string {
+function renderSection(code: AuditCode, kind: EventKind): string {
   return `## ${code}
 
 ${auditCodes[code]}
@@ -40,14 +40,14 @@ ${auditCodes[code]}
 | details | type | meaning |
 |---|---|---|
 ${Object.entries(kind.details)
-  .map(([name, schema]) => row(name, { schema, always: kind.required.includes(name) }))
+  .map(([name, schema]) => renderRow(name, { schema, always: kind.required.includes(name) }))
   .join("\n")}
 
 ${formatExample("When it went well", kind.success)}
 ${formatExample("When it did not", kind.failure)}`;
 }
 
-function row(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
+function renderRow(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
   return `| \`${name}\`${input.always ? "" : " (not always)"} | ${formatType(input.schema)} | ${String(input.schema.description ?? "")} |`;
 }
 

@@ -17,37 +17,38 @@ export async function checkBundle(
   zip: Buffer,
   verifier: Verifier,
 ): Promise<{ readonly ok: boolean; readonly message: string }> {
-  const bad = (why: string) => ({ ok: false, message: `The bundle is not intact: ${why}.\n` });
+  const failure = (why: string) => ({ ok: false, message: `The bundle is not intact: ${why}.\n` });
   const files = await unzip(zip);
-  if (files === null) return bad("it is no ZIP file, or one that is damaged, ambiguous or over 1 GiB when unpacked");
+  if (files === null)
+    return failure("it is no ZIP file, or one that is damaged, ambiguous or over 1 GiB when unpacked");
   const text = (name: string): string => files.get(name)?.toString() ?? "";
   const manifest = openNote(text("manifest.txt"), verifier);
-  if (manifest.kind !== "signed") return bad(`its manifest is not signed by ${verifier.name}+${verifier.id}`);
+  if (manifest.kind !== "signed") return failure(`its manifest is not signed by ${verifier.name}+${verifier.id}`);
   const [format, termsJson = "", ...signedSums] = manifest.text.trimEnd().split("\n");
-  if (format !== bundleFormat) return bad(`its format is not ${bundleFormat}`);
+  if (format !== bundleFormat) return failure(`its format is not ${bundleFormat}`);
   const sums = fileSums(new Map([...files].filter(([name]) => name !== "manifest.txt")));
   const changed = signedSums.find((sum) => !sums.includes(sum));
-  if (changed !== undefined) return bad(`${changed.split("  ")[1]} was changed or removed`);
-  if (sums.length !== signedSums.length) return bad("a file was added");
+  if (changed !== undefined) return failure(`${changed.split("  ")[1]} was changed or removed`);
+  if (sums.length !== signedSums.length) return failure("a file was added");
   const opened = openCheckpoint(text("checkpoint.txt"), verifier);
-  if (opened.kind === "bad") return bad(`its checkpoint is invalid: ${opened.why}`);
+  if (opened.kind === "bad") return failure(`its checkpoint is invalid: ${opened.why}`);
   const { size, root } = opened.checkpoint;
   const terms = JSON.parse(termsJson) as BundleTerms;
   const lines = text("records.jsonl").split("\n").slice(0, -1);
   const excerpt = buildExcerpt(lines);
   const problem =
-    checkInLog(lines, files.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
+    checkAgainstCheckpoint(lines, files.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
     checkComplete(excerpt, terms, size);
-  if (problem !== null) return bad(problem);
+  if (problem !== null) return failure(problem);
   for (const [name, data] of derivedFiles(excerpt, terms))
-    if (files.get(name)?.equals(data) !== true) return bad(`${name} does not follow from the records`);
+    if (files.get(name)?.equals(data) !== true) return failure(`${name} does not follow from the records`);
   return {
     ok: true,
     message: `The bundle is intact.\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
   };
 }
 
-function checkInLog(
+function checkAgainstCheckpoint(
   lines: readonly string[],
   leaves: Buffer,
   { size, root, first, last }: Checkpoint & BundleTerms,
@@ -80,6 +81,6 @@ function checkComplete(
   const prunedSpans = records
     .map(readPruning)
     .flatMap((pruning) => (pruning !== null && "spans" in pruning ? pruning.spans : []));
-  const [hidden] = without(pruned, prunedSpans);
-  return hidden === undefined ? null : `no recorded pruning covers record ${spanText(hidden)}`;
+  const [uncovered] = without(pruned, prunedSpans);
+  return uncovered === undefined ? null : `no recorded pruning covers record ${spanText(uncovered)}`;
 }

@@ -63,11 +63,11 @@ export const bundleManifest = (terms: BundleTerms, files: BundleFiles): string =
  * Excel read UTF-8.
  */
 export function toCsv(rows: readonly (readonly string[])[]): Buffer {
-  return Buffer.from(`\ufeff${rows.map((row) => `${row.map(cell).join(",")}\r\n`).join("")}`);
+  return Buffer.from(`\ufeff${rows.map((row) => `${row.map(formatCell).join(",")}\r\n`).join("")}`);
 }
 
 /** Where the list separator is a semicolon, a spreadsheet begins a new cell after one, even inside quotes. */
-function cell(text: string): string {
+function formatCell(text: string): string {
   const line = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ");
   return `"${line.replace(/(^|[;,])(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'").replaceAll('"', '""')}"`;
 }

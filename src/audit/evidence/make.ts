@@ -20,29 +20,29 @@ export interface BundleOptions extends EvidencePeriod {
 
 const maxMiB = 200;
 const leafBytes = 32;
-const checkpointSize = (track: string): number => Number(track.split("\n")[1]);
+const checkpointSize = (note: string): number => Number(note.split("\n")[1]);
 
 /** Returns the bundle, or the reason why none can be made. */
 export async function makeBundle(options: BundleOptions): Promise<Buffer | string> {
   const { control, from, until, checkpoints, signer } = options;
   const [checkpoint = ""] = checkpoints.toSorted((a, b) => checkpointSize(b) - checkpointSize(a));
   const size = checkpointSize(checkpoint);
-  const found = await scanLog(options, size);
-  if (typeof found === "string") return found;
+  const period = await scanLog(options, size);
+  if (typeof period === "string") return period;
   const lines: string[] = [];
   const leaves = Buffer.alloc(size * leafBytes);
   let [seq, bytes, filled] = [0, 0, 0];
   for await (const line of options.lines()) {
     if (seq === size) break;
     const { code, request } = JSON.parse(line) as Partial<AuditRecord>;
-    if ((found.first <= seq && seq <= found.last) || code === "log.pruned" || found.requests.has(request ?? "")) {
+    if ((period.first <= seq && seq <= period.last) || code === "log.pruned" || period.requests.has(request ?? "")) {
       lines.push(line);
       bytes += line.length;
     } else filled += (prunedLeaf(line) ?? leafHash(line)).copy(leaves, filled);
     if (bytes > maxMiB * 2 ** 20) return `The period holds more than ${maxMiB} MiB of records. Choose a shorter one.`;
     seq += 1;
   }
-  const terms = { control, from, until, first: found.first, last: found.last };
+  const terms = { control, from, until, first: period.first, last: period.last };
   const files = new Map([
     ...derivedFiles(buildExcerpt(lines), terms),
     ["records.jsonl", Buffer.from(lines.map((line) => `${line}\n`).join(""))],
@@ -56,13 +56,13 @@ export async function makeBundle(options: BundleOptions): Promise<Buffer | strin
 async function scanLog(options: BundleOptions, size: number) {
   const requests = new Set<string>();
   const parents = new Map<string, string>();
-  const edges = { first: 0, last: size, hasBegun: false };
+  const bounds = { first: 0, last: size, hasBegun: false };
   const track = (record: AuditRecord): void => {
     const { seq, at, request, details } = record;
     if (seq >= size) return;
-    edges.hasBegun ||= at >= options.from;
-    if (!edges.hasBegun) edges.first = seq;
-    edges.last = at < options.until ? size : Math.min(edges.last, seq);
+    bounds.hasBegun ||= at >= options.from;
+    if (!bounds.hasBegun) bounds.first = seq;
+    bounds.last = at < options.until ? size : Math.min(bounds.last, seq);
     if (request !== null && isInPeriod(record, options)) requests.add(request);
     if (request !== null && details.approvedIn !== undefined) parents.set(request, textAt(details, "approvedIn"));
   };
@@ -80,5 +80,5 @@ async function scanLog(options: BundleOptions, size: number) {
   });
   if (!verdict.ok) return verdict.message;
   for (const [step, parent] of parents) if (requests.has(step)) requests.add(parent);
-  return { first: edges.first, last: Math.min(edges.last, size - 1), requests };
+  return { first: bounds.first, last: Math.min(bounds.last, size - 1), requests };
 }

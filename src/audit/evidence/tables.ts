@@ -47,17 +47,17 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
   const names = new Map(records.flatMap(({ actor }) => (actor === null ? [] : [[actor.userId, actor.name] as const])));
   const formatUser = (id = ""): string => (names.has(id) ? `${names.get(id)} (${id})` : id);
   const byRequest = Map.groupBy(records, ({ request }): string | null => request);
-  const last: FindLastRecord = (id, ...codes) => byRequest.get(id)?.findLast(({ code }) => codes.includes(code));
-  const approvers = (id: string): string =>
-    detailList(last(approvedIn(id, last), "request.approved"), "approvers")
+  const findLast: FindLastRecord = (id, ...codes) => byRequest.get(id)?.findLast(({ code }) => codes.includes(code));
+  const formatApprovers = (id: string): string =>
+    detailList(findLast(approvingRequestId(id, findLast), "request.approved"), "approvers")
       .map((userId) => formatUser(userId))
       .join(", ");
-  const within = records.filter((record) => isInPeriod(record, period));
+  const inPeriod = records.filter((record) => isInPeriod(record, period));
   const changes = [...byRequest].flatMap(([id, all]) => {
     const first = all.find((record) => changeCodes.includes(record.code) && isInPeriod(record, period));
     if (id === null || first === undefined) return [];
-    const created = last(id, "request.created");
-    const state = detail(last(id, "execution.ended", "execution.recovered"), "state") || "not confirmed";
+    const created = findLast(id, "request.created");
+    const state = detail(findLast(id, "execution.ended", "execution.recovered"), "state") || "not confirmed";
     return [
       {
         id,
@@ -68,32 +68,32 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
           id,
           formatUser(created?.actor?.userId) + formatAgentSuffix(created?.actor ?? {}),
           detail(created, "title"),
-          approvers(id),
+          formatApprovers(id),
           state,
         ],
       },
     ];
   });
-  const head = ["time", "record", "request", "requested by", "change", "approved by", "result"];
-  const events = (prefix: string, more: (record: AuditRecord) => string[]): Rows =>
-    within
+  const header = ["time", "record", "request", "requested by", "change", "approved by", "result"];
+  const eventRows = (prefix: string, extraCells: (record: AuditRecord) => string[]): Rows =>
+    inPeriod
       .filter(({ code }) => code.startsWith(prefix))
-      .map((record) => [toIso(record.at), String(record.seq), record.code, record.outcome, ...more(record)]);
+      .map((record) => [toIso(record.at), String(record.seq), record.code, record.outcome, ...extraCells(record)]);
   const until = ({ details }: AuditRecord): string => (details.until ? toIso(numberAt(details, 0, "until")) : "");
   return {
     changes: [
-      [...head, "objects", "reason", "rules", "approved in"],
+      [...header, "objects", "reason", "rules", "approved in"],
       ...changes.map(({ id, created, row }) => [
         ...row,
         detailList(created, "objects").join(", "),
         detail(created, "reason"),
         detailList(created, "rules").join(", "),
-        approvedIn(id, last),
+        approvingRequestId(id, findLast),
       ]),
     ],
     exceptions: [
-      [...head, "exception", "details", "review"],
-      ...changes.flatMap(({ id, row }) => exceptionRows(id, last).map((cells) => [...row, ...cells])),
+      [...header, "exception", "details", "review"],
+      ...changes.flatMap(({ id, row }) => exceptionRows(id, findLast).map((cells) => [...row, ...cells])),
     ],
     grants: [
       [
@@ -110,13 +110,13 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
         "ended as",
         "by",
       ],
-      ...events("grant.", (record) => [
+      ...eventRows("grant.", (record) => [
         record.request ?? "",
         formatUser(detail(record, "holder")),
         detail(record, "role"),
         detail(record, "where"),
         until(record),
-        record.code === "grant.activated" ? approvers(record.request ?? "") : "",
+        record.code === "grant.activated" ? formatApprovers(record.request ?? "") : "",
         detail(record, "how"),
         formatUser(record.actor?.userId),
       ]),
@@ -138,7 +138,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
         "details",
         "not read",
       ],
-      ...events("campaign.", (record) => [
+      ...eventRows("campaign.", (record) => [
         formatUser(record.actor?.userId ?? detail(record, "reviewer")),
         ...["campaign", "item", "what", "choice", "state", "reason", "revocation", "says"].map((key) =>
           detail(record, key),
@@ -152,17 +152,18 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
 type FindLastRecord = (request: string, ...codes: AuditCode[]) => AuditRecord | undefined;
 
 /** A step of a run has the approvals, and the exceptions, of the run's request. */
-const approvedIn = (id: string, last: FindLastRecord): string =>
-  detail(last(id, "request.approved"), "approvedIn") || id;
+const approvingRequestId = (id: string, findLast: FindLastRecord): string =>
+  detail(findLast(id, "request.approved"), "approvedIn") || id;
 
-function exceptionRows(id: string, last: FindLastRecord): Rows {
-  const parent = approvedIn(id, last);
-  const approved = last(parent, "request.approved");
-  const breakGlass = last(id, "breakglass.used") ?? last(parent, "breakglass.used");
-  const incident = detail(last(id, "request.approved"), "relaxedIn") || detail(approved, "relaxedIn");
+function exceptionRows(id: string, findLast: FindLastRecord): Rows {
+  const parent = approvingRequestId(id, findLast);
+  const approved = findLast(parent, "request.approved");
+  const breakGlass = findLast(id, "breakglass.used") ?? findLast(parent, "breakglass.used");
+  const incident = detail(findLast(id, "request.approved"), "relaxedIn") || detail(approved, "relaxedIn");
   const rows = incident === "" ? [] : [["relaxed in an incident", incident, ""]];
   if (breakGlass !== undefined) {
-    const review = detail(last(breakGlass.request ?? id, "review.done", "breakglass.used"), "state") || "not reviewed";
+    const review =
+      detail(findLast(breakGlass.request ?? id, "review.done", "breakglass.used"), "state") || "not reviewed";
     return [
       ...rows,
       [

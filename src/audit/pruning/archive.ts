@@ -28,18 +28,18 @@ export class ArchiveUnwritable extends Error {
  * mistaken for an empty one. Throws `ArchiveUnwritable`.
  */
 export function archive(directory: string, content: ArchiveContent): Promise<ArchivedFiles> {
-  return writingTo(directory, () => write(directory, content));
+  return withArchiveError(directory, () => write(directory, content));
 }
 
-/** Like `archive`, but writes each incident to a file of its own. */
+/** Like `archivePruned`, but writes each incident to a file of its own. */
 export async function archiveIncidents(directory: string, incidents: AsyncIterable<OldIncident>): Promise<void> {
   for await (const { id, body: text } of incidents) {
     const name = `${id}-${hash("sha256", text, "hex").slice(0, 12)}.incident.json`;
-    await writingTo(directory, () => writeFileAtomic(directory, { name, text, mode: 0o600 }));
+    await withArchiveError(directory, () => writeFileAtomic(directory, { name, text, mode: 0o600 }));
   }
 }
 
-async function writingTo<T>(directory: string, work: () => Promise<T>): Promise<T> {
+async function withArchiveError<T>(directory: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (cause) {
@@ -54,22 +54,22 @@ interface ArchiveContent {
 }
 
 async function write(directory: string, { lines, requests }: ArchiveContent): Promise<ArchivedFiles> {
-  const put = async (kind: string, from: string, lines: readonly string[]): Promise<ArchivedFile | null> => {
+  const writeLines = async (kind: string, prefix: string, lines: readonly string[]): Promise<ArchivedFile | null> => {
     if (lines.length === 0) return null;
     const text = lines.map((line) => `${line}\n`).join("");
     const digest = hash("sha256", text, "hex");
-    const file = `${from}-${digest.slice(0, 12)}.${kind}.jsonl`;
+    const file = `${prefix}-${digest.slice(0, 12)}.${kind}.jsonl`;
     await writeFileAtomic(directory, { name: file, text, mode: 0o600 });
     return { file, sha256: `sha256:${digest}` };
   };
-  const ends = [lines.at(0), lines.at(-1)].map((entry) => String(entry?.seq ?? 0).padStart(12, "0"));
+  const seqRange = [lines.at(0), lines.at(-1)].map((entry) => String(entry?.seq ?? 0).padStart(12, "0"));
   return {
-    records: await put(
+    records: await writeLines(
       "records",
-      ends.join("-"),
+      seqRange.join("-"),
       lines.map(({ line }) => line),
     ),
-    requests: await put(
+    requests: await writeLines(
       "requests",
       String(requests.at(0)?.createdAt ?? 0),
       requests.map(({ body }) => body),

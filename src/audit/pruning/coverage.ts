@@ -57,32 +57,32 @@ export class Coverage {
 
   /** Takes a full record. Returns why it is an invalid pruning, or null. */
   async read(record: AuditRecord): Promise<Uncovered | null> {
-    if (record.code === "setting.changed" && textAt(record.details, "setting") === "audit-log") this.#accept();
+    if (record.code === "setting.changed" && textAt(record.details, "setting") === "audit-log") this.#acceptKeyChange();
     const pruning = readPruning(record);
     if (pruning === null) return null;
-    const bad = (message: string): Uncovered => ({
+    const invalid = (message: string): Uncovered => ({
       seq: record.seq,
       why: `Entry ${record.seq}, a pruning, ${message}`,
     });
-    if ("wrong" in pruning) return bad(pruning.wrong);
+    if ("wrong" in pruning) return invalid(pruning.wrong);
     const coversReadRecords = (pruning.spans.at(-1)?.[1] ?? -1) >= this.#from;
     if (coversReadRecords && (await this.#rootOver(pruning.spans)) !== pruning.root)
-      return bad("does not match the entries that it names");
+      return invalid("does not match the entries that it names");
     const { name, id } = this.#verifier;
     if (pruning.key !== `${name}+${id}`) this.#otherKeyPrunings.push(pruning);
     else if (isSignedBy(record, this.#verifier)) this.#validPrunings.push(pruning);
-    else return bad(`is not signed by ${name}+${id}`);
+    else return invalid(`is not signed by ${name}+${id}`);
     return null;
   }
 
   /** The first pruned record that no pruning covers, or null. Call it at the end: a pruning comes after its records. */
   uncovered(): Uncovered | null {
-    return this.#outside(this.#validPrunings);
+    return this.#firstUncovered(this.#validPrunings);
   }
 
   /** Like `uncovered`, but prunings signed with another key count too. A person decides whether they really do. */
   uncoveredByAny(): Uncovered | null {
-    return this.#outside([...this.#validPrunings, ...this.#otherKeyPrunings]);
+    return this.#firstUncovered([...this.#validPrunings, ...this.#otherKeyPrunings]);
   }
 
   async #rootOver(spans: readonly Span[]): Promise<string> {
@@ -91,7 +91,7 @@ export class Coverage {
     return rootText(frontier);
   }
 
-  #outside(prunings: readonly Pruning[]): Uncovered | null {
+  #firstUncovered(prunings: readonly Pruning[]): Uncovered | null {
     const covered: readonly Span[] = prunings.flatMap(({ spans }) => spans);
     const [first] = without(this.#missing, covered);
     if (first === undefined) return null;
@@ -100,7 +100,7 @@ export class Coverage {
   }
 
   /** A person accepted the log with a new key, so prunings signed with the former key stay valid. */
-  #accept(): void {
+  #acceptKeyChange(): void {
     this.#validPrunings.push(...this.#otherKeyPrunings);
     this.#otherKeyPrunings = [];
   }

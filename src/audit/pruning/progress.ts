@@ -22,7 +22,7 @@ export interface ProgressContext {
 }
 
 /** The whole log is still read this often, so an overlooked record is not kept for longer than that. */
-const wholeEveryMs = 30 * dayMs;
+const fullScanIntervalMs = 30 * dayMs;
 /** Few records are kept, since only those in use are. With more spans than this, the next scan starts earlier. */
 const maxSpans = 1_000;
 
@@ -39,7 +39,7 @@ export async function parsePruningProgress(
   const wholeAt = numberAt(kept, Number.NaN, "wholeAt");
   const spans = parseSpans(listAt(kept, "kept"));
   if (!Number.isInteger(to) || to < 0 || to > tree.size || spans === null) return null;
-  if (!(wholeAt <= now && now - wholeAt < wholeEveryMs)) return null;
+  if (!(wholeAt <= now && now - wholeAt < fullScanIntervalMs)) return null;
   if ((spans.at(-1)?.[1] ?? -1) >= to) return null;
   if (textAt(kept, "key") !== key || textAt(kept, "root") !== (await rootAt(tree, to))) return null;
   return { to, kept: spans, wholeAt };
@@ -58,19 +58,19 @@ async function rootAt(tree: BlockTree, size: number): Promise<string> {
 
 /** One scan of the log. It skips ranges that are known to have nothing left to prune. */
 export class PruningScan {
-  readonly #before: PruningProgress | null;
+  readonly #previous: PruningProgress | null;
   readonly #now: number;
   readonly #kept: number[] = [];
   #to = 0;
 
-  constructor(before: PruningProgress | null, now: number) {
-    this.#before = before;
+  constructor(previous: PruningProgress | null, now: number) {
+    this.#previous = previous;
     this.#now = now;
   }
 
   /** Returns the record number after which to continue reading, given the last record read. */
   after(seq: number): number {
-    const { to = 0, kept = [] } = this.#before ?? {};
+    const { to = 0, kept = [] } = this.#previous ?? {};
     if (seq + 1 >= to) return seq;
     const [first] = kept.find(([, last]) => last > seq) ?? [to];
     return Math.max(seq, first - 1);
@@ -78,7 +78,7 @@ export class PruningScan {
 
   /** Whether the scan has passed everything that earlier prunings saw. Only then can no old record follow. */
   isPast(seq: number): boolean {
-    return seq + 1 >= (this.#before?.to ?? 0);
+    return seq + 1 >= (this.#previous?.to ?? 0);
   }
 
   /** Notes records that keep their content now and may be pruned later. */
@@ -94,6 +94,6 @@ export class PruningScan {
   reached(): PruningProgress {
     const kept = toSpans(this.#kept.filter((seq) => seq < this.#to));
     const [to = this.#to] = kept[maxSpans] ?? [];
-    return { to, kept: kept.slice(0, maxSpans), wholeAt: this.#before?.wholeAt ?? this.#now };
+    return { to, kept: kept.slice(0, maxSpans), wholeAt: this.#previous?.wholeAt ?? this.#now };
   }
 }

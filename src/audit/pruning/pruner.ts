@@ -63,7 +63,7 @@ export class Pruner {
   async previewPruning(): Promise<PruningResult | NotPruned> {
     const context = await this.#loadContext();
     if ("kind" in context) return context;
-    let counts = nothing;
+    let counts = zeroCounts;
     for await (const batch of selectForPruning(context)) counts = addCounts(counts, batch);
     return { ...counts, under: [] };
   }
@@ -85,17 +85,17 @@ export class Pruner {
    * is logged in the audit log. Throws if the store or the checkpoint is unavailable, so that it is retried.
    */
   async prune(signal: AbortSignal): Promise<PruningResult | NotPruned> {
-    return (await this.finish(signal)) ?? (await this.#reportingProblems(() => this.#begin(signal)));
+    return (await this.finish(signal)) ?? (await this.#reportingProblems(() => this.#pruneOldContent(signal)));
   }
 
-  async #begin(signal: AbortSignal): Promise<PruningResult | NotPruned> {
+  async #pruneOldContent(signal: AbortSignal): Promise<PruningResult | NotPruned> {
     const context = await this.#loadContext();
     if ("kind" in context) return context;
-    let counts = nothing;
+    let counts = zeroCounts;
     const under: number[] = [];
     for await (const batch of selectForPruning(context)) {
       if (signal.aborted) break;
-      const seq = await this.#record(batch);
+      const seq = await this.#logPruning(batch);
       counts = addCounts(counts, batch);
       under.push(seq);
       await this.#finish(seq, signal);
@@ -139,7 +139,7 @@ export class Pruner {
   }
 
   /** Logs the pruning. The record is durable when this resolves. No content is deleted yet. */
-  async #record({ lines, requests, others }: PruningBatch): Promise<number> {
+  async #logPruning({ lines, requests, others }: PruningBatch): Promise<number> {
     const { store, signer, append, retention, policyDigest } = this.#settings;
     const { archive: directory = null, requestsMs = 0, recordsMs = null } = retention() ?? {};
     const archived = directory === null ? null : await archive(directory, { lines, requests });
@@ -162,7 +162,7 @@ export class Pruner {
     const requestIds = requests.map(({ id }) => id);
     // Each line was checked against the tree when it was selected.
     const leaves = new Map(lines.map(({ seq, line }) => [seq, leafHash(line)]));
-    const leafAt = (seq: number): Buffer => leaves.get(seq) ?? notChosen(seq);
+    const leafAt = (seq: number): Buffer => leaves.get(seq) ?? throwNotSelected(seq);
     const details = pruningDetails({ spans, requests: requestIds, leafAt, reasons }, signer);
     return store.transact(async (tx) => {
       const record = await append(tx, buildEvent(details));
@@ -219,7 +219,7 @@ export class Pruner {
 
 type PruningCounts = Omit<PruningResult, "under">;
 
-const nothing: PruningCounts = { kind: "pruned", records: 0, requests: 0, others: 0 };
+const zeroCounts: PruningCounts = { kind: "pruned", records: 0, requests: 0, others: 0 };
 
 function addCounts({ kind, records, requests, others }: PruningCounts, batch: PruningBatch): PruningCounts {
   return {
@@ -235,7 +235,7 @@ function buildEvent(details: JsonObject, outcome: AuditEvent["outcome"] = "ok"):
   return { code: "log.pruned", outcome, ...nothing, details };
 }
 
-function notChosen(seq: number): never {
+function throwNotSelected(seq: number): never {
   throw new Error(`record ${seq} is named by a pruning that does not take it`);
 }
 

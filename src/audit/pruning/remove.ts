@@ -38,9 +38,9 @@ export async function remove(removal: Removal): Promise<boolean> {
 }
 
 async function removeOthers({ store, othersBefore, signal }: Removal): Promise<boolean> {
-  let left = othersBefore === null ? 0 : 1;
-  while (left > 0 && !signal.aborted)
-    left = await store.transact((tx) => tx.leftovers.prune(othersBefore ?? 0, batchSize));
+  let remaining = othersBefore === null ? 0 : 1;
+  while (remaining > 0 && !signal.aborted)
+    remaining = await store.transact((tx) => tx.leftovers.prune(othersBefore ?? 0, batchSize));
   return !signal.aborted;
 }
 
@@ -60,14 +60,14 @@ async function removeRecords({ store, tree }: Removal, numbers: readonly number[
 }
 
 async function removeRequests({ store, record }: Removal, ids: readonly RequestId[]): Promise<void> {
-  const left: PrunedRequest[] = [];
+  const remaining: PrunedRequest[] = [];
   for (const id of ids) {
     const request = await store.requests.get(id);
-    if (request !== null) left.push(toPrunedRequest(request, record));
+    if (request !== null) remaining.push(toPrunedRequest(request, record));
   }
-  if (left.length === 0) return;
+  if (remaining.length === 0) return;
   await store.transact(async (tx) => {
-    for (const pruned of left) await tx.requests.prune(pruned);
+    for (const pruned of remaining) await tx.requests.prune(pruned);
   });
 }
 

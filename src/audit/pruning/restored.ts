@@ -35,7 +35,7 @@ async function listFiles(directory: string): Promise<readonly ArchiveFile[]> {
 class Archive {
   readonly #directory: string;
   readonly #files: readonly ArchiveFile[];
-  readonly #open = new BoundedMap<string, ReadonlyMap<string, string>>(maxOpenFiles);
+  readonly #cache = new BoundedMap<string, ReadonlyMap<string, string>>(maxOpenFiles);
 
   constructor(directory: string, files: readonly ArchiveFile[]) {
     this.#directory = directory;
@@ -54,11 +54,11 @@ class Archive {
 
   /** Keyed by the stub that each line would become. */
   async #linesOf(name: string): Promise<ReadonlyMap<string, string>> {
-    const open = this.#open.get(name);
-    if (open !== undefined) return open;
+    const cached = this.#cache.get(name);
+    if (cached !== undefined) return cached;
     const text = await readFile(join(this.#directory, name), "utf8");
     const lines = new Map(text.split("\n").flatMap((line) => toStubEntry(line)));
-    this.#open.set(name, lines);
+    this.#cache.set(name, lines);
     return lines;
   }
 }

@@ -83,13 +83,13 @@ async function* oldRecords(
   const { retention, now, reading } = context;
   if (retention.recordsMs === null) return;
   const before = now - retention.recordsMs;
-  let gathered: StoredLine[] = [];
+  let batch: StoredLine[] = [];
   for (let after = reading.after(-1); ; ) {
     const { chosen, last, isLast } = await readPage(context, after, { going, before });
-    for (const line of chosen) gathered.push(line);
-    if (gathered.length > 0 && (isLast || gathered.length >= maxRecords)) {
-      yield gathered;
-      gathered = [];
+    for (const line of chosen) batch.push(line);
+    if (batch.length > 0 && (isLast || batch.length >= maxRecords)) {
+      yield batch;
+      batch = [];
     }
     if (isLast) return;
     after = reading.after(last);
@@ -113,16 +113,19 @@ interface PageFilter {
 async function readPage(context: PruningContext, after: number, { going, before }: PageFilter): Promise<Page> {
   const { store, vouched, reading } = context;
   const stored = await store.audit.lines({ afterSeq: after, limit: pageSize });
-  const whole = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(parseLine);
-  const chosen = await selectPrunable(context, whole, { going, before });
+  const fullRecords = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(parseLine);
+  const chosen = await selectPrunable(context, fullRecords, { going, before });
   const last = stored.at(-1)?.seq ?? after;
   const selectedSeqs = new Set(chosen.map(({ seq }) => seq));
   reading.keeps(
-    whole.flatMap(({ stored: { seq }, record }) => (selectedSeqs.has(seq) || !isEverPrunable(record) ? [] : [seq])),
+    fullRecords.flatMap(({ stored: { seq }, record }) =>
+      selectedSeqs.has(seq) || !isEverPrunable(record) ? [] : [seq],
+    ),
   );
-  const isYoung = whole.length > 0 && whole.every(({ record }) => record.at >= before) && reading.isPast(after);
-  reading.ended(isYoung ? after + 1 : Math.min(vouched, last + 1));
-  return { chosen, last, isLast: isYoung || stored.length < pageSize || last >= vouched };
+  const isRecent =
+    fullRecords.length > 0 && fullRecords.every(({ record }) => record.at >= before) && reading.isPast(after);
+  reading.ended(isRecent ? after + 1 : Math.min(vouched, last + 1));
+  return { chosen, last, isLast: isRecent || stored.length < pageSize || last >= vouched };
 }
 
 interface ParsedLine {
@@ -136,14 +139,14 @@ function parseLine(stored: StoredLine): ParsedLine {
 
 async function selectPrunable(
   { store, alive, tree }: PruningContext,
-  whole: readonly ParsedLine[],
+  fullRecords: readonly ParsedLine[],
   { going, before }: PageFilter,
 ): Promise<readonly StoredLine[]> {
-  const requestIds = whole.flatMap(({ record: { request } }) =>
+  const requestIds = fullRecords.flatMap(({ record: { request } }) =>
     request === null || going.has(request) ? [] : [request],
   );
   const requests = await store.requests.unpruned([...new Set(requestIds)]);
-  const chosen = whole.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
+  const chosen = fullRecords.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
   for (const { stored } of chosen) await verifyLeaf(tree, stored);
   return chosen.map(({ stored }) => stored);
 }

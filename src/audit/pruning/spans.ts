@@ -23,7 +23,7 @@ export function* numbersIn(spans: readonly Span[]): Generator<number> {
 /** Subtracts `others`, in any order, from `spans`, which must be ascending. */
 export function without(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
   const sorted = others.toSorted(([a], [b]) => a - b);
-  const left: Span[] = [];
+  const remaining: Span[] = [];
   let next = 0;
   for (const [first, last] of spans) {
     let from = first;
@@ -32,12 +32,12 @@ export function without(spans: readonly Span[], others: readonly Span[]): readon
     for (let index = next; index < sorted.length && from <= last; index += 1) {
       const [start, end] = sorted[index] ?? [last + 1, last];
       if (start > last) break;
-      if (start > from) left.push([from, start - 1]);
+      if (start > from) remaining.push([from, start - 1]);
       from = Math.max(from, end + 1);
     }
-    if (from <= last) left.push([from, last]);
+    if (from <= last) remaining.push([from, last]);
   }
-  return left;
+  return remaining;
 }
 
 export function spanText([first, last]: Span): string {

@@ -10,7 +10,7 @@ import { listed, lowerFirst, type Names, quoted, recordedMessage, say } from "./
 import { renderClause } from "./sentence.ts";
 
 /** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
-const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
+const stepCodes: ReadonlySet<AuditCode> = new Set<AuditCode>([
   ...(["bot.started", "bot.stopped", "read.batch", "request.dry-run", "request.posted", "approvers.asked"] as const),
   "cluster.accepted",
   ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
@@ -30,7 +30,7 @@ const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
 const standaloneSteps: ReadonlySet<AuditCode> = new Set<AuditCode>(["setting.changed", "breakglass.refused"]);
 
 export const isActivity = (record: AuditRecord): boolean =>
-  !steps.has(record.code) || (record.request === null && standaloneSteps.has(record.code));
+  !stepCodes.has(record.code) || (record.request === null && standaloneSteps.has(record.code));
 
 export interface AuditActivity {
   /** The time of its first record. */
@@ -77,8 +77,8 @@ export function activityClause({ request, records }: AuditActivity, names: Names
   if (request === null || first.code !== "request.created") return renderClause(first, names);
   const { details } = first;
   const requestClause = say`${names.actor(first)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
-  const middle = [...breakGlassClauses(records, names), ...approvalClauses(records, names)];
-  return say`${joinClauses([requestClause, ...middle, ...endingClauses(records, names)])}`;
+  const approvals = [...breakGlassClauses(records, names), ...approvalClauses(records, names)];
+  return say`${joinClauses([requestClause, ...approvals, ...endingClauses(records, names)])}`;
 }
 
 /** Joins clauses like this: "…, ben approved, and it was done". */
@@ -111,9 +111,9 @@ function endingClauses(records: readonly AuditRecord[], names: Names): readonly 
   const last = records.findLast((record) => stateAfter(record) === state);
   if (state === null || last === undefined) return [];
   const grantEnded = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
-  const later = grantEnded === undefined ? [] : [["the access is over"]];
+  const accessEnded = grantEnded === undefined ? [] : [["the access is over"]];
   if (last.code === "request.denied" || last.code === "request.cancelled") return [renderClause(last, names)];
   const message =
     state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";
-  return [[`it ${statePhrases[state]}${message === "" ? "" : `: ${message}`}`], ...later];
+  return [[`it ${statePhrases[state]}${message === "" ? "" : `: ${message}`}`], ...accessEnded];
 }

@@ -8,13 +8,13 @@ import type { FormatClause, SentenceTemplate } from "./template.ts";
 
 const voteWord = (choice: string) => (choice === "deny" ? "denial" : "approval");
 
-const denied: FormatClause = ({ details }, names) => {
+const deniedClause: FormatClause = ({ details }, names) => {
   const deniers = names.all(details.deniers);
   return say`${deniers.length === 0 ? "it" : deniers} ${deniers.length === 0 ? "was denied" : "denied it"}${quoted(details.reason)}`;
 };
 
 /** Refusals that are caused by a mistyped command, and not by missing permission. */
-const mistakes: readonly string[] = [
+const typoRefusals: readonly string[] = [
   "no-such-verb",
   "missing-argument",
   "bad-argument",
@@ -35,7 +35,7 @@ export const requestSentences = {
     did: (record, names) => say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}`,
     not(record, names) {
       const { details } = record;
-      const phrase = mistakes.includes(textAt(details, "refusal")) ? "mistyped" : "was refused";
+      const phrase = typoRefusals.includes(textAt(details, "refusal")) ? "mistyped" : "was refused";
       return say`${names.actor(record)} ${phrase} ${code(textAt(details, "command"))}: ${recordedMessage(details)}`;
     },
   },
@@ -83,7 +83,7 @@ export const requestSentences = {
         : say`its approvals are complete, by ${names.all(details.approvers)}`,
     not: "its approvals are not complete",
   },
-  "request.denied": { did: denied, not: denied },
+  "request.denied": { did: deniedClause, not: deniedClause },
   "vote.cast": {
     did: (record, names) => {
       const { details } = record;

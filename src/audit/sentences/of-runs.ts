@@ -3,31 +3,31 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
-const run = (details: JsonObject): string => `run ${textAt(details, "run")}`;
-const step = (details: JsonObject): string => `step “${textAt(details, "step")}” of ${run(details)}`;
+const formatRun = (details: JsonObject): string => `run ${textAt(details, "run")}`;
+const formatStep = (details: JsonObject): string => `step “${textAt(details, "step")}” of ${formatRun(details)}`;
 
 export const runSentences = {
   "run.started": {
     did: ({ details }) => [
-      `${run(details)} started as the account ${textAt(details, "account")}: ${textAt(details, "title")}`,
+      `${formatRun(details)} started as the account ${textAt(details, "account")}: ${textAt(details, "title")}`,
     ],
     not: "a run did not start",
   },
   "run.step": {
-    did: ({ details }) => [`${step(details)} is done: ${recordedMessage(details)}`],
-    not: ({ details }) => [`${step(details)} failed: ${recordedMessage(details)}`],
+    did: ({ details }) => [`${formatStep(details)} is done: ${recordedMessage(details)}`],
+    not: ({ details }) => [`${formatStep(details)} failed: ${recordedMessage(details)}`],
   },
   "run.confirmed": {
-    did: (record, names) => say`${names.actor(record)} confirmed ${step(record.details)}`,
+    did: (record, names) => say`${names.actor(record)} confirmed ${formatStep(record.details)}`,
     not: "a step was not confirmed",
   },
   "run.stopped": {
-    did: (record, names) => say`${names.actor(record)} stopped ${run(record.details)}`,
+    did: (record, names) => say`${names.actor(record)} stopped ${formatRun(record.details)}`,
     not: "a run was not stopped",
   },
   "run.ended": {
-    did: ({ details }) => [`${run(details)} ended: ${recordedMessage(details)}`],
-    not: ({ details }) => [`${run(details)} did not succeed: ${recordedMessage(details)}`],
+    did: ({ details }) => [`${formatRun(details)} ended: ${recordedMessage(details)}`],
+    not: ({ details }) => [`${formatRun(details)} did not succeed: ${recordedMessage(details)}`],
   },
   "schedule.skipped": {
     did: ({ details }) => [`the schedule skipped a time: ${recordedMessage(details)}`],

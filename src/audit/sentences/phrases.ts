@@ -76,9 +76,9 @@ export function moment(details: Json, key: string): Span {
 
 /** The bot's own sentence about what went wrong, without its full stop. */
 export function recordedMessage(details: Json): string {
-  return withoutStop(textAt(details, "says"));
+  return withoutFullStop(textAt(details, "says"));
 }
 
-const withoutStop = (sentence: string): string => sentence.replace(/\.$/, "");
+const withoutFullStop = (sentence: string): string => sentence.replace(/\.$/, "");
 export const lowerFirst = (text: string): string =>
   /^[A-Z](?![A-Z])/.test(text) ? text.slice(0, 1).toLowerCase() + text.slice(1) : text;

@@ -29,7 +29,7 @@ const shortKinds: Readonly<Record<string, string>> = {
 };
 
 /** The search keywords for each request state. */
-const results: Readonly<Record<string, readonly string[]>> = {
+const keywordsByState: Readonly<Record<string, readonly string[]>> = {
   planned: ["waiting"],
   pending: ["waiting"],
   approved: ["approved"],
@@ -45,7 +45,10 @@ const results: Readonly<Record<string, readonly string[]>> = {
   cancelled: ["cancelled"],
 };
 
-export const resultKeywords: readonly string[] = [...new Set(Object.values(results).flat()), "refused"].toSorted();
+export const resultKeywords: readonly string[] = [
+  ...new Set(Object.values(keywordsByState).flat()),
+  "refused",
+].toSorted();
 
 /** Collects, in lower case, the people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
 export function collectNames(records: readonly AuditRecord[]): ReadonlySet<string> {
@@ -68,7 +71,7 @@ export function collectNames(records: readonly AuditRecord[]): ReadonlySet<strin
     for (const ticket of textAt(details, "reason").match(/\b[A-Z][A-Z0-9]+-\d+\b/g) ?? []) add(ticket);
     if (record.outcome === "refused" && record.request === null) add("refused");
   }
-  for (const result of results[stateFromRecords(records) ?? ""] ?? []) add(result);
+  for (const result of keywordsByState[stateFromRecords(records) ?? ""] ?? []) add(result);
   return found;
 }
 

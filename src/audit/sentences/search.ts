@@ -37,8 +37,8 @@ export async function searchRecords(
 ): Promise<AuditAnswer> {
   const terms = parseTerms(question.words);
   const [request, ...others] = terms.requests;
-  const isStory = others.length === 0 && terms.codes.length === 0 && terms.names.length === 0;
-  return request !== undefined && isStory
+  const isHistory = others.length === 0 && terms.codes.length === 0 && terms.names.length === 0;
+  return request !== undefined && isHistory
     ? requestHistory(list, request, question)
     : new Search(list, terms, question).run(max);
 }
@@ -82,8 +82,8 @@ class Search {
   readonly #terms: SearchTerms;
   readonly #question: AuditQuestion;
   readonly #names = new Names();
-  readonly #seen = new Set<RequestId>();
-  readonly #known = new Set<string>();
+  readonly #seenRequests = new Set<RequestId>();
+  readonly #seenNames = new Set<string>();
   readonly #found: AuditActivity[] = [];
 
   constructor(list: ListRecords, terms: SearchTerms, question: AuditQuestion) {
@@ -98,7 +98,7 @@ class Search {
     let lookedBackTo: number | null = null;
     for (let scanned = 0; this.#found.length <= limit; scanned += pageSize) {
       const records = await this.#page(beforeSeq);
-      await this.#take((await this.#question.shown?.(records)) ?? records);
+      await this.#collect((await this.#question.shown?.(records)) ?? records);
       const [oldest] = records;
       if (oldest === undefined || records.length < pageSize) break;
       if (scanned >= max) {
@@ -123,7 +123,7 @@ class Search {
   /** The requested ids without records. Only for a search by request alone: other filters may hide one that exists. */
   #missingRequests(): readonly RequestId[] {
     const { requests, codes, names } = this.#terms;
-    return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seen.has(request));
+    return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seenRequests.has(request));
   }
 
   #page(beforeSeq: number | undefined): Promise<readonly AuditRecord[]> {
@@ -138,30 +138,31 @@ class Search {
   }
 
   /** Loads all records of a request, whichever of them matched. */
-  async #take(records: readonly AuditRecord[]): Promise<void> {
+  async #collect(records: readonly AuditRecord[]): Promise<void> {
     this.#names.learn(records.toReversed());
     const ids = new Set(
-      records.flatMap(({ request }) => (request === null || this.#seen.has(request) ? [] : [request])),
+      records.flatMap(({ request }) => (request === null || this.#seenRequests.has(request) ? [] : [request])),
     );
-    const whole = ids.size === 0 ? [] : await this.#list({ requests: [...ids], limit: maxRequestRecords });
-    this.#names.learn(whole);
-    const byRequest = Map.groupBy(whole, ({ request }) => request);
+    const requestRecords = ids.size === 0 ? [] : await this.#list({ requests: [...ids], limit: maxRequestRecords });
+    this.#names.learn(requestRecords);
+    const byRequest = Map.groupBy(requestRecords, ({ request }) => request);
     for (const record of records.toReversed()) {
       const { request } = record;
-      if (this.#terms.codes.length > 0) this.#keep(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
+      if (this.#terms.codes.length > 0)
+        this.#addIfMatching(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
       else if (request === null) {
-        if (isActivity(record)) this.#keep(record, [record]);
-      } else if (!this.#seen.has(request)) {
-        this.#seen.add(request);
+        if (isActivity(record)) this.#addIfMatching(record, [record]);
+      } else if (!this.#seenRequests.has(request)) {
+        this.#seenRequests.add(request);
         const all = byRequest.get(request) ?? [record];
-        this.#keep(all[0] ?? record, all);
+        this.#addIfMatching(all[0] ?? record, all);
       }
     }
   }
 
-  #keep(first: AuditRecord, records: readonly AuditRecord[]): void {
+  #addIfMatching(first: AuditRecord, records: readonly AuditRecord[]): void {
     const names = collectNames(records);
-    for (const name of names) this.#known.add(name);
+    for (const name of names) this.#seenNames.add(name);
     if (!this.#terms.names.every((word) => matchesAnyName(names, word))) return;
     this.#found.push({ at: first.at, request: first.request, records });
   }
@@ -182,12 +183,17 @@ class Search {
     if (without.length > 0)
       return { kind: "nothing", message: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
     const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
-    const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || matchesAnyName(this.#known, word);
+    const isKnown = (word: string) =>
+      resultKeywords.includes(word.toLowerCase()) || matchesAnyName(this.#seenNames, word);
     const unknown = names.filter((word) => !isKnown(word));
-    const near = unknown.flatMap((word) => nearest(word, [...this.#known, ...resultKeywords, "verify"], 2));
+    const suggestions = unknown.flatMap((word) => nearest(word, [...this.#seenNames, ...resultKeywords, "verify"], 2));
     const [word] = unknown;
     const message = word !== undefined ? `${subject} is about “${word}”.` : "No entry matches.";
-    return { kind: "nothing", message, hint: near.length > 0 ? `Did you mean ${near.join(" or ")}?` : searchHint };
+    return {
+      kind: "nothing",
+      message,
+      hint: suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : searchHint,
+    };
   }
 }
 

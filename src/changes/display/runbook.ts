@@ -18,7 +18,7 @@ const maxStepsShown = 12;
 
 export function runbookDisplay(change: RunbookChange): ChangeDisplay {
   const shown = () => withoutSecrets(change);
-  const text = () => [...headLines(shown()), ...shown().steps.flatMap(stepInFull), ""].join("\n");
+  const text = () => [...headLines(shown()), ...shown().steps.flatMap(fullStepLines), ""].join("\n");
   return {
     card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
     diff: text,
@@ -32,7 +32,7 @@ function stepLines(step: ApprovedStep, position: number): readonly string[] {
   return [`${title}: ${visible(step.says)}`, ...(step.today === "" ? [] : [`   today: ${visible(step.today)}`])];
 }
 
-function stepInFull(step: ApprovedStep, position: number): readonly string[] {
+function fullStepLines(step: ApprovedStep, position: number): readonly string[] {
   const manifest = step.work.kind === "command" ? step.work.command.typed.manifest : undefined;
   const details = [
     `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
@@ -44,14 +44,14 @@ function stepInFull(step: ApprovedStep, position: number): readonly string[] {
 }
 
 function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Piece[] {
-  const given = Object.entries(values).map(([name, value]) => visible(`${name}=${value}`));
+  const parameterLines = Object.entries(values).map(([name, value]) => visible(`${name}=${value}`));
   const version = runbook === null ? "" : `Runbook ${runbook.name}, version ${visible(runbook.version)}. `;
-  const more =
+  const moreNote =
     steps.length > maxStepsShown ? `${steps.length - maxStepsShown} more steps are in the attached file. ` : "";
   return [
-    { kind: "code", text: [...given, ...steps.slice(0, maxStepsShown).flatMap(stepLines)].join("\n") },
+    { kind: "code", text: [...parameterLines, ...steps.slice(0, maxStepsShown).flatMap(stepLines)].join("\n") },
     ...(repeat === null ? [] : [{ kind: "text", text: repeatText(repeat, repeat.times) } as const]),
-    { kind: "small", text: [`${more}${version}It runs as the account ${account}.`] },
+    { kind: "small", text: [`${moreNote}${version}It runs as the account ${account}.`] },
   ];
 }
 
@@ -65,17 +65,17 @@ export function repeatText(
     time(repeat.endsAt),
     `. After an outage it ${repeat.missed === "skip" ? "skips what it missed" : "catches up once"}.`,
     repeat.except === null ? "" : ` It skips the days of the calendar ${repeat.except}.`,
-    earlyBackText(repeat.timing, times),
+    formatEarlyUndoNote(repeat.timing, times),
   ];
 }
 
 /** People read “weekdays at 20:00 until 07:00” as lasting over the weekend. */
-function earlyBackText(timing: Timing, times: readonly number[]): string {
+function formatEarlyUndoNote(timing: Timing, times: readonly number[]): string {
   const dayOf = (ms: number): number => weekdayOf(wallTimeAt(ms, timing.zone));
   const startDays = new Set(times.map(dayOf));
-  const back = times.map((ms) => undoTime(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
-  if (back == null || timing.backOnDays !== undefined || !/ \* \* [^*]+$/.test(timing.cron) || times.length < 5)
+  const undoAt = times.map((ms) => undoTime(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
+  if (undoAt == null || timing.backOnDays !== undefined || !/ \* \* [^*]+$/.test(timing.cron) || times.length < 5)
     return "";
-  const clock = clockText(wallTimeAt(back, timing.zone));
-  return ` It also goes back on ${weekdayNames[dayOf(back)]} at ${clock}. To choose the days, write for example “until weekdays at ${clock}”.`;
+  const clock = clockText(wallTimeAt(undoAt, timing.zone));
+  return ` It also goes back on ${weekdayNames[dayOf(undoAt)]} at ${clock}. To choose the days, write for example “until weekdays at ${clock}”.`;
 }

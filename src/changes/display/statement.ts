@@ -10,9 +10,9 @@ import type { ChangeDisplay } from "../change-view.ts";
 import { effectView } from "../effect.ts";
 import { moreInDiff, valueText } from "../format.ts";
 
-const linesShown = 30;
-/** In characters. */
-const longLinesShown = 2_000;
+const maxLinesShown = 30;
+/** The total number of characters that the card has for long lines shown in full. */
+const longLinesBudget = 2_000;
 
 /** Returns only the parts of the display that differ from other effects. */
 export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff"> {
@@ -21,7 +21,7 @@ export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "car
   const parameters = mapAt(input, "parameters");
   const { name } = effectView(change);
   const lines = parameterLines(parameters);
-  const ownDigest = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
+  const digestWarning = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
   const risk = textAt(input, "risk");
   const parts: Piece[] = [
     {
@@ -30,8 +30,8 @@ export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "car
       text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
     },
     { kind: "code", text: shownLines(lines).join("\n") },
-    ...(lines.length > linesShown ? [moreInDiff(lines.length - linesShown)] : []),
-    ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [ownDigest] } as const]),
+    ...(lines.length > maxLinesShown ? [moreInDiff(lines.length - maxLinesShown)] : []),
+    ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [digestWarning] } as const]),
   ];
   return {
     card: () => ({ kind: "parts", parts }),
@@ -41,8 +41,8 @@ export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "car
 
 /** People approve these values, so long ones are shown in full while the card has space. */
 function shownLines(lines: readonly string[]): readonly string[] {
-  let room = longLinesShown;
-  return lines.slice(0, linesShown).map((line) => {
+  let room = longLinesBudget;
+  return lines.slice(0, maxLinesShown).map((line) => {
     const short = valueText(line);
     if (short === line || line.length > room) return short;
     room -= line.length;
@@ -54,11 +54,11 @@ function shownLines(lines: readonly string[]): readonly string[] {
  * Characters that prose may contain but a value may not: unusual spaces, variation selectors, joiners, and the backtick
  * that triggers the rewriting of `/ops` commands.
  */
-const misleading = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/ops )/gu;
+const misleadingCharacters = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/ops )/gu;
 
 export function parameterLines(parameters: JsonObject): readonly string[] {
   if (Object.keys(parameters).length === 0) return ["(no parameters)"];
-  return flattenValue(parameters, "").map((line) => visible(line).replace(misleading, escapeCharacter));
+  return flattenValue(parameters, "").map((line) => visible(line).replace(misleadingCharacters, escapeCharacter));
 }
 
 /** Values stay JSON, so that "1" is not 1. */

@@ -40,7 +40,7 @@ export function refuseMovedOn(live: Live): Refusal {
 export function checkAsApproved(live: Live, { approved = [] }: CommandContext, changed = live): Refusal | null {
   const [change] = objectChanges(approved);
   if (change === undefined) return null;
-  const release = (object: Json) =>
+  const releaseKey = (object: Json) =>
     canonicalJson([
       textAt(object, "metadata", "annotations", rolloutRevision),
       mapAt(object, "status"),
@@ -48,7 +48,7 @@ export function checkAsApproved(live: Live, { approved = [] }: CommandContext, c
     ]);
   const isSame =
     change.object.uid === changed.ref.uid &&
-    release(change.before) === release(normalizeForChange(change, changed.object));
+    releaseKey(change.before) === releaseKey(normalizeForChange(change, changed.object));
   return isSame ? null : refuseMovedOn(live);
 }
 

@@ -40,7 +40,7 @@ export function mergePatchWhile(live: Live, body: JsonObject, statusFields: read
   return { ...change, call, statusFields, before: normalizeForChange({ statusFields }, live.object) };
 }
 
-/** The same for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
+/** A guarded patch of the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
 export function statusPatchChange(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
   const change = mergePatchWhile(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };

@@ -19,8 +19,8 @@ export function rolloutBlocker(object: KubeObject): string | null {
   if (textAt(object, "spec", "updateStrategy", "type") === "OnDelete")
     return "The update strategy is OnDelete: a pod changes only when it is deleted.";
   const partition = numberAt(object, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
-  const isWhole = partition > 0 && partition >= numberAt(object, 1, "spec", "replicas");
-  return isWhole ? `The update strategy has partition ${partition}, so no pod changes.` : null;
+  const coversAllPods = partition > 0 && partition >= numberAt(object, 1, "spec", "replicas");
+  return coversAllPods ? `The update strategy has partition ${partition}, so no pod changes.` : null;
 }
 
 /**

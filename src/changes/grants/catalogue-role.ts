@@ -17,11 +17,11 @@ export function roleNamed(catalogue: AccessConfig, name: string): RoleConfig | R
       `There is no role “${name}”: no roles are configured.`,
       "The bot's admin adds roles under access.roles in the configuration.",
     );
-  const near = nearest(name, names);
+  const suggestions = nearest(name, names);
   return refuse(
     "no-such-role",
     `There is no role “${name}”.`,
-    near.length > 0 ? `Did you mean ${near.join(" or ")}?` : `Roles are ${names.join(", ")}.`,
+    suggestions.length > 0 ? `Did you mean ${suggestions.join(" or ")}?` : `Roles are ${names.join(", ")}.`,
   );
 }
 
@@ -37,8 +37,13 @@ export async function boundRules(
   const resource = role.bound.kind === "ClusterRole" ? "clusterroles" : "roles";
   const kind = await cluster.kindOf(`${resource}.rbac.authorization.k8s.io`);
   if (isRefusal(kind)) return kind;
-  const place = role.bound.kind === "ClusterRole" ? null : namespace;
-  const live = await cluster.read({ cluster: cluster.info.name, kind, namespace: place, name: role.bound.name });
+  const roleNamespace = role.bound.kind === "ClusterRole" ? null : namespace;
+  const live = await cluster.read({
+    cluster: cluster.info.name,
+    kind,
+    namespace: roleNamespace,
+    name: role.bound.name,
+  });
   if (isRefusal(live)) return live;
   if (live === null) return refuseMissingRole(cluster, role, namespace);
   const rules = rulesOf(live);

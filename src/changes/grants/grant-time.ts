@@ -5,7 +5,7 @@ import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.t
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 
-interface Length {
+interface GrantLength {
   readonly credential: Credential;
   readonly lengthMs: number;
   /** Formats the same command with another duration. */
@@ -13,7 +13,7 @@ interface Length {
 }
 
 /** Returns a refusal if the duration is too long or too short for the role and credential, or null. */
-export function checkGrantLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
+export function checkGrantLength(role: RoleConfig, { credential, lengthMs, commandFor }: GrantLength): Refusal | null {
   const text = formatDuration(lengthMs);
   if (lengthMs > role.maxForMs)
     return refuse(
@@ -37,8 +37,8 @@ export function checkGrantLength(role: RoleConfig, { credential, lengthMs, comma
 
 export function credentialFor(role: RoleConfig, requested: string | undefined): Credential | Refusal {
   if (role.bound.kind === "membership" && requested === undefined) return "membership";
-  const [usual = "binding"] = role.credentials;
-  if (requested === undefined) return usual;
+  const [defaultCredential = "binding"] = role.credentials;
+  if (requested === undefined) return defaultCredential;
   const found = role.credentials.find((credential) => credential === requested);
   if (found !== undefined) return found;
   return withFixes(
@@ -57,18 +57,18 @@ const maxStartAheadMs = 14 * dayMs;
 /** Parses the start time. Returns null for an immediate start. */
 export function parseGrantStart(
   text: string | undefined,
-  here: { readonly now: number; readonly zone: string },
+  clock: { readonly now: number; readonly zone: string },
 ): number | null | Refusal {
   if (text === undefined) return null;
-  const moment = readMoment(text, here);
+  const moment = readMoment(text, clock);
   if (isRefusal(moment)) return moment;
-  if (moment <= here.now)
+  if (moment <= clock.now)
     return refuse(
       "bad-argument",
       `“${text}” is in the past (${formatUtc(moment)}).`,
       "Give a later time, or leave --from out to start at once.",
     );
-  if (moment - here.now <= maxStartAheadMs) return moment;
+  if (moment - clock.now <= maxStartAheadMs) return moment;
   return refuse(
     "bad-argument",
     `“${text}” is ${formatUtc(moment)}, more than 14 days ahead.`,

@@ -33,8 +33,8 @@ export interface HandedOver {
 }
 
 /** Why this person can't fetch its kubeconfig now, or null. */
-export function checkHandOver(grant: Grant, to: Person, now: number): Refusal | null {
-  if (!isHuman(to, grant.beneficiary.human))
+export function checkHandOver(grant: Grant, person: Person, now: number): Refusal | null {
+  if (!isHuman(person, grant.beneficiary.human))
     return refuse(
       "not-yours",
       `You can't get the kubeconfig of ${grant.id}: it belongs to ${grant.beneficiary.name}.`,

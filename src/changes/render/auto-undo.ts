@@ -12,11 +12,11 @@ import { sentence } from "../../core/verbs/command-text.ts";
 export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly Piece[] {
   if (undo === undefined) return [];
   const condition = `The bot does this by itself, once, if the rollout fails, pods crash or errors rise, until ${formatDuration(undo.windowMs)} after the rollout.`;
-  const own = undo.risks.filter((risk) => risk.isKnown !== true && !risks.some(({ says }) => says === risk.says));
+  const undoRisks = undo.risks.filter((risk) => risk.isKnown !== true && !risks.some(({ says }) => says === risk.says));
   return [
     { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition}`] },
     ...ownerParts(undo),
-    ...own.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
+    ...undoRisks.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
   ];
 }
 
@@ -24,8 +24,9 @@ const maxLines = 12;
 
 function ownerParts({ byOwner }: PlannedUndo): readonly Piece[] {
   if (byOwner === undefined) return [];
-  const more = byOwner.lines.length - maxLines;
-  const rest = more > 0 ? [`and ${counted(more, "more line")}: the changes above, the other way round`] : [];
+  const hiddenCount = byOwner.lines.length - maxLines;
+  const rest =
+    hiddenCount > 0 ? [`and ${counted(hiddenCount, "more line")}: the changes above, the other way round`] : [];
   return [{ kind: "code", text: [...byOwner.lines.slice(0, maxLines), ...rest].join("\n") }];
 }
 

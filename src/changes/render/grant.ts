@@ -15,7 +15,7 @@ export function grantParts(grant: Grant): readonly Piece[] {
         " ",
         person(grant.beneficiary.userId),
         ` ${grant.role} in ${grant.where}`,
-        ...whenText(grant),
+        ...grantTimeText(grant),
       ],
     },
   ];
@@ -24,7 +24,7 @@ export function grantParts(grant: Grant): readonly Piece[] {
   return parts;
 }
 
-function whenText(grant: Grant): readonly Span[] {
+function grantTimeText(grant: Grant): readonly Span[] {
   switch (grant.state) {
     case "planned": {
       const start: readonly Span[] = grant.notBefore === null ? [", starting"] : [", from ", time(grant.notBefore)];
@@ -53,19 +53,19 @@ export const isToFetch = (grant: Grant): boolean => grant.credential === "token"
 /** Reports the grant as revoked only if its removal was read back. */
 export function endedMessage(grant: Grant): Message {
   const isGone = grant.state === "ended";
-  const what = `${grant.role} in ${grant.where}`;
-  const summary = isGone ? `${grant.id} is revoked: ${what}.` : `${grant.id} is ending: ${what}.`;
+  const access = `${grant.role} in ${grant.where}`;
+  const summary = isGone ? `${grant.id} is revoked: ${access}.` : `${grant.id} is ending: ${access}.`;
   const text: readonly Span[] = isGone
     ? [
         code(grant.id),
         ` is revoked: `,
         person(grant.beneficiary.userId),
-        ` no longer has ${what}. `,
+        ` no longer has ${access}. `,
         ...sentence(grant.says),
       ]
     : [
         code(grant.id),
-        ` is ending: ${what} of `,
+        ` is ending: ${access} of `,
         person(grant.beneficiary.userId),
         ". You get a message when it is gone.",
       ];

@@ -8,16 +8,18 @@ import { operationLabel } from "../format.ts";
 /** Up to this many objects are listed one by one. */
 export const maxListedObjects = 20;
 
-const namesShown = 5;
+const maxNamesShown = 5;
 
 /** Deletions come first, then other changes. */
 export function groupedParts(objects: readonly PreviewedChange[]): readonly Piece[] {
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
-    const alike = Map.groupBy(
+    const groups = Map.groupBy(
       objects.filter((change) => change.operation === operation),
       (change) => `${operationLabel(change)} ${kindTitle(change.object.kind)}`,
     );
-    return [...alike].map(([done, all]) => `${done.replace(/^. \w+/, `$& ${all.length}`)}: ${formatNames(all)}`);
+    return [...groups].map(
+      ([label, changes]) => `${label.replace(/^. \w+/, `$& ${changes.length}`)}: ${formatNames(changes)}`,
+    );
   });
   const message = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
   return [
@@ -26,10 +28,10 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Piec
   ];
 }
 
-function formatNames(all: readonly PreviewedChange[]): string {
+function formatNames(changes: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
-  const max = all.some(({ call }) => isEviction(call)) ? maxListedObjects : namesShown;
-  const rest = all.length - max;
-  const shown = all.slice(0, max).map(({ object }) => object.name);
+  const max = changes.some(({ call }) => isEviction(call)) ? maxListedObjects : maxNamesShown;
+  const rest = changes.length - max;
+  const shown = changes.slice(0, max).map(({ object }) => object.name);
   return rest > 0 ? `${shown.join(", ")} and ${rest} more` : shown.join(", ");
 }

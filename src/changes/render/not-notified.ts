@@ -1,5 +1,5 @@
 // Formats the warning that names who was not notified because Slack could not find them.
 
-export function formatNotNotified(untold: readonly string[]): string {
-  return `Not notified, because Slack does not find them: ${untold.join(", ")}. Tell them yourself. The bot's admin sees the cause with “countersign doctor”.`;
+export function formatNotNotified(names: readonly string[]): string {
+  return `Not notified, because Slack does not find them: ${names.join(", ")}. Tell them yourself. The bot's admin sees the cause with “countersign doctor”.`;
 }

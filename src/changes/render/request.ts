@@ -41,10 +41,10 @@ import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 import { stateLabels } from "./state-labels.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
-const fieldsShown = 12;
+const maxFieldsShown = 12;
 
 export function planParts(plan: Plan): readonly Piece[] {
-  const known = plan.risks.filter((risk) => risk.isKnown === true);
+  const preexisting = plan.risks.filter((risk) => risk.isKnown === true);
   const parts: Piece[] = [
     ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true)),
     ...accessParts(plan),
@@ -52,8 +52,8 @@ export function planParts(plan: Plan): readonly Piece[] {
     ...notRestoredParts(plan),
     ...highlightParts(plan),
     ...plannedUndoParts(plan),
-    ...(known.length === 0 ? [] : [{ kind: "text", text: ["Risks that were there before and stay:"] } as const]),
-    ...riskParts(known),
+    ...(preexisting.length === 0 ? [] : [{ kind: "text", text: ["Risks that were there before and stay:"] } as const]),
+    ...riskParts(preexisting),
   ];
   for (const note of plan.notes) parts.push({ kind: "small", text: commands(note) });
 
@@ -75,13 +75,13 @@ export function undoText({ undo }: Pick<Plan, "undo">): Text {
 
 const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
 
-const namesShown = 20;
+const maxNamesShown = 20;
 
 /** Names who could approve now, and counts those who do not fit. */
 export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Piece[] {
   if (eligible.length === 0) return [];
-  const more = eligible.length > namesShown ? [`and ${eligible.length - namesShown} more`] : [];
-  const names = eligible.slice(0, namesShown).flatMap((who) => [person(who.userId), " "]);
+  const more = eligible.length > maxNamesShown ? [`and ${eligible.length - maxNamesShown} more`] : [];
+  const names = eligible.slice(0, maxNamesShown).flatMap((who) => [person(who.userId), " "]);
   return [{ kind: "text", text: ["Can approve now: ", ...names, ...more] }];
 }
 
@@ -109,7 +109,7 @@ export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
 }
 
 /** How many resources the card shows. The attached diff has them all. */
-const gainsShown = 25;
+const maxGainsShown = 25;
 
 const credentialText = {
   binding: "with their own kubeconfig",
@@ -122,7 +122,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
   if (access === undefined) return [];
   const { beneficiary, gains, kind, where, credential } = access;
   const verb = kind === "grant" ? "gets these new rights" : "keeps these rights";
-  const hidden = gains.length - gainsShown;
+  const hidden = gains.length - maxGainsShown;
   const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
   const parts: Piece[] = [
     {
@@ -134,7 +134,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
       kind: "code",
       text:
         gains
-          .slice(0, gainsShown)
+          .slice(0, maxGainsShown)
           .map((line) => visible(line))
           .join("\n") + more,
     },
@@ -168,7 +168,7 @@ export function linesParts(items: readonly Extract<ChangeCardContent, { readonly
   for (const item of items) {
     lines.push(item.title);
     for (const line of item.lines) {
-      if (lines.length >= fieldsShown + items.length) hidden += 1;
+      if (lines.length >= maxFieldsShown + items.length) hidden += 1;
       else lines.push(`  ${line}`);
     }
   }
@@ -204,12 +204,12 @@ export function requestFields(request: Request): Piece {
   const { agent } = request.requester;
   // An automatic undo carries the reason of its change.
   const reason = request.undoes === undefined ? request.reason : null;
-  const why: Text = reason === null ? [inPlaceOfReason(request)] : [`“${visible(reason)}”`];
+  const reasonText: Text = reason === null ? [formatMissingReason(request)] : [`“${visible(reason)}”`];
   return {
     kind: "fields",
     fields: [
       { label: "Requested by", value: requesterText(request.requester) },
-      { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: why },
+      { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: reasonText },
       ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
       ...ticketField(request),
@@ -228,7 +228,7 @@ export function requestFields(request: Request): Piece {
   };
 }
 
-function inPlaceOfReason({ incident, context, undoes }: Request): string {
+function formatMissingReason({ incident, context, undoes }: Request): string {
   if (undoes !== undefined) return `the automatic undo of ${undoes.request}`;
   if (incident !== undefined) return `incident ${incident}`;
   return context?.finding === undefined ? "no reason given" : "the finding of a diagnosis";
@@ -263,11 +263,11 @@ export function voteParts(request: Request): readonly Piece[] {
 
 function votePart(vote: Vote): Piece {
   const reason = vote.reason === null ? "" : `: “${visible(vote.reason)}”`;
-  const freshly = vote.stepUp === undefined ? "" : " with a fresh sign-in";
+  const signInNote = vote.stepUp === undefined ? "" : " with a fresh sign-in";
   return {
     kind: "text",
     icon: vote.choice === "approve" ? "ok" : "stop",
-    text: [person(vote.voter.userId), vote.choice === "approve" ? ` approved${freshly}` : " denied", reason],
+    text: [person(vote.voter.userId), vote.choice === "approve" ? ` approved${signInNote}` : " denied", reason],
   };
 }
 
@@ -353,8 +353,8 @@ export const sentenceText = (message: string): Text => commands(sentence(message
 /** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
 export function stepParts(request: Request): readonly Piece[] {
   const steps = request.execution?.steps ?? [];
-  const isBad = request.state === "failed" || request.state === "unknown";
-  if (request.execution === null || (steps.length <= 1 && !isBad)) return [];
+  const hasFailed = request.state === "failed" || request.state === "unknown";
+  if (request.execution === null || (steps.length <= 1 && !hasFailed)) return [];
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Piece => {
@@ -367,8 +367,8 @@ export function stepParts(request: Request): readonly Piece[] {
         text: [code(name), isOver(request) ? " was not touched." : " comes later."],
       };
     }
-    const isGood = step.state === "written" || step.state === "found-done";
-    const icon = isGood ? "ok" : step.state === "not-started" ? "info" : "warn";
+    const isWritten = step.state === "written" || step.state === "found-done";
+    const icon = isWritten ? "ok" : step.state === "not-started" ? "info" : "warn";
     const message = step.says === writtenAsApproved ? "" : ` ${step.says}`;
     return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${message}`)] };
   });

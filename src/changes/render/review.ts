@@ -24,7 +24,7 @@ export function remindButtons(request: Request): readonly Button[] {
 /** Further people are only counted. */
 const maxNames = 5;
 
-const nobody: Readonly<Record<NonNullable<NotifiedApprovers["skipReason"]>, string>> = {
+const skipReasonTexts: Readonly<Record<NonNullable<NotifiedApprovers["skipReason"]>, string>> = {
   rule: "Nobody was called: the policy says not to.",
   hours: "Nobody was called yet: approvers are called when their hours begin.",
   unknown: "Nobody could be called. Ask somebody who can approve.",
@@ -34,7 +34,7 @@ const nobody: Readonly<Record<NonNullable<NotifiedApprovers["skipReason"]>, stri
 export function calledText(request: Pick<Request, "state" | "called" | "remindedAt">): Text {
   const { called, remindedAt } = request;
   if (called === undefined || !isWaiting(request)) return [];
-  if (called.people.length === 0) return [nobody[called.skipReason ?? "unknown"]];
+  if (called.people.length === 0) return [skipReasonTexts[called.skipReason ?? "unknown"]];
   return [`${remindedAt === undefined ? "Called" : "Called and reminded"}: ${formatCalled(called.people)}.`];
 }
 

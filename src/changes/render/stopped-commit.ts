@@ -15,12 +15,12 @@ export function leftCommitParts(request: Request): readonly Part[] {
   if (change === undefined || landed === undefined || !leavesCommit(request)) return [];
   if (request.autoUndo?.state === "undone") return [];
   const commit = `Commit ${landed.id.slice(0, 7)} is in ${change.branch}`;
-  const manual = change.apps.find(({ isSyncedByBot }) => isSyncedByBot)?.app.name;
+  const manualApp = change.apps.find(({ isSyncedByBot }) => isSyncedByBot)?.app.name;
   // After a failure, an app may not try again by itself.
   const unsynced =
-    manual === undefined && request.state !== "failed"
+    manualApp === undefined && request.state !== "failed"
       ? `${commit} and will still be deployed`
-      : `${commit}. The next sync${manual === undefined ? "" : ` of ${manual}`} deploys it`;
+      : `${commit}. The next sync${manualApp === undefined ? "" : ` of ${manualApp}`} deploys it`;
   const text = isSynced
     ? `${commit} and synced. It stays until it is reverted.`
     : `${unsynced}, unless it is reverted.`;

@@ -30,15 +30,16 @@ export async function acceptKeys(
   const refusal = checkSelection(context, { names, waiting: await keysToAccept(context), replaces });
   if (refusal !== null) return refusal;
   const { dataDirectory } = context.config;
-  const aside = replaces ? names.flatMap((name) => setAside(join(dataDirectory, "keys", name))) : [];
-  const oldKeysText = aside.length === 0 ? "" : `\nThe old keys are now ${aside.join(", ")}. Older backups need them.`;
-  const next = names.includes("audit.pem") ? `\nNext, accept the log: ${acceptCommand("")}` : "";
+  const movedTo = replaces ? names.flatMap((name) => setAside(join(dataDirectory, "keys", name))) : [];
+  const oldKeysText =
+    movedTo.length === 0 ? "" : `\nThe old keys are now ${movedTo.join(", ")}. Older backups need them.`;
+  const nextStep = names.includes("audit.pem") ? `\nNext, accept the log: ${acceptCommand("")}` : "";
   return submitAcceptance(context, {
     file: acceptKeysFile(dataDirectory),
     line: acceptKeysLine(names),
     // Opening the store creates the keys and records that.
     apply: async () => undefined,
-    accepted: `Accepted new keys: ${names.join(", ")}; ${costOfNewKeys(names)}.${oldKeysText}${next}`,
+    accepted: `Accepted new keys: ${names.join(", ")}; ${costOfNewKeys(names)}.${oldKeysText}${nextStep}`,
     later: "The running bot keeps the keys that it has read. It makes and records the new ones at its next start.",
   });
 }
@@ -57,8 +58,9 @@ function checkSelection(
     const hint = "Stop the bot first. In the chart: maintenance.enabled=true";
     return { kind: "refused", message: "A running bot would go on with the old keys.", hint };
   }
-  const left = waiting.filter((name) => !names.includes(name));
-  if (left.length > 0) return notWaiting(`The store also needs ${left.join(", ")}: put that back, or name it too.`);
+  const unnamed = waiting.filter((name) => !names.includes(name));
+  if (unnamed.length > 0)
+    return notWaiting(`The store also needs ${unnamed.join(", ")}: put that back, or name it too.`);
   // A store without requests does not need one of the keys, but `restore` still names it.
   const missing = missingKeys(config.dataDirectory, names);
   const intact = names.filter((name) => !waiting.includes(name) && !missing.includes(name));
@@ -69,10 +71,10 @@ function checkSelection(
 
 function setAside(file: string): readonly string[] {
   if (!existsSync(file)) return [];
-  const aside = `${file}.until-${new Date(systemClock.now()).toISOString().replaceAll(":", "-")}`;
+  const movedTo = `${file}.until-${new Date(systemClock.now()).toISOString().replaceAll(":", "-")}`;
   try {
-    renameSync(file, aside);
-    return [aside];
+    renameSync(file, movedTo);
+    return [movedTo];
   } catch (error) {
     const hint = "If the keys are a Secret, put a new key there, and leave out --replace.";
     throw new Error(`${file} can't be set aside: ${errorMessage(error)}. ${hint}`, { cause: error });

@@ -32,7 +32,7 @@ export async function findLogState(context: AcceptContext): Promise<LogState> {
   return { restore: { ...(restore ?? detectedRestore(loss, head, 0)), loss }, mismatch, isCompared: true };
 }
 
-const afterRestore = [
+const restoreWarnings = [
   "Halts and freezes that were set since are lost too: set them again. --halt keeps all changes halted meanwhile.",
   "Open requests need their approvals again, or have ended. Runs, schedules, sign-ins and delegations have ended.",
   "The audit channel in Slack shows the lost entries. See docs/operate/accept.md, “After a restore”.",
@@ -54,7 +54,7 @@ export function formatLogState({ restore, mismatch, isCompared }: LogState): str
       : [
           "The audit log can't be compared with its checkpoints, nor the restore accepted, until the keys are dealt with.",
         ]),
-    ...(restore === null ? [] : afterRestore),
+    ...(restore === null ? [] : restoreWarnings),
   ].join("\n");
 }
 
@@ -66,8 +66,11 @@ export async function acceptLog(context: AcceptContext, input: string): Promise<
   if (restore !== null && (restore.id === value || (isNamed && restore.isDetected === true)))
     return acceptRestore(context, restore.id, { halts: false, keepsPolicy: false });
   if (!isNamed) return notWaiting(`No audit log waits to be accepted as ${input}.`);
-  const next = restore === null ? "" : ` The restore still waits: ${acceptCommand(`restore ${restore.id}`)}`;
-  return takeLog(context, state, { line: acceptanceLine(value), accepted: `Accepted the audit log as it is.${next}` });
+  const nextStep = restore === null ? "" : ` The restore still waits: ${acceptCommand(`restore ${restore.id}`)}`;
+  return submitLogAcceptance(context, state, {
+    line: acceptanceLine(value),
+    accepted: `Accepted the audit log as it is.${nextStep}`,
+  });
 }
 
 export async function acceptRestore(
@@ -87,14 +90,14 @@ export async function acceptRestore(
       message: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
       hint: `If the file is right, first run: ${acceptCommand(`policy ${acceptValue(context.config.policy.digest)}`)}\nIf the backup is right: ${acceptCommand(`restore ${id} --keep-policy`)}`,
     };
-  const next = halts
+  const nextStep = halts
     ? "All changes are halted. To continue, type in Slack: /ops unhalt because …"
     : "Set the halts and freezes of that time again.";
-  const accepted = `Accepted the restore ${id}. ${formatLost(restore)} ${next}`;
-  return takeLog(context, state, { line: acceptanceLine(id, { halts }), accepted });
+  const accepted = `Accepted the restore ${id}. ${formatLost(restore)} ${nextStep}`;
+  return submitLogAcceptance(context, state, { line: acceptanceLine(id, { halts }), accepted });
 }
 
-async function takeLog(
+async function submitLogAcceptance(
   context: AcceptContext,
   state: LogState,
   { line, accepted }: { readonly line: string; readonly accepted: string },

@@ -42,8 +42,8 @@ export async function acceptPolicy(context: AcceptContext, input: string): Promi
     return notWaiting(`${input} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
   if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
-  const other = await checkNonePending(context, "policy");
-  if (other !== null) return other;
+  const pendingRefusal = await checkNonePending(context, "policy");
+  if (pendingRefusal !== null) return pendingRefusal;
   return submitAcceptance(context, {
     file: acceptFile(config),
     line: acceptLine(digest),
@@ -57,11 +57,11 @@ export async function acceptPolicy(context: AcceptContext, input: string): Promi
 }
 
 export async function replacedClusters(context: AcceptContext): Promise<readonly ReplacedCluster[]> {
-  const all = parseIdentities(await readStoredSetting(context, "cluster-identities"));
+  const identities = parseIdentities(await readStoredSetting(context, "cluster-identities"));
   const names = context.config.clusters.map(({ name }) => name);
   return names.flatMap((cluster) => {
-    const uid = all.get(cluster)?.other ?? "";
-    return uid === "" ? [] : [findReplacedCluster(all, { cluster, uid }, names)];
+    const uid = identities.get(cluster)?.other ?? "";
+    return uid === "" ? [] : [findReplacedCluster(identities, { cluster, uid }, names)];
   });
 }
 
@@ -74,8 +74,8 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
   if (identity.uid === uid) return { kind: "done", message: `That is the accepted cluster ${cluster} already.` };
   if (uid !== identity.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
     return notWaiting(`${input} is not the uid of a namespace kube-system.`);
-  const other = await checkNonePending(context, `cluster ${cluster}`);
-  if (other !== null) return other;
+  const pendingRefusal = await checkNonePending(context, `cluster ${cluster}`);
+  if (pendingRefusal !== null) return pendingRefusal;
   const file = acceptFile(config);
   return submitAcceptance(context, {
     file,

@@ -27,8 +27,8 @@ export async function compareStoredLog(
   const log = new LogTree({ audit }, signer);
   const cached = parseCachedTree(await readStoredSetting(context, "log-tree"), signer);
   if (cached !== null) log.resumeFrom(cached);
-  const caught = await log.catchUp();
-  if (caught.kind === "altered") return { mismatch: caught, head: null };
+  const catchUp = await log.catchUp();
+  if (catchUp.kind === "altered") return { mismatch: catchUp, head: null };
   const found = await findCheckpoint({ tree: log.tree, signer, keyId, note, isRestoring });
   return { mismatch: isLogMismatch(found) ? found : null, head: await audit.head() };
 }

@@ -78,13 +78,13 @@ async function writeAcceptFile(file: string, line: string): Promise<void> {
 
 /** Opens the store as a starting bot does. */
 async function withStore<T>(
-  { config, database: named }: AcceptContext,
+  { config, database: databaseConfig }: AcceptContext,
   work: (opened: OpenedAuditLog, base: AuditLogContext) => Promise<T>,
 ): Promise<T> {
   const log = openLog("silent");
   const closing = makeClosing(log);
   try {
-    const database = named === null ? null : await connectDatabase({ ...named, log });
+    const database = databaseConfig === null ? null : await connectDatabase({ ...databaseConfig, log });
     if (database !== null) closing.add(() => database.close());
     const base = {
       config,

@@ -63,13 +63,13 @@ function loginCredentials(folder: string, givenOrigin: string | null): Credentia
   return {
     async current() {
       origin ??= await onlyOrigin(folder, "mcp");
-      const login = await loginAt(folder, origin);
+      const login = await requireLogin(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
       // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.
       return toCredential(isDue ? await renew(login).catch(() => login) : login);
     },
     async after(refused) {
-      const login = await renew({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
+      const login = await renew({ ...(await requireLogin(folder, refused.origin)), accessToken: refused.token });
       return login.accessToken === refused.token ? null : toCredential(login);
     },
   };
@@ -82,7 +82,7 @@ const toCredential = (login: Login): Credential => ({
   renewalHint: signInAgainHint(login),
 });
 
-async function loginAt(folder: string, origin: string | null): Promise<Login> {
+async function requireLogin(folder: string, origin: string | null): Promise<Login> {
   const login = origin === null ? null : await readLogin(folder, origin);
   if (login !== null) return login;
   throw new ActionableError(
@@ -92,7 +92,7 @@ async function loginAt(folder: string, origin: string | null): Promise<Login> {
 
 /** Call it under the lock. Another process may have refreshed the token while this one waited. */
 async function refreshLogin(folder: string, old: Login): Promise<Login> {
-  const login = await loginAt(folder, old.origin);
+  const login = await requireLogin(folder, old.origin);
   if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;
   try {
     const client = await openNativeClient(clientSettings(login));

@@ -17,20 +17,20 @@ const nameParameters: ReadonlyMap<string, string> = new Map([
   ["resources/read", "uri"],
 ]);
 
-const ascii = (text: string): string => text.replace(/[^\x20-\x7e]+/g, "-").slice(0, 200);
+const toAscii = (text: string): string => text.replace(/[^\x20-\x7e]+/g, "-").slice(0, 200);
 
 export function requestHeaders(message: JsonObject, handshake: Handshake): Record<string, string> {
   const version = textAt(message, "params", "_meta", "io.modelcontextprotocol/protocolVersion");
   if (version === "") {
     return {
-      ...(handshake.version && { "mcp-protocol-version": ascii(handshake.version) }),
-      ...(handshake.name && { "x-countersign-client": ascii(handshake.name) }),
+      ...(handshake.version && { "mcp-protocol-version": toAscii(handshake.version) }),
+      ...(handshake.name && { "x-countersign-client": toAscii(handshake.name) }),
     };
   }
   const method = textAt(message, "method");
   const field = nameParameters.get(method);
   const name = field === undefined ? undefined : at(message, "params", field);
-  const baseHeaders = { "mcp-protocol-version": ascii(version), "mcp-method": ascii(method) };
+  const baseHeaders = { "mcp-protocol-version": toAscii(version), "mcp-method": toAscii(method) };
   return typeof name === "string" ? { ...baseHeaders, "mcp-name": headerValue(name) } : baseHeaders;
 }
 
@@ -55,13 +55,13 @@ export function post(
   { origin, token }: Credential,
   { message, handshake, signal, heard }: McpCall,
 ): Promise<BotResponse> {
-  const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
-  const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerTimeoutMs)];
+  const contentHeaders = { "content-type": "application/json", accept: "application/json, text/event-stream" };
+  const timeouts = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerTimeoutMs)];
   const request = {
     method: "POST",
-    headers: { ...requestHeaders(message, handshake), ...types, authorization: `Bearer ${token}` },
+    headers: { ...requestHeaders(message, handshake), ...contentHeaders, authorization: `Bearer ${token}` },
     body: JSON.stringify(message),
-    signal: AbortSignal.any([signal, ...limit]),
+    signal: AbortSignal.any([signal, ...timeouts]),
   };
   const handleText = (text: string): string => {
     const parsed = parseJsonBody(text);

@@ -35,10 +35,10 @@ export async function openRedirectListener(port: number): Promise<RedirectListen
       timer = setTimeout(() => reject(new ActionableError(timeoutMessage)), timeoutMinutes * minuteMs);
       server.on("request", (request, response) => {
         const url = URL.parse(request.url ?? "", redirectUri);
-        const isOurs = url?.href.startsWith(`${redirectUri}?`) === true && url.searchParams.get("state") === state;
+        const isExpected = url?.href.startsWith(`${redirectUri}?`) === true && url.searchParams.get("state") === state;
         const headers = { "content-type": "text/plain", "cache-control": "no-store", connection: "close" };
-        response.writeHead(isOurs ? 200 : 400, headers);
-        if (isOurs) response.end("You can close this page. The terminal shows the result.\n", () => resolve(url));
+        response.writeHead(isExpected ? 200 : 400, headers);
+        if (isExpected) response.end("You can close this page. The terminal shows the result.\n", () => resolve(url));
         else response.end("This is not the sign-in that countersign login waits for.\n");
       });
       return promise;

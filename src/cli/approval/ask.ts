@@ -36,19 +36,19 @@ export const ask: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options });
   const { url = "", action, title, who, risk, digest, reason, author: authors, timeout = "30m" } = values;
   requireOptions({ ...values, reason: undefined }, ["url", "action", "title", "who", "risk"]);
-  const service = serviceAt(url, env);
+  const service = buildService(url, env);
   const key = values["idempotency-key"] ?? randomUUID();
   const timeoutMs = checkIdempotencyKey(key) ?? readDuration(timeout);
   if (isRefusal(timeoutMs)) return printRefusal(timeoutMs, false, 2);
   const parameters = await readParameters(values.parameters);
   if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
-  const pinned = await readKeys(values.keys ?? []);
-  if (isRefusal(pinned)) return printRefusal(pinned, false, 1);
+  const pinnedKeys = await readKeys(values.keys ?? []);
+  if (isRefusal(pinnedKeys)) return printRefusal(pinnedKeys, false, 1);
   const body = JSON.stringify({ action, title, who, risk, parameters: parameters.value, digest, reason, authors });
   const parameters_digest = digestOf(parameters.value);
   const claims = { action, title, risk, parameters_digest, digest: digest ?? parameters_digest, idempotency_key: key };
   return withTimeoutOrSignal(timeoutMs, async (signal) => {
-    const keys = pinned.length > 0 ? pinned : await fetchPublishedKeys(service, signal);
+    const keys = pinnedKeys.length > 0 ? pinnedKeys : await fetchPublishedKeys(service, signal);
     if ("why" in keys) return reportFailure(keys.why);
     const first = await send(service, { method: "POST", path: "/approvals", body, key }, signal);
     const answer = await waitForDecision(service, first, signal);
@@ -61,7 +61,7 @@ export const ask: CliRun = async (argv, env) => {
   });
 };
 
-function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
+function buildService(url: string, env: NodeJS.ProcessEnv): Service {
   if (!/^https?:\/\//.test(url) || !URL.canParse(url))
     throw new UsageError("--url is not an address. Example: --url https://countersign.example.com");
   const token = env.COUNTERSIGN_CALLER_TOKEN?.trim() ?? "";
@@ -71,11 +71,11 @@ function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
 
 /** The signal aborts at the timeout, and when a person or a runner stops the program. */
 async function withTimeoutOrSignal(timeoutMs: number, work: (signal: AbortSignal) => Promise<number>): Promise<number> {
-  const end = new AbortController();
-  const stop = (): void => end.abort();
+  const controller = new AbortController();
+  const stop = (): void => controller.abort();
   process.on("SIGINT", stop).on("SIGTERM", stop);
-  void clock.wait(timeoutMs, end.signal).then(stop);
-  return work(end.signal).finally(() => {
+  void clock.wait(timeoutMs, controller.signal).then(stop);
+  return work(controller.signal).finally(() => {
     stop();
     process.off("SIGINT", stop).off("SIGTERM", stop);
   });

@@ -27,9 +27,9 @@ export const verify: CliRun = async (argv) => {
   const [file, ...more] = positionals;
   if (file === undefined || more.length > 0) throw new UsageError("verify needs one file with a statement.");
   // Every approval has a valid signature, so a script must say which approval it expects.
-  const isBound = values["any-action"] !== true;
-  requireOptions(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
-  if (isBound && (values.parameters ?? values.digest) === undefined)
+  const requiresAction = values["any-action"] !== true;
+  requireOptions(values, requiresAction ? ["keys", "caller", "action"] : ["keys"]);
+  if (requiresAction && (values.parameters ?? values.digest) === undefined)
     throw new UsageError("It needs --parameters or --digest.");
   const now = parseTime(values.at);
   const jws = await readText(file);

@@ -62,8 +62,8 @@ export class BackupCheck {
       this.#checkpoints += 1;
     } else if (item.table.name === "audit") {
       this.#lastLine = String(item.row.line);
-      const bad = await this.#walk.step(this.#lastLine);
-      if (bad !== null) throw this.#refusal(bad.message);
+      const failure = await this.#walk.step(this.#lastLine);
+      if (failure !== null) throw this.#refusal(failure.message);
       if (item.row.seq !== this.#entries) throw this.#refusal(`Entry ${this.#entries} is stored under another number.`);
       if (this.#entries === 0) this.#logId = parseLogId(this.#lastLine);
       this.#entries += 1;

@@ -39,12 +39,12 @@ export const lacksCheckpoint = (directory: string, note: string): boolean =>
 /** Adds the checkpoints of a verified backup, and returns how many it added. It never replaces a file. */
 export async function addCheckpoints(directory: string, { header, items }: Backup): Promise<number> {
   // The newest comes first: if this is interrupted, it covers everything that the others do.
-  let added = add(directory, header.checkpoint);
-  for await (const item of items) if (item.kind === "checkpoint") added += add(directory, item.note);
+  let added = addIfMissing(directory, header.checkpoint);
+  for await (const item of items) if (item.kind === "checkpoint") added += addIfMissing(directory, item.note);
   return added;
 }
 
-function add(directory: string, note: string): 0 | 1 {
+function addIfMissing(directory: string, note: string): 0 | 1 {
   if (!lacksCheckpoint(directory, note)) return 0;
   const file = checkpointFile(directory, claimedSize(note));
   mkdirSync(dirname(file), { recursive: true, mode: 0o755 });

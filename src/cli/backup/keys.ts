@@ -33,12 +33,12 @@ export interface KeyProblems {
 export function keyProblems(directory: string, { verifier, settings }: CheckedBackup): KeyProblems {
   const missing = missingKeys(directory, keyNames);
   const [key, fingerprint] = [readKey(directory, "requests.key"), settings.get("requests-key")];
-  const fits: Readonly<Record<KeyName, boolean>> = {
+  const matchesBackup: Readonly<Record<KeyName, boolean>> = {
     "requests.key": key !== null && (fingerprint === undefined || fingerprint === fingerprintOf(key)),
     "secret-tags.key": readKey(directory, "secret-tags.key") !== null,
     "audit.pem": readPublicKey(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
   };
-  return { missing, different: keyNames.filter((name) => !missing.includes(name) && !fits[name]) };
+  return { missing, different: keyNames.filter((name) => !missing.includes(name) && !matchesBackup[name]) };
 }
 
 function readPublicKey(file: string): ReturnType<typeof createPublicKey> | null {

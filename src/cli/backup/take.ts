@@ -31,7 +31,7 @@ export const describeStore = ({ config, database }: Installation): string =>
 export type WriteBytes = (bytes: AsyncIterable<Buffer>) => Promise<void>;
 
 /** A log that does not verify is not backed up: the backup could not be restored, and would displace good ones. */
-const unverified = (why: string): BackupRefused =>
+const unverifiedLogError = (why: string): BackupRefused =>
   new BackupRefused(
     `No backup was taken, because the audit log does not verify. ${why}`,
     `For the details: countersign audit verify. After a restore, accept it first: ${acceptCommand("")}`,
@@ -44,16 +44,19 @@ export async function takeBackup(installation: Installation, write: WriteBytes):
   await askForCheckpoint(config.dataDirectory);
   const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
   // The snapshot must hold everything that was signed before it. A later signature may cover more than it holds.
-  const before = await checkpoints.latest();
+  const checkpointBefore = await checkpoints.latest();
   const work = async (snapshot: Snapshot): Promise<CheckedBackup> => {
     const { size: entries, hash: head } = snapshot.head;
     const takenAt = systemClock.now();
-    const after = await checkpoints.latest();
-    const checkpoint = after !== null && claimedSize(after) <= entries ? after : before;
+    const checkpointAfter = await checkpoints.latest();
+    const checkpoint =
+      checkpointAfter !== null && claimedSize(checkpointAfter) <= entries ? checkpointAfter : checkpointBefore;
     if (checkpoint === null)
-      throw unverified(`${config.audit.checkpoints} has no checkpoint. A new bot signs its first within a minute.`);
+      throw unverifiedLogError(
+        `${config.audit.checkpoints} has no checkpoint. A new bot signs its first within a minute.`,
+      );
     const header = { program: readVersion(), takenAt, entries, head, key, checkpoint };
-    const check = new BackupCheck(header, unverified);
+    const check = new BackupCheck(header, unverifiedLogError);
     const items = verifyItems(snapshotItems(snapshot, header, config.audit.checkpoints), check);
     await write(backupBytes({ header, schema: snapshot.schema, items }));
     return check.end();

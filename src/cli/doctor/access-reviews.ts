@@ -18,7 +18,7 @@ const maxConcurrent = 8;
 export function createReviews(cluster: InspectedCluster): Reviews {
   const cache = new Map<string, Promise<boolean | null>>();
   const lanes: Promise<unknown>[] = [];
-  const may = (access: Access): Promise<boolean | null> => {
+  const isAllowedTo = (access: Access): Promise<boolean | null> => {
     const key = `${formatAccess(access)} in ${access.namespace}`;
     const cached = cache.get(key);
     if (cached !== undefined) return cached;
@@ -29,7 +29,7 @@ export function createReviews(cluster: InspectedCluster): Reviews {
     return review;
   };
   const filterByAnswer = async (accesses: readonly Access[], isAllowed: boolean) => {
-    const answers = await Promise.all(accesses.map(may));
+    const answers = await Promise.all(accesses.map(isAllowedTo));
     return accesses.filter((_, at) => (answers[at] === true) === isAllowed);
   };
   return {

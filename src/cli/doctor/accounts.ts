@@ -11,8 +11,8 @@ const requestKey = "countersign.dev/request";
 
 export const checkAccounts: Check = async ({ clusters, config }) => {
   if (config.accounts.length === 0) return [];
-  const reached = clusters.filter(({ trouble }) => trouble === null);
-  return Promise.all(reached.map((cluster) => checkCluster(cluster, config)));
+  const reachable = clusters.filter(({ trouble }) => trouble === null);
+  return Promise.all(reachable.map((cluster) => checkCluster(cluster, config)));
 };
 
 async function checkCluster(cluster: InspectedCluster, config: Config): Promise<Finding> {
@@ -23,7 +23,7 @@ async function checkCluster(cluster: InspectedCluster, config: Config): Promise<
     ...names.groups.map((name) => ({ says: `group ${name}`, may: mayActAs(cluster, "groups", name) })),
     ...(writingAccounts(config).length === 0
       ? []
-      : [{ says: `userextras/${requestKey}`, may: mayNameRequest(cluster) }]),
+      : [{ says: `userextras/${requestKey}`, may: mayImpersonateRequestExtra(cluster) }]),
   ];
   const results = await Promise.all(permissions.map(async ({ says, may }) => ((await may) ? [] : [says])));
   const missing = results.flat();
@@ -35,7 +35,7 @@ async function checkCluster(cluster: InspectedCluster, config: Config): Promise<
   );
 }
 
-async function mayNameRequest(cluster: InspectedCluster): Promise<boolean> {
+async function mayImpersonateRequestExtra(cluster: InspectedCluster): Promise<boolean> {
   const extra = { group: "authentication.k8s.io", resource: "userextras", subresource: requestKey };
   return (await cluster.may({ verb: "impersonate", ...extra, namespace: null })) === true;
 }

@@ -9,13 +9,13 @@ export const checkClocks: Check = async ({ slack, clusters }) => {
     ...(slack === null ? [] : [{ whose: "Slack", aheadMs: slack.auth.aheadMs }]),
     ...clusters.map(({ name, aheadMs }) => ({ whose: `cluster ${name}`, aheadMs })),
   ];
-  return clocks.flatMap(({ whose, aheadMs }) => (aheadMs === null ? [] : [compare(whose, aheadMs - halfSecondMs)]));
+  return clocks.flatMap(({ whose, aheadMs }) => (aheadMs === null ? [] : [skewFinding(whose, aheadMs - halfSecondMs)]));
 };
 
 /** A Date header omits the fraction of a second, which is half a second on average. */
 const halfSecondMs = 500;
 
-function compare(whose: string, aheadMs: number): Finding {
+function skewFinding(whose: string, aheadMs: number): Finding {
   const topic = `clock against ${whose}`;
   const seconds = Math.round(Math.abs(aheadMs) / 1000);
   if (Math.abs(aheadMs) <= maxSkewMs) return ok(topic, `The difference is under ${seconds + 1} s.`);

@@ -28,12 +28,12 @@ export const checkClusterChanges: Check = async (context) => {
   });
   return [
     ...upcoming,
-    ...known.flatMap((cluster) => lastChange(cluster, now)),
+    ...known.flatMap((cluster) => recentChangeFindings(cluster, now)),
     ...freezes.filter(({ scope }) => selectsNoCluster(scope, known)).map(orphanedFreezeFinding),
   ];
 };
 
-function lastChange({ name, change }: KnownCluster, now: number): readonly Finding[] {
+function recentChangeFindings({ name, change }: KnownCluster, now: number): readonly Finding[] {
   if (change === undefined || now - change.at > dayMs) return [];
   const topic = `cluster ${name}`;
   const fix = `Set again what you still need. This warning ends a day after the change. See ${docsPage}`;

@@ -4,19 +4,19 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkClusters: Check = async ({ clusters, config }) => [
-  ...clusters.map(reachability),
-  ...duplicates(clusters, config),
+  ...clusters.map(reachabilityFinding),
+  ...duplicateFindings(clusters, config),
 ];
 
-function reachability(cluster: InspectedCluster): Finding {
+function reachabilityFinding(cluster: InspectedCluster): Finding {
   const { name, trouble, version, signsInBy, user } = cluster;
   const topic = `cluster ${name}`;
-  if (trouble !== null) return fail(topic, trouble, fixFor(trouble, cluster));
+  if (trouble !== null) return fail(topic, trouble, connectionFix(trouble, cluster));
   const asUser = user === undefined ? "" : `, as ${user}`;
   return ok(topic, `Reachable, version ${version}.${signsInBy ? ` The bot signs in by ${signsInBy}${asUser}.` : ""}`);
 }
 
-function duplicates(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {
+function duplicateFindings(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {
   const environmentOf = ({ name }: InspectedCluster) =>
     config.clusters.find((cluster) => cluster.name === name)?.environment;
   return clusters.flatMap((cluster) => {
@@ -35,7 +35,7 @@ function duplicates(clusters: readonly InspectedCluster[], config: Config): read
 
 const docsPage = "docs/operate/cluster-credentials.md";
 
-function fixFor(trouble: string, { signsInBy, isKubeconfigRefused }: InspectedCluster): string {
+function connectionFix(trouble: string, { signsInBy, isKubeconfigRefused }: InspectedCluster): string {
   if (isKubeconfigRefused === true)
     return `Correct the kubeconfig or the cluster's keys in the configuration: ${docsPage}`;
   if (signsInBy !== undefined && trouble.includes("(401 "))

@@ -18,7 +18,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
-const addSignIn = "Add “identity” (docs/operate/sign-in.md)";
+const addSignInHint = "Add “identity” (docs/operate/sign-in.md)";
 
 export const checkDeadEnds: Check = async (context) => {
   const { config } = context;
@@ -50,13 +50,13 @@ function signInFindings({ identity, clusters, policy }: Config): readonly Findin
       fail(
         `people in ${name}`,
         "Nobody can use this cluster: “impersonation” needs a sign-in, and none is configured.",
-        `${addSignIn}, or name one user for everybody in impersonation.unlinked, or remove “impersonation” and apply: countersign rbac --cluster ${name}`,
+        `${addSignInHint}, or name one user for everybody in impersonation.unlinked, or remove “impersonation” and apply: countersign rbac --cluster ${name}`,
       ),
     );
   const permitting = policy.rules.filter(({ effect }) => effect.kind !== "deny");
   if (permitting.length === 0 || !permitting.every(({ match }) => requiresSignIn(match))) return findings;
   const message = "Nobody can do anything: every rule needs a sign-in, and none is configured.";
-  return [...findings, fail("rules", message, `${addSignIn}, or remove “assurance” from the rules.`)];
+  return [...findings, fail("rules", message, `${addSignInHint}, or remove “assurance” from the rules.`)];
 }
 
 function peopleFindings(config: Config, members: GroupMembers): readonly Finding[] {
@@ -80,11 +80,11 @@ function requesterFindings(
   { policy, clusters, identity }: Config,
   people: readonly PolicyRequester[],
 ): readonly Finding[] {
-  const inClusters = [...verbs.values()].filter(({ needs }) => needs.includes("clusters"));
+  const clusterVerbs = [...verbs.values()].filter(({ needs }) => needs.includes("clusters"));
   return (["read", "change"] as const).flatMap((kind) => {
-    const ofKind = inClusters.filter((verb) => verb.kind === kind);
+    const kindVerbs = clusterVerbs.filter((verb) => verb.kind === kind);
     const rules = [
-      ...new Set(clusters.flatMap((cluster) => ofKind.flatMap((verb) => allowingRules(policy, verb, cluster)))),
+      ...new Set(clusters.flatMap((cluster) => kindVerbs.flatMap((verb) => allowingRules(policy, verb, cluster)))),
     ];
     if (rules.length === 0 || rules.some(({ match }) => matchingRequesters(match, people).length > 0)) return [];
     const lacksSignIn = identity === null && rules.some(({ match }) => requiresSignIn(match));
@@ -94,7 +94,7 @@ function requesterFindings(
         "rules",
         `Nobody can ${kind === "read" ? "read" : "change"} anything: the rules for that (${rules.map(({ name }) => name).join(", ")}) ${why}.`,
         lacksSignIn
-          ? `${addSignIn}, or remove “assurance” from these rules.`
+          ? `${addSignInHint}, or remove “assurance” from these rules.`
           : "Add people to their groups. Where a rule needs a sign-in, Slack's user groups do not count.",
       ),
     ];
@@ -110,7 +110,7 @@ function approvalFindings({ identity }: Config, rule: Rule, people: readonly Pol
       fail(
         topic,
         "Nobody can approve: approvers must be signed in, and no sign-in is configured.",
-        `${addSignIn}, or remove “assurance” and “stepUp” from its approvals.`,
+        `${addSignInHint}, or remove “assurance” and “stepUp” from its approvals.`,
       ),
     ];
   const gaps = matchingRequesters(rule.match, people).map((requester) =>

@@ -17,7 +17,7 @@ export const checkGrantEnds: Check = async ({ clusters, config }) => {
 };
 
 /** The admin chooses the namespaces of bindings, so only objects with a fixed location are checked. */
-function neededFor(access: AccessConfig): readonly Access[] {
+function rightsToEndGrants(access: AccessConfig): readonly Access[] {
   const { wide, accounts } = grantedRoles(access);
   const bindings = { group: "rbac.authorization.k8s.io", resource: "clusterrolebindings", namespace: null };
   const getAndDelete = (target: Omit<Access, "verb">): readonly Access[] => [
@@ -36,7 +36,7 @@ function neededFor(access: AccessConfig): readonly Access[] {
 
 async function checkCluster(cluster: InspectedCluster, access: AccessConfig): Promise<Finding> {
   const topic = `ends of grants in ${cluster.name}`;
-  const needed = neededFor(access);
+  const needed = rightsToEndGrants(access);
   const results = await Promise.all(needed.map(async (access) => ({ access, may: await cluster.may(access) })));
   const lacking = results.filter(({ may }) => may !== true).map(({ access }) => formatAccess(access));
   if (lacking.length === 0) return ok(topic, "The bot can end grants there.");

@@ -25,7 +25,7 @@ function needGroups(need: Need): readonly string[] {
   return need.kind === "votes" ? need.groups : need.of.flatMap(needGroups);
 }
 
-async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves: boolean): Promise<Finding> {
+async function checkGroup({ slack }: CheckContext, group: GroupConfig, isApproverGroup: boolean): Promise<Finding> {
   const topic = `group ${group.name}`;
   if (slack === null || slack.open === null)
     return fail(topic, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");
@@ -44,7 +44,7 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
     );
   const ids = new Set(members.map((member) => member.userId));
   const inactive = group.members.filter((id) => !ids.has(id));
-  const unknownIds = await findUnknown(slack.open.api, inactive);
+  const unknownIds = await findUnknownUserIds(slack.open.api, inactive);
   if (unknownIds.length > 0)
     return fail(
       topic,
@@ -53,10 +53,10 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
     );
   const listed = group.members.length;
   const active = members.length;
-  const others = [...(group.idpGroups ?? []), ...(group.groups ?? [])];
-  if (active === 0 && others.length > 0)
-    return ok(topic, `Its members come from ${others.join(", ")}. They are known once they have signed in.`);
-  if (active === 0 && approves)
+  const memberSources = [...(group.idpGroups ?? []), ...(group.groups ?? [])];
+  if (active === 0 && memberSources.length > 0)
+    return ok(topic, `Its members come from ${memberSources.join(", ")}. They are known once they have signed in.`);
+  if (active === 0 && isApproverGroup)
     return fail(
       topic,
       "Nobody in it can approve, but rules need its approval.",
@@ -73,7 +73,7 @@ async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves:
   return ok(topic, `${active} ${active === 1 ? "person" : "people"} can approve.`);
 }
 
-async function findUnknown(api: Api, ids: readonly string[]): Promise<readonly string[]> {
+async function findUnknownUserIds(api: Api, ids: readonly string[]): Promise<readonly string[]> {
   const results = await Promise.all(
     ids.map(async (user) => {
       try {

@@ -75,12 +75,20 @@ type Subject = "users" | "groups" | "serviceaccounts" | "uids";
 
 /** Without a name, checks for any name. Accepts plain impersonation, or constrained if the server supports it. */
 export async function mayActAs(cluster: InspectedCluster, resource: Subject, name?: string): Promise<boolean> {
-  const named = name === undefined ? {} : { name };
+  const nameField = name === undefined ? {} : { name };
   const mode = resource === "serviceaccounts" ? "serviceaccount" : "user-info";
-  return may(cluster, { group: resource === "uids" ? authentication : "", resource, namespace: null, ...named }, mode);
+  return mayImpersonate(
+    cluster,
+    { group: resource === "uids" ? authentication : "", resource, namespace: null, ...nameField },
+    mode,
+  );
 }
 
-async function may(cluster: InspectedCluster, target: Omit<Access, "verb">, mode = "user-info"): Promise<boolean> {
+async function mayImpersonate(
+  cluster: InspectedCluster,
+  target: Omit<Access, "verb">,
+  mode = "user-info",
+): Promise<boolean> {
   const [plain, constrained] = await Promise.all([
     cluster.may({ ...target, verb: "impersonate" }),
     cluster.may({ ...target, group: authentication, verb: `impersonate:${mode}` }),
@@ -130,7 +138,7 @@ async function missingRights(
 }
 
 function mayImpersonateExtra(cluster: InspectedCluster, subresource: string): Promise<boolean> {
-  return may(cluster, { group: authentication, resource: "userextras", subresource, namespace: null });
+  return mayImpersonate(cluster, { group: authentication, resource: "userextras", subresource, namespace: null });
 }
 
 /** Constrained impersonation needs a second permission, for the action itself. Plain impersonation of the group does not. */

@@ -5,8 +5,8 @@ import { shellWord } from "../output.ts";
 import { rbacFileBeside, readSavedRbac } from "../rbac/saved.ts";
 
 export function doctorInPod(file: string, config: Config | null): string {
-  const home = config?.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
-  const namespace = savedNamespace(rbacFileBeside(file, home)) ?? botNamespaceName(config?.installation);
+  const homeCluster = config?.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
+  const namespace = savedNamespace(rbacFileBeside(file, homeCluster)) ?? botNamespaceName(config?.installation);
   return `kubectl -n ${shellWord(namespace)} exec deployment/countersign -- node /app/dist/src/cli.js doctor`;
 }
 

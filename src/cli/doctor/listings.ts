@@ -13,23 +13,23 @@ export interface ListingTiming {
 
 type Listing = readonly [Method, Readonly<Record<string, unknown>>];
 
-const channels = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
+const channelListArgs = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
 
 /** This check runs before the others, which then get the same answers from the cache. */
 export const checkListings: Check = async ({ slack, config }) => {
   if (slack?.open == null) return [];
   const { api, directory } = slack.open;
   const hasUserGroups = config.policy.groups.some(({ slackUserGroup }) => slackUserGroup !== null);
-  const workspaceTimings = await timeAll(api, [
+  const workspaceTimings = await timeListings(api, [
     ...(hasUserGroups ? [["usergroups.list", { include_users: true }] as const] : []),
     ["users.list", { limit: 999 }],
-    ["users.conversations", channels],
-    ["conversations.list", channels],
+    ["users.conversations", channelListArgs],
+    ["conversations.list", channelListArgs],
   ]);
   const channel = await directory([])
     .channelId(config.channels.approvals)
     .catch(() => null);
-  const channelTimings = await timeAll(
+  const channelTimings = await timeListings(
     api,
     channel === null || isRefusal(channel)
       ? []
@@ -42,11 +42,11 @@ export const checkListings: Check = async ({ slack, config }) => {
 };
 
 /** A listing that fails for another reason is left out: the checks of scopes, channels and groups report that. */
-async function timeAll(api: Api, listings: readonly Listing[]): Promise<readonly ListingTiming[]> {
+async function timeListings(api: Api, listings: readonly Listing[]): Promise<readonly ListingTiming[]> {
   const timings = listings.map(([method, args]) => {
-    const from = performance.now();
+    const startedAt = performance.now();
     return api.call(method, args).then(
-      (): ListingTiming[] => [{ method, ms: performance.now() - from }],
+      (): ListingTiming[] => [{ method, ms: performance.now() - startedAt }],
       (error: unknown): ListingTiming[] => (error instanceof SlowListing ? [{ method, ms: null }] : []),
     );
   });

@@ -3,9 +3,9 @@ import { type Check, fail, ok } from "./finding.ts";
 
 /** In a pod, the API server has an address like 10.96.0.1, which a laptop can't reach. */
 export const checkPublicServers: Check = async ({ config }) => {
-  const isByToken = config.access.roles.some(({ credentials }) => credentials.includes("token"));
+  const hasTokenRoles = config.access.roles.some(({ credentials }) => credentials.includes("token"));
   return config.clusters
-    .filter(({ access }) => isByToken && access.kind === "in-cluster")
+    .filter(({ access }) => hasTokenRoles && access.kind === "in-cluster")
     .map(({ name, publicServer }) => {
       const topic = `address of ${name} for people`;
       if (publicServer !== undefined) return ok(topic, `Kubeconfigs for grants use ${publicServer.url}.`);

@@ -41,7 +41,7 @@ async function checkDatabaseQueue(database: NonNullable<CheckContext["database"]
   return [schemaFinding(info, info.kind === "there" ? fits(info) : "yes")];
 }
 
-export function schemaFinding(info: QueueSchemaInfo, fit: "yes" | "older" | "newer"): Finding {
+export function schemaFinding(info: QueueSchemaInfo, compatibility: "yes" | "older" | "newer"): Finding {
   if (info.kind === "none")
     return info.mayMake
       ? ok(topic, "The first start creates the schema bullmq in the database.")
@@ -56,7 +56,7 @@ export function schemaFinding(info: QueueSchemaInfo, fit: "yes" | "older" | "new
       "The schema bullmq belongs to another database user, and the bot's user has no access.",
       "Make the bot's user the owner of the schema and its tables: ALTER SCHEMA bullmq OWNER TO …",
     );
-  if (fit === "newer")
+  if (compatibility === "newer")
     return fail(
       topic,
       `The schema bullmq is from BullMQ ${info.needs}, which is newer than this bot's.`,
@@ -65,7 +65,7 @@ export function schemaFinding(info: QueueSchemaInfo, fit: "yes" | "older" | "new
   const version = `version ${info.version}`;
   return ok(
     topic,
-    `The schema bullmq is in the database, ${version}${fit === "older" ? "; the next start upgrades it" : ""}.`,
+    `The schema bullmq is in the database, ${version}${compatibility === "older" ? "; the next start upgrades it" : ""}.`,
   );
 }
 
@@ -86,7 +86,7 @@ export function queueFindings(redis: RedisInfo, { where }: Pick<RedisAddress, "w
     findings.push(
       warn(
         topic,
-        `Redis at ${where} is nearly full: ${mib(usedBytes)} of ${mib(maxBytes)} MiB.`,
+        `Redis at ${where} is nearly full: ${toMiB(usedBytes)} of ${toMiB(maxBytes)} MiB.`,
         "Give it more memory, or check what else uses it: the bot needs a few MiB.",
       ),
     );
@@ -103,6 +103,6 @@ function encryptionFindings({ tls, nodes, where }: RedisAddress): readonly Findi
   ];
 }
 
-function mib(bytes: number): number {
+function toMiB(bytes: number): number {
   return Math.round(bytes / 1_048_576);
 }

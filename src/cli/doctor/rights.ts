@@ -36,12 +36,12 @@ const rule = (group: string, resources: readonly string[], verbs: readonly strin
 });
 
 /** The bot works without access to ConfigMaps, Certificates and Rollouts, and says what it can't see. */
-const watched = expandRules(cacheRules({ watchesSecrets: false }), null).filter(
+const watchAccesses = expandRules(cacheRules({ watchesSecrets: false }), null).filter(
   ({ resource }) => !["configmaps", "certificates", "rollouts"].includes(resource),
 );
 
 /** Rights that an impersonating bot does not need, and that would help a thief of its token. */
-const excessive = expandRules(
+const excessiveAccesses = expandRules(
   [
     rule("", ["secrets"], ["get", "list", "delete"]),
     rule("", ["serviceaccounts/token"], ["create"]),
@@ -52,19 +52,19 @@ const excessive = expandRules(
 );
 
 /** These are checked without a name, so an allowed answer covers every name. */
-const impersonated = expandRules([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
+const impersonationAccesses = expandRules([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
 
 const formatAccesses = (accesses: readonly Access[]): readonly string[] => [...new Set(accesses.map(formatAccess))];
 
 /** If people act with their own rights, the bot needs only what its caches hold. `impersonation.ts` checks the rest. */
 async function checkWatchRights(cluster: InspectedCluster): Promise<readonly Finding[]> {
   const reviews = createReviews(cluster);
-  const [needed, unneeded] = await Promise.all([
-    reviews.denied(watched),
-    reviews.allowed(excessive).then(formatAccesses),
+  const [denied, unneeded] = await Promise.all([
+    reviews.denied(watchAccesses),
+    reviews.allowed(excessiveAccesses).then(formatAccesses),
   ]);
   const topic = `rights in ${cluster.name}`;
-  const findings = needed.length === 0 ? [] : [missingRightsFinding(cluster, needed)];
+  const findings = denied.length === 0 ? [] : [missingRightsFinding(cluster, denied)];
   if (await watchesSecrets(reviews, unneeded))
     findings.push(ok(topic, "RBAC OK: watch permissions only. The bot may also watch Secrets, to show their changes."));
   else if (unneeded.length > 0)
@@ -100,7 +100,7 @@ async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: 
   const [namespace = null] = namespaces;
   const expandReads = (reads: typeof basicReads) =>
     reads.flatMap((read) => expandRules([read], read.isClusterScoped ? null : namespace));
-  const needed = await reviews.denied([...watched, ...expandReads(basicReads).filter(isBasic)]);
+  const denied = await reviews.denied([...watchAccesses, ...expandReads(basicReads).filter(isBasic)]);
   const lacking = await Promise.all(
     rights.verbs.map(async ({ name, reads, access }) => {
       const writes = writeRules(access, { ...rights, clusterScoped: namespace === null });
@@ -115,18 +115,21 @@ async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: 
   );
   const restricted = lacking.filter(({ missing }) => missing.length > 0);
   const topic = `rights in ${cluster.name}`;
-  const where = namespace === null ? "" : `, in ${formatShortList(namespaces)}`;
-  const impersonations = formatAccesses(await reviews.allowed(impersonated));
+  const namespaceNote = namespace === null ? "" : `, in ${formatShortList(namespaces)}`;
+  const impersonations = formatAccesses(await reviews.allowed(impersonationAccesses));
   return [
-    needed.length > 0
-      ? missingRightsFinding(cluster, needed)
+    denied.length > 0
+      ? missingRightsFinding(cluster, denied)
       : restricted.length > 0
         ? warn(
             topic,
             `The policy allows ${counted(restricted.length, "verb")} that the cluster would refuse in whole or in part: ${formatShortList(restricted.map(({ name }) => name))}. The bot has no permission to ${formatShortList(formatAccesses(restricted.flatMap(({ missing }) => missing)))}.`,
             applyRbac(cluster),
           )
-        : ok(topic, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),
+        : ok(
+            topic,
+            `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${namespaceNote}.`,
+          ),
     ...(impersonations.length === 0
       ? []
       : [

@@ -47,8 +47,10 @@ export function samplePayloads(config: Config): readonly Sample[] {
   const isMatched = (): boolean => false;
   const body = formBody(request, "approve", { isMatched });
   const asMessage = (message: Message) =>
-    inBothForms(fit(sanitizeMessage(message), messageBudget).blocks, "message", (blocks) => ({ message: { blocks } }));
-  const home = homeView(answer).blocks as Blocks;
+    withOlderAndNewerBlocks(fit(sanitizeMessage(message), messageBudget).blocks, "message", (blocks) => ({
+      message: { blocks },
+    }));
+  const home = homeView(sampleAnswer).blocks as Blocks;
   return [
     {
       name: "card of a request",
@@ -60,19 +62,23 @@ export function samplePayloads(config: Config): readonly Sample[] {
         view: voteView({ ...vote, body, reason: "optional", reasonHint: "Why?" }, { kind: "vote", ...vote, ...place }),
       },
     },
-    { name: "answer with a table", ...asMessage(answer) },
+    { name: "answer with a table", ...asMessage(sampleAnswer) },
     { name: "form of a command", payload: { view: formView(form, formMemo(form, place)) } },
-    { name: "home tab", ...inBothForms(home, "home", (blocks) => ({ view: { type: "home", blocks } })) },
+    { name: "home tab", ...withOlderAndNewerBlocks(home, "home", (blocks) => ({ view: { type: "home", blocks } })) },
   ];
 }
 
-function inBothForms(blocks: Blocks, place: BlockContainer, wrap: (blocks: Blocks) => Payload): Omit<Sample, "name"> {
+function withOlderAndNewerBlocks(
+  blocks: Blocks,
+  place: BlockContainer,
+  wrap: (blocks: Blocks) => Payload,
+): Omit<Sample, "name"> {
   const older = olderBlocks(blocks, place);
   return { payload: wrap(older), ...(older === blocks ? {} : { newer: wrap(blocks) }) };
 }
 
 /** This answer has each kind of part that the card lacks. */
-const answer = message("Status of shop", [
+const sampleAnswer = message("Status of shop", [
   { kind: "heading", icon: "warn", text: "Status of shop" },
   { kind: "text", text: [bold("checkout"), " ", code("v2"), " by ", person(userId), " at ", time(1_800_000_000_000)] },
   {

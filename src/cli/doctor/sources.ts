@@ -38,7 +38,7 @@ function settingHint({ system }: OpenedInstance): string {
 }
 
 /** A quiet cluster may be missing from a sample, so each missing cluster is queried separately. */
-async function valuesWithQuiet(
+async function withQuietClusters(
   scope: ClusterScope,
   sampled: readonly string[],
   hasData: (matcher: ClusterMatcher) => Promise<boolean>,
@@ -75,9 +75,9 @@ async function checkLogs(opened: OpenedInstance, logs: Logs, range: Range): Prom
   // If no cluster label is configured, the default label shows whether there are several clusters.
   const labelled = scope.label === null ? await logs.sample(range, defaultLabel) : sample;
   const sampled = isRefusal(labelled) ? [] : labelled.found.map(({ cluster }) => cluster);
-  const values = await valuesWithQuiet(scope, sampled, async (cluster) => {
-    const read = await logs.lines({ ...emptyLogQuery, ...range, cluster }, 1);
-    return !isRefusal(read) && read.found.length > 0;
+  const values = await withQuietClusters(scope, sampled, async (cluster) => {
+    const result = await logs.lines({ ...emptyLogQuery, ...range, cluster }, 1);
+    return !isRefusal(result) && result.found.length > 0;
   });
   const namespaces = counted(distinct(lines.map(({ namespace }) => namespace)).length, "namespace");
   return checkLabelValues(opened, values) ?? okFinding(opened, `Its newest lines are of ${namespaces}.`);
@@ -106,7 +106,7 @@ async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range)
       "Add the processor k8sattributes to the OpenTelemetry Collector.",
     );
   const sampled = spans.map(({ attribute }) => attribute(scope.label ?? defaultLabel));
-  const values = await valuesWithQuiet(scope, sampled, async (cluster) => {
+  const values = await withQuietClusters(scope, sampled, async (cluster) => {
     const queries = services.map((service) => ({ ...range, service, operation: null, namespace: null, cluster }));
     const found = await Promise.all(queries.map((query) => traces.find(query, 1)));
     return found.some((result) => !isRefusal(result) && result.failed.length + result.slow.length > 0);
@@ -114,21 +114,21 @@ async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range)
   return checkLabelValues(opened, values) ?? okFinding(opened, `It has traces of ${counted(all.length, "service")}.`);
 }
 
-const needed = [
+const requiredMetrics = [
   { metric: "container_memory_working_set_bytes", from: "the kubelets' cAdvisor", lacks: "cpu and memory" },
   { metric: "kube_pod_container_status_restarts_total", from: "kube-state-metrics", lacks: "restarts" },
 ] as const;
 /** Where the namespace ends up when a scrape job does not honor labels, or renames them. */
-const otherLabels = ["exported_namespace", "kubernetes_namespace", "k8s_namespace_name", "namespace_name"];
+const otherNamespaceLabels = ["exported_namespace", "kubernetes_namespace", "k8s_namespace_name", "namespace_name"];
 
 async function checkMetrics(opened: OpenedInstance, prometheus: Prometheus, nowMs: number): Promise<Finding> {
   const { called } = opened;
   const labelsOf = async (query: string) => {
-    const read = await prometheus.at(query, nowMs);
-    return isRefusal(read) ? read : read.series.map(({ labels }) => labels);
+    const result = await prometheus.at(query, nowMs);
+    return isRefusal(result) ? result : result.series.map(({ labels }) => labels);
   };
-  for (const { metric, from, lacks } of needed) {
-    const groups = await labelsOf(`sum by (namespace, ${otherLabels.join(", ")}) (${metric})`);
+  for (const { metric, from, lacks } of requiredMetrics) {
+    const groups = await labelsOf(`sum by (namespace, ${otherNamespaceLabels.join(", ")}) (${metric})`);
     if (isRefusal(groups)) return failedFinding(opened, groups);
     const up = groups.length === 0 ? await labelsOf("sum(up)") : groups;
     if (!isRefusal(up) && up.length === 0)
@@ -140,14 +140,14 @@ async function checkMetrics(opened: OpenedInstance, prometheus: Prometheus, nowM
     if (groups.length === 0)
       return warn(called, `It has no ${metric}, so metrics finds no ${lacks}.`, `Let it scrape ${from}.`);
     const count = (label: string): number => distinct(groups.map((labels) => labels[label] ?? "")).length;
-    const other = otherLabels.find((label) => count(label) > count("namespace"));
-    if (other !== undefined)
+    const namespaceLabel = otherNamespaceLabels.find((label) => count(label) > count("namespace"));
+    if (namespaceLabel !== undefined)
       return warn(
         called,
-        `Its ${metric} has the pods' namespace in the label ${other}, and the bot reads the label namespace.`,
-        other === "exported_namespace"
+        `Its ${metric} has the pods' namespace in the label ${namespaceLabel}, and the bot reads the label namespace.`,
+        namespaceLabel === "exported_namespace"
           ? `Set honor_labels: true in the job that scrapes ${from}.`
-          : `Relabel ${other} to namespace in the job that scrapes ${from}.`,
+          : `Relabel ${namespaceLabel} to namespace in the job that scrapes ${from}.`,
       );
     const podSeries = await labelsOf(`sum(${metric}{namespace!="",pod!=""})`);
     if (isRefusal(podSeries)) return failedFinding(opened, podSeries);
@@ -183,12 +183,12 @@ async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): 
       `The label ${label} of its alerts names no configured cluster: ${unknown.slice(0, 10).join(", ")}.`,
       "Add the right value to clusterAliases.",
     );
-  const other = otherLabels.slice(1).find((name) => valuesOf(name).length > 0);
-  if (other !== undefined && valuesOf("namespace").length === 0)
+  const namespaceLabel = otherNamespaceLabels.slice(1).find((name) => valuesOf(name).length > 0);
+  if (namespaceLabel !== undefined && valuesOf("namespace").length === 0)
     return warn(
       called,
-      `Its alerts have their namespace in the label ${other}, and the bot reads the label namespace.`,
-      `Copy ${other} to namespace in Prometheus's alert_relabel_configs.`,
+      `Its alerts have their namespace in the label ${namespaceLabel}, and the bot reads the label namespace.`,
+      `Copy ${namespaceLabel} to namespace in Prometheus's alert_relabel_configs.`,
     );
   return okFinding(opened, `It has ${counted(alerts.length, "alert")}.`);
 }

@@ -29,7 +29,7 @@ function kindKey(group: string, kind: string): string {
 }
 
 /** The API server's built-in groups (https://kubernetes.io/docs/reference/kubernetes-api/), which no CRD can extend. */
-const ownGroups: ReadonlySet<string> = new Set([
+const builtInGroups: ReadonlySet<string> = new Set([
   "",
   "apps",
   "autoscaling",
@@ -59,5 +59,5 @@ const ownGroups: ReadonlySet<string> = new Set([
 ]);
 
 export function isCustom({ group }: Pick<Kind, "group">): boolean {
-  return !ownGroups.has(group);
+  return !builtInGroups.has(group);
 }
