@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Plugin } from "esbuild-wasm";
-import { schemaInSource } from "../src/config/compile-schema.ts";
+import { compileWithSource } from "../src/config/compile-schema.ts";
 import { configSchemaWith } from "../src/config/schema.ts";
 import type { Schema } from "../src/core/config/settings.ts";
 import { sections } from "../src/integrations/index.ts";
@@ -64,6 +64,6 @@ export const schemaSections: Plugin = {
 /** The text of a function that takes the engine for patterns, and returns the validator. */
 function factoryOf(schema: Schema): string {
   const standalone = createRequire(import.meta.url)("ajv/dist/standalone") as { readonly default: Standalone };
-  const { ajv, validate } = schemaInSource(schema);
+  const { ajv, validate } = compileWithSource(schema);
   return `(linearRegExp) => { const module = {}; ${standalone.default(ajv, validate)}; return module.exports; }`;
 }

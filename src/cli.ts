@@ -3,7 +3,7 @@
 import nodeModule from "node:module";
 import { fileURLToPath } from "node:url";
 import { clearHeapFlags, missingHeapFlags, restartWithHeapFlags } from "./cli/heap.ts";
-import { followParentSignals, isTooOld, runByPackagedNode } from "./cli/node-24.ts";
+import { followParentSignals, isTooOld, runWithPackagedNode } from "./cli/node-24.ts";
 
 const startsBuiltBot = process.argv[2] === "start" && import.meta.url.endsWith(".js");
 
@@ -19,7 +19,7 @@ async function run(): Promise<number> {
 }
 
 const runWithNewerNode = () =>
-  runByPackagedNode([...(startsBuiltBot ? missingHeapFlags(process.env) : []), ...process.argv.slice(1)]);
+  runWithPackagedNode([...(startsBuiltBot ? missingHeapFlags(process.env) : []), ...process.argv.slice(1)]);
 
 followParentSignals();
 // Exits explicitly: an SDK may leave a timer running if a socket was cut during shutdown.

@@ -1,6 +1,6 @@
 // Collects what the bot posts, edits and opens in the local Slack, and formats what is new since the last step.
 import { setTimeout as sleep } from "node:timers/promises";
-import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import type { LocalSlack } from "../slack/local-slack.ts";
 import { objOf, textOf } from "../slack/read.ts";
 import type { Message, ViewRecord } from "../slack/records.ts";
@@ -42,7 +42,7 @@ export function recordTranscript(slack: LocalSlack, auditChannel: string | null)
     const { message } = change;
     const key = `${message.channel}/${message.ts}`;
     if (change.kind === "deleted") return void messages.delete(key);
-    if (message.user !== slack.botUser || message.text.startsWith(stillWaiting)) return;
+    if (message.user !== slack.botUser || message.text.startsWith(stillWaitingPrefix)) return;
     messages.set(key, message);
     if (message.channel !== ignored || message.ephemeralTo !== undefined)
       add(key, entryOfMessage(message, slack, channelName));

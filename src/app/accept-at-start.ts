@@ -11,9 +11,9 @@ import {
   type AcceptedSettings,
   acceptFile,
   acceptLine,
+  fullAcceptedSource,
   readAccepted,
   readAcceptFile,
-  wholeSource,
   withAccepted,
 } from "./stored-policy.ts";
 
@@ -61,7 +61,7 @@ async function adoptNewSettings(tx: Tx, context: StartContext, before: AcceptedS
   if (!lacksNewlyCovered(before.source) || before.adopted !== null) return before;
   const { file } = context.config;
   const adopted = newlyCoveredParts(file);
-  const fullSource = wholeSource({ ...before, adopted }, file);
+  const fullSource = fullAcceptedSource({ ...before, adopted }, file);
   const { policy } = withAccepted(context.config, { ...before, adopted }, context.context);
   const inForce = Object.keys(adopted).filter((name) => fullSource[name] !== before.source[name]);
   await recordLoaded(tx, context, {

@@ -22,7 +22,7 @@ export function openAgentTokens(
   oauth: AgentOAuth,
 ): AccessTokens {
   const secret = oauth.introspect ? identitySecrets(identity, secrets).providerClientSecret : null;
-  const idp = agentProviderClient({ identity, oauth, secret, clock });
+  const idp = createAgentProviderClient({ identity, oauth, secret, clock });
   const tokens = openAccessTokens(idp, {
     ...oauth,
     issuer: idp.settings.issuer,
@@ -44,7 +44,7 @@ export function openAgentTokens(
   };
 }
 
-export function agentProviderClient(input: {
+export function createAgentProviderClient(input: {
   readonly identity: IdentityConfig;
   readonly oauth: AgentOAuth;
   /** The secret of the bot's own client, for introspection. */

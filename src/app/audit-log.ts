@@ -28,7 +28,7 @@ import { openStore } from "../store/open.ts";
 import type { AuditLoss } from "../store/store-on.ts";
 import type { AppContext } from "./base.ts";
 import { Restores } from "./restores.ts";
-import { headOfRightStore } from "./store-check.ts";
+import { readCheckedAuditHead } from "./store-check.ts";
 import { storedAuditChannel } from "./stored-policy.ts";
 
 export interface OpenedAuditLog {
@@ -56,7 +56,7 @@ export async function openAuditLog({
 }: AuditLogContext): Promise<OpenedAuditLog> {
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
-  if ((await headOfRightStore({ config, database, log })) !== null) {
+  if ((await readCheckedAuditHead({ config, database, log })) !== null) {
     const isUsed = await (database === null ? hasRequests(directory) : database.hasRequests());
     mustHaveKeys({ directory, isShared: database !== null }, isUsed ? keyNames : firstKeys);
   }

@@ -25,7 +25,7 @@ export interface ClockWatchOptions {
 const maxSkewMs = 5_000;
 const intervalMs = 1_000;
 
-export function watchTheClock(options: ClockWatchOptions): ClockWatch {
+export function watchClock(options: ClockWatchOptions): ClockWatch {
   const { clock, newestAt, wrongClock } = options;
   const refusal = (): Refusal | null => wrongClock() ?? behindRefusal(newestAt - clock.now());
   const stopping = new AbortController();

@@ -20,7 +20,7 @@ import { reportCredential } from "../dispatch/credentials.ts";
 import { askToSignInAgain, replyToSignInAgain } from "../dispatch/decide/expired-groups.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { recordFreezeEnd } from "../dispatch/emergencies/freezes.ts";
-import { reviewDue } from "../dispatch/emergencies/reviews.ts";
+import { runReviewJob } from "../dispatch/emergencies/reviews.ts";
 import { endDuplicates } from "../dispatch/execute/already-done.ts";
 import type { JobOutcome } from "../dispatch/execute/context.ts";
 import { execute } from "../dispatch/execute/execute.ts";
@@ -43,10 +43,15 @@ import { makeReadLog } from "../dispatch/read-log.ts";
 import { recordAnnouncement } from "../dispatch/request/announcement.ts";
 import { updateDigests } from "../dispatch/request/digest.ts";
 import { renderHome } from "../dispatch/request/home.ts";
-import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
+import { watchForLostGroups } from "../dispatch/request/lost-groups.ts";
 import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
 import { notifyOthers } from "../dispatch/request/notify-others.ts";
-import { adoptPosted, recordPostedCard, repostDeletedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
+import {
+  recordPostedCard,
+  recoverPostedCards,
+  repostDeletedCard,
+  sweepCards,
+} from "../dispatch/request/posted-cards.ts";
 import { recount } from "../dispatch/request/recount.ts";
 import { transition } from "../dispatch/request/transition.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
@@ -127,9 +132,9 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       background = Promise.all([
         flushReads(commandDeps, signal),
         checks.resume(),
-        endWithoutGroups(deps, signal),
+        watchForLostGroups(deps, signal),
         ...deps.features.map(({ run }) => run?.(commandDeps, signal)),
-        adoptPosted(deps, signal).then(() => sweepCards(deps, signal)),
+        recoverPostedCards(deps, signal).then(() => sweepCards(deps, signal)),
       ]);
     },
     async stop() {
@@ -274,7 +279,7 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
       return undefined;
     },
     review: async (job) => {
-      await reviewDue(deps, job);
+      await runReviewJob(deps, job);
       return undefined;
     },
     tell: (job) => notifyOthers(deps, job),

@@ -9,7 +9,7 @@ import type { Health } from "../core/ports/health.ts";
 import { approvalService } from "../core/records/statement.ts";
 import type { OpenedAuditLog } from "./audit-log.ts";
 import type { AppContext } from "./base.ts";
-import { stoppedBy } from "./operations/ready.ts";
+import { listStopReasons } from "./operations/ready.ts";
 import type { Pruning } from "./pruning.ts";
 import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
 import { serveWeb } from "./server/serve.ts";
@@ -37,7 +37,7 @@ export async function listenForCommandLine(
         backlog: await store.outbox.backlog(),
         sealed: checkpointer.logRefusal()?.message ?? null,
         mismatch: checkpointer.mismatch(),
-        changesStopped: stoppedBy(health.parts()),
+        changesStopped: listStopReasons(health.parts()),
       }),
       auditLines: () => exportLines(store),
       proving: async () => {

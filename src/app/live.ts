@@ -39,7 +39,7 @@ export interface LiveSystemsSettings {
 }
 
 /** Opens the configured systems. If `accessTargets` is given, it replaces the systems that grant access. */
-export function openConfigured(
+export function openConfiguredSystems(
   config: Config,
   { secrets, clock, log, accessTargets, openBroker }: Omit<LiveSystemsSettings, "inForce" | "accountOf">,
 ): Omit<LiveSystems, "follow" | "close"> {
@@ -66,7 +66,7 @@ export function openConfigured(
 export function openLiveSystems(settings: LiveSystemsSettings): LiveSystems {
   const { inForce, accountOf } = settings;
   const open = () => {
-    const opened = openConfigured(inForce(), settings);
+    const opened = openConfiguredSystems(inForce(), settings);
     for (const { withheld: why } of opened.systems.all)
       if (why !== undefined) settings.log.error("a system is not asked", { why });
     return { ...opened, onCall: linkedShifts(opened.onCall, accountOf) };

@@ -5,13 +5,13 @@ import { verbNames, verbs } from "../commands/index.ts";
 import type { LoadContext } from "../config/load.ts";
 import { checkChecklistCommand, checkReportCommand } from "../dispatch/parse/report-command.ts";
 import { checkUnambiguous } from "../dispatch/parse/respell.ts";
-import { stepCommand } from "../dispatch/parse/step-command.ts";
+import { parseStepCommand } from "../dispatch/parse/step-command.ts";
 
 export const loadContext: LoadContext = {
   ...verbNames,
   check: checkPolicy,
   checkReportCommand: (command) => checkReportCommand(command, verbs),
   checkChecklistCommand: (command) => checkChecklistCommand(command, verbs),
-  stepCommand: (command) => stepCommand(command, verbs),
+  stepCommand: (command) => parseStepCommand(command, verbs),
   checkUnambiguous: (command, isConfigured) => checkUnambiguous(command, verbs, isConfigured),
 };

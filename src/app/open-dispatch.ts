@@ -16,7 +16,12 @@ import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstResult } from "../dispatch/hooks.ts";
 import { messages } from "../dispatch/messages.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
-import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
+import {
+  temporaryDelegations,
+  temporaryEffects,
+  temporaryFreezes,
+  temporaryHalts,
+} from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { mapCaller } from "../integrations/kubernetes/impersonate.ts";
@@ -35,14 +40,14 @@ import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import type { LiveSystems } from "./live.ts";
-import type { Opening } from "./opened.ts";
+import type { StartupComponents } from "./opened.ts";
 import { secretLookup } from "./own-secrets.ts";
 import { lazyRenderer } from "./renderer.ts";
 import type { ReplicaSync } from "./replica-sync.ts";
 
 export async function openDispatch(
   base: AppContext,
-  opened: Opening & {
+  opened: StartupComponents & {
     readonly identity: OpenedIdentity;
     readonly others: ReplicaSync;
     readonly following: LiveSystems;
@@ -98,10 +103,10 @@ export async function openDispatch(
       identity: identity.identity,
       channels: workspace.channels,
       temporary: [
-        () => haltThings(record),
-        () => delegationThings({ store: record.store, clock }),
-        () => freezeThings({ store: record.store, clock, log, policy: currentPolicy, freezesNow }),
-        () => effectThings(systems.all),
+        () => temporaryHalts(record),
+        () => temporaryDelegations({ store: record.store, clock }),
+        () => temporaryFreezes({ store: record.store, clock, log, policy: currentPolicy, freezesNow }),
+        () => temporaryEffects(systems.all),
       ],
       linkTo: (place) => permalink(workspace.reached.home, place),
       messages,

@@ -13,8 +13,8 @@ import { PluginNotApproved } from "../integrations/kubernetes/credentials/approv
 import type { Directory } from "../integrations/slack/directory.ts";
 import type { Secrets } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
-import { openConfigured } from "./live.ts";
-import { mustKeepOwnSecrets, secretLookup } from "./own-secrets.ts";
+import { openConfiguredSystems } from "./live.ts";
+import { assertOwnSecretsNotShared, secretLookup } from "./own-secrets.ts";
 
 export interface OpenableDeps {
   readonly secrets: Secrets;
@@ -30,8 +30,8 @@ export async function checkOpenable(
   { secrets, clock, log, fakes }: OpenableDeps,
 ): Promise<string | null> {
   try {
-    mustKeepOwnSecrets(config, secrets);
-    const { systems } = openConfigured(config, { secrets, clock, log, accessTargets: fakes.targets });
+    assertOwnSecretsNotShared(config, secrets);
+    const { systems } = openConfiguredSystems(config, { secrets, clock, log, accessTargets: fakes.targets });
     const withheld = systems.all.find((system) => system.withheld !== undefined)?.withheld;
     if (withheld !== undefined) return withheld;
     if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);

@@ -11,13 +11,13 @@ import type { Workspace } from "./slack.ts";
 
 export type RunOptions = BotOptions & Required<Pick<BotOptions, "reread">>;
 
-export interface Opened {
+export interface OpenedComponents {
   readonly record: OpenedAuditLog;
   readonly workspace: Workspace;
   readonly identity: OpenedIdentity;
 }
 
-export interface Opening extends Omit<Opened, "identity"> {
+export interface StartupComponents extends Omit<OpenedComponents, "identity"> {
   readonly options: RunOptions;
   readonly operations: Operations;
   readonly checkpointer: Checkpointer;

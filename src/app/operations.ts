@@ -21,16 +21,16 @@ import type { Dispatch } from "./dispatch.ts";
 import { freeSpace } from "./free-space.ts";
 import { buildProbes, type ProbeSources } from "./health/probes.ts";
 import { systemsProbe } from "./health/systems.ts";
-import { afterInbound, afterPost, initialTraffic, type Traffic } from "./health/traffic.ts";
+import { initialTraffic, type Traffic, trafficAfterInbound, trafficAfterPost } from "./health/traffic.ts";
 import { type HealthWatch, watchHealth } from "./health/watch.ts";
 import { measuredStore, type StoreWatch } from "./metrics/measured-store.ts";
 import { measuredSurface } from "./metrics/measured-surface.ts";
 import { type Metrics, makeMetrics } from "./metrics/registry.ts";
 import { type Sources, scrape } from "./metrics/scrape.ts";
 import { adminNotifier } from "./notify-admins.ts";
-import { type Answers, listenForOperations } from "./operations/listen.ts";
+import { listenForOperations, type PathHandlers } from "./operations/listen.ts";
 import { healthPath } from "./operations/messages.ts";
-import { type ReadinessState, readiness } from "./operations/ready.ts";
+import { type ReadinessState, readinessResponse } from "./operations/ready.ts";
 import type { Workspace } from "./slack.ts";
 import { type OpenTracing, openTracing } from "./tracing/open.ts";
 import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
@@ -91,8 +91,8 @@ export function openOperations(base: AppContext): (accepted: Config) => Promise<
   let watch: HealthWatch | null = null;
   let sources: Sources | null = null;
   const health: Health = { parts: () => watch?.parts() ?? [] };
-  const answers: Answers = {
-    "/readyz": (query) => readiness({ notServing, parts: health.parts() }, query),
+  const answers: PathHandlers = {
+    "/readyz": (query) => readinessResponse({ notServing, parts: health.parts() }, query),
     "/metrics": () => metricsResponse(metrics, sources),
   };
   const listening = listenForOperations({
@@ -159,12 +159,12 @@ function makeInstruments(
       last.commitFailed = true;
     },
     posted: () => {
-      last.traffic = afterPost(last.traffic, clock.now());
+      last.traffic = trafficAfterPost(last.traffic, clock.now());
     },
   };
   const measured = {
     acknowledged: (ms: number) => {
-      last.traffic = afterInbound(last.traffic, clock.now());
+      last.traffic = trafficAfterInbound(last.traffic, clock.now());
       metrics.observe("countersign_ack_seconds", ms / 1_000);
     },
     measuredSurface: (surface: Surface) => measuredSurface(surface, metrics, stopwatch),

@@ -1,7 +1,7 @@
 // Keeps the bot's own secrets from the receivers that are not outside systems: the sign-in provider and the trace collector.
 import type { Config } from "../core/config/config.ts";
 import type { Lookup, Receiver } from "../core/secrets/own-secret-places.ts";
-import { createOwnSecrets, unlessOwn } from "../core/secrets/own-secrets.ts";
+import { assertNotOwnSecret, createOwnSecrets } from "../core/secrets/own-secrets.ts";
 import type { Secrets } from "./base.ts";
 
 /** Also finds the secrets that a caller gave by value, under their usual variables. */
@@ -16,12 +16,16 @@ export function secretLookup(secrets: Partial<Secrets>): Lookup {
 }
 
 /** Throws `OwnSecretError`, naming the variable. */
-export function mustKeepOwnSecrets(config: Config, secrets: Partial<Secrets>): void {
+export function assertOwnSecretsNotShared(config: Config, secrets: Partial<Secrets>): void {
   const lookUp = secretLookup(secrets);
   const ownSecrets = createOwnSecrets(config, lookUp);
   const check = (key: string, variable: string | null | undefined, to?: Receiver): void => {
     if (typeof variable !== "string") return;
-    unlessOwn(ownSecrets, { variable, value: lookUp(variable) ?? "", ...(to && { to }) }, `${variable}, of ${key},`);
+    assertNotOwnSecret(
+      ownSecrets,
+      { variable, value: lookUp(variable) ?? "", ...(to && { to }) },
+      `${variable}, of ${key},`,
+    );
   };
   check("identity.provider", config.identity?.provider.clientSecretEnv, "provider");
   check("identity.slack", config.identity?.slack.clientSecretEnv, "slack");

@@ -20,11 +20,11 @@ import { acceptAtStart, type StartContext } from "./accept-at-start.ts";
 import { configDifferences } from "./file-differs.ts";
 import {
   acceptLine,
-  acceptText,
   acceptValue,
+  formatAcceptInstructions,
+  fullAcceptedSource,
   readAccepted,
   readAcceptFile,
-  wholeSource,
   withAccepted,
 } from "./stored-policy.ts";
 
@@ -77,7 +77,8 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
         since: accepted.at,
         ...(lacksNewlyCovered(accepted.source) && { earlier: accepted.source }),
       }),
-      isSame: (source, text) => areSameParts(wholeSource({ ...accepted, source }, settings.config.file), text.source),
+      isSame: (source, text) =>
+        areSameParts(fullAcceptedSource({ ...accepted, source }, settings.config.file), text.source),
       offered: async () => {
         const fileConfig = await offered();
         if ("kind" in fileConfig) return fileConfig;
@@ -107,7 +108,7 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       const differs = configDifferences(config.policySource, fileConfig.policySource).join("; ");
       settings.log.warn("the configuration file differs from the accepted settings", {
         differs,
-        accept: acceptText(fileConfig),
+        accept: formatAcceptInstructions(fileConfig),
       });
       const offer = { offered: digest, source: fileConfig.policySource, inForce: config };
       await settings.store.transact((tx) => recordOffered(tx, settings, offer));

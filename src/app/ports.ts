@@ -1,9 +1,9 @@
 // Assembles the ports that a verb receives for one person, and implements the request and policy ports.
 
-import { unreadable } from "../approvals/lifecycle/unreadable.ts";
+import { unreadableRequestRefusal } from "../approvals/lifecycle/unreadable.ts";
 import { explain } from "../approvals/policy/explain.ts";
 import { mayEverUse } from "../approvals/policy/may-ever.ts";
-import { formatOpensAt, opensAt } from "../approvals/policy/opens-at.ts";
+import { findAllowedTime, formatOpensAt } from "../approvals/policy/opens-at.ts";
 import { formatApprovalDemands } from "../approvals/quorum/format-demands.ts";
 import { formatInitialNeed, formatNeed } from "../approvals/quorum/format-need.ts";
 import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
@@ -14,7 +14,7 @@ import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { verdictFor } from "../dispatch/after-change/readers.ts";
+import { verdictTextFor } from "../dispatch/after-change/readers.ts";
 import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
@@ -22,7 +22,7 @@ import { findMissingApprovals, possibleApprovers } from "../dispatch/decide/elig
 import { limitedClusters } from "../dispatch/decide/limited-clusters.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
-import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
+import { originOfCommand, withIncidents } from "../dispatch/decide/with-incidents.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
 import { freezesPort } from "../dispatch/emergencies/freezes.ts";
@@ -33,7 +33,7 @@ import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
 import { remind } from "../dispatch/request/calls.ts";
 import { delegationsPort } from "../dispatch/request/delegations.ts";
-import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
+import { asHalted, currentHaltText } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
 import { transition } from "../dispatch/request/transition.ts";
 
@@ -84,7 +84,8 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
         commandContext === undefined ? null : await plannedQuestion(planner, command, { ...commandContext, person });
       const question = planned ?? (await simulateLive(deps, command, person));
       if (isRefusal(question)) return question;
-      if (commandContext !== undefined) return withIncidents(deps, question, typedIn(commandContext, command.verb));
+      if (commandContext !== undefined)
+        return withIncidents(deps, question, originOfCommand(commandContext, command.verb));
       // Without a context, another verb is simulating this for its own answer, so nobody typed the command.
       const { typed: _, ...untyped } = question;
       return withIncidents(deps, untyped);
@@ -92,7 +93,7 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
     decide: (question) => decideNow(deps, question),
     explain: (decision) => explain(decision),
     opens(question) {
-      const opens = opensAt(deps.policy(), question);
+      const opens = findAllowedTime(deps.policy(), question);
       return opens === null ? null : formatOpensAt(opens, question.now);
     },
     eligibleApproversFor: (requirement, concerned) => possibleApprovers(deps.people, requirement, concerned),
@@ -131,7 +132,7 @@ function explainApprovals(request: Request, decision: Decision | Refusal): reado
 /** An unreadable request shows why it can't be read. */
 function withStatusText(request: Request): Request {
   if (request.isUnreadable !== true) return request;
-  const { message, hint } = unreadable(request);
+  const { message, hint } = unreadableRequestRefusal(request);
   return { ...request, says: `${message} ${hint}` };
 }
 
@@ -139,21 +140,23 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
   return {
     async get(id) {
       const request = await deps.store.requests.get(id);
-      return request === null ? null : asHalted(withStatusText(request), await haltNow(deps, request.requester));
+      return request === null
+        ? null
+        : asHalted(withStatusText(request), await currentHaltText(deps, request.requester));
     },
     pruned: (id) => deps.store.requests.pruned(id),
     async list(filter) {
-      const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
+      const [all, halted] = await Promise.all([deps.store.requests.list(filter), currentHaltText(deps)]);
       const agentRequest = all.find(({ requester }) => requester.agent !== undefined);
-      const agentsHalt = agentRequest === undefined ? null : await haltNow(deps, agentRequest.requester);
+      const agentsHalt = agentRequest === undefined ? null : await currentHaltText(deps, agentRequest.requester);
       return all.map((request) =>
         asHalted(withStatusText(request), request.requester.agent === undefined ? halted : agentsHalt),
       );
     },
-    verdict: (request, reader) => verdictFor(deps, request, reader),
+    verdict: (request, reader) => verdictTextFor(deps, request, reader),
     remind: (request, by) => remind(deps, request, by),
     async approvalStatus(request, reader) {
-      if (request.isUnreadable === true) return unreadable(request);
+      if (request.isUnreadable === true) return unreadableRequestRefusal(request);
       const waiting = await findMissingApprovals(deps.people, request, reader);
       const decision = await decideAgain(deps, request, request.plan);
       return { ...waiting, because: explainApprovals(request, decision).join("\n") };

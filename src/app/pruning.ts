@@ -19,7 +19,7 @@ export interface Pruning {
   previewPruning(): Promise<PruningResult | NotPruned>;
 }
 
-export interface OpenPruning {
+export interface PruningDeps {
   readonly record: OpenedAuditLog;
   readonly checkpointer: Checkpointer;
   readonly auditChannel: string;
@@ -28,7 +28,7 @@ export interface OpenPruning {
 
 export function openPruning(
   base: AppContext,
-  { record, checkpointer, auditChannel, checkChangesAllowed }: OpenPruning,
+  { record, checkpointer, auditChannel, checkChangesAllowed }: PruningDeps,
 ): Pruning {
   const { clock, log, inForce, notifier } = base;
   const { store, signer } = record;

@@ -7,7 +7,7 @@ import type { Store, Tx } from "../core/ports/store.ts";
 import type { AuditCode, AuditRecord } from "../core/records/audit.ts";
 import {
   checkRestoreAccepted,
-  formatLost,
+  formatDataLoss,
   formatRestore,
   type LogLoss,
   parseRestore,
@@ -17,7 +17,7 @@ import type { Refusal } from "../core/refusal.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
 
-export const byAdmin = "somebody on the bot's machine";
+export const machineAdmin = "somebody on the bot's machine";
 
 interface RestoresOptions {
   readonly store: Store;
@@ -87,10 +87,10 @@ export class Restores implements AcceptableRestores {
     await store.transact(async (tx) => {
       const stored = parseRestore(await tx.settings.get("restored"));
       if (stored?.id !== id || stored.acceptedAt !== undefined) return;
-      await this.#append(tx, "restore.accepted", { restore: id, by: byAdmin, says: formatLost(stored) });
+      await this.#append(tx, "restore.accepted", { restore: id, by: machineAdmin, says: formatDataLoss(stored) });
       await tx.settings.set("restored", { ...stored, acceptedAt: clock.now() });
       if (!halts || (await tx.settings.get("halted")) !== null) return;
-      const after = { by: byAdmin, at: clock.now(), reason: "the store was restored" };
+      const after = { by: machineAdmin, at: clock.now(), reason: "the store was restored" };
       await this.#append(tx, "setting.changed", { setting: "halted", before: null, after, why: after.reason });
       await tx.settings.set("halted", after);
     });

@@ -1,12 +1,12 @@
 // Opens the Slack workspace at start-up: verifies the token, builds the directory, and resolves the channels.
 import { restrictingGroups } from "../approvals/policy/restricting-groups.ts";
-import { groupsBelow } from "../core/policy/groups.ts";
+import { withNestedGroups } from "../core/policy/groups.ts";
 import type { Store } from "../core/ports/store.ts";
 import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
 import { openSlackSession, type SlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
 import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
-import { untilAnswered, type WaitListener } from "../integrations/slack/until-answered.ts";
+import { retryUntilAnswered, type WaitListener } from "../integrations/slack/until-answered.ts";
 import type { AppContext } from "./base.ts";
 import { requiredChannelId } from "./required-channels.ts";
 
@@ -34,10 +34,10 @@ export async function openWorkspace(base: AppContext, waits: WaitListener, store
     groupMaxAgeMs: () => base.inForce().limits.slackGroupCacheTtlMs,
     restricting: () => {
       const { policy } = base.inForce();
-      return new Set([...restrictingGroups(policy)].flatMap((name) => groupsBelow(policy.groups, name)));
+      return new Set([...restrictingGroups(policy)].flatMap((name) => withNestedGroups(policy.groups, name)));
     },
   });
-  const lookUp = (name: string) => untilAnswered(retryOptions, () => people.channelId(name));
+  const lookUp = (name: string) => retryUntilAnswered(retryOptions, () => people.channelId(name));
   const findChannelId = (name: string): Promise<string> => requiredChannelId({ store, log, lookUp }, name);
   const approvals = await findChannelId(config.channels.approvals);
   const directChannel = directChannels(reached.clients.lookup);

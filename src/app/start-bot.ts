@@ -16,7 +16,7 @@ import { slackPath } from "../integrations/slack/http-receiver.ts";
 import { openAuditLog, recordStart, recordStop, startCheckpoints } from "./audit-log.ts";
 import { type AppContext, makeWriteNotifier } from "./base.ts";
 import type { Bot, BotOptions } from "./bot.ts";
-import { jumpRefusal, watchTheClock } from "./clock-watch.ts";
+import { jumpRefusal, watchClock } from "./clock-watch.ts";
 import { makeClosing } from "./closing.ts";
 import { AcceptedClusters } from "./cluster-identities.ts";
 import { clockRefusal, connectConfiguredDatabase, queueDatabase } from "./database.ts";
@@ -29,9 +29,9 @@ import { openLiveSystems } from "./live.ts";
 import { loadContext } from "./load-context.ts";
 import { openDispatch } from "./open-dispatch.ts";
 import { checkNewChannels, checkOpenable } from "./openable.ts";
-import type { Opening, RunOptions } from "./opened.ts";
+import type { RunOptions, StartupComponents } from "./opened.ts";
 import { openOperations } from "./operations.ts";
-import { mustKeepOwnSecrets } from "./own-secrets.ts";
+import { assertOwnSecretsNotShared } from "./own-secrets.ts";
 import { type AcceptedPolicy, type AcceptedPolicySettings, openPolicy } from "./policy.ts";
 import { openPruning, schedulePruning } from "./pruning.ts";
 import { noReplicaSync, startReplicaSync } from "./replica-sync.ts";
@@ -106,7 +106,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     // Use the accepted channels and collector from the start, so that an unapproved file can't redirect anything.
     startConfig = await configAtStart(opened.store, config, loadContext);
     const starting = { ...base, config: startConfig };
-    mustKeepOwnSecrets(startConfig, secrets);
+    assertOwnSecretsNotShared(startConfig, secrets);
     const operations = await finishOperations(startConfig);
     const record = { ...opened, store: guardedStore(operations.measuredStore(opened.store)) };
     const workspace = await openWorkspace(starting, operations.startWaits, record.store);
@@ -114,7 +114,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     const checkpointer = await startCheckpoints(base, record, audit);
     const commandLine = await listenForCommandLine(starting, record, { checkpointer, health: operations.health });
     const onQueued = (): void => base.notifier.ring({ audit: 0 });
-    const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, onQueued });
+    const clockWatch = watchClock({ ...base, ...record, channelId: audit, onQueued });
     closing.add(() => clockWatch.stop());
     acceptedPolicy = await openPolicy({
       ...acceptedPolicySettings(base, options, { store: record.store, workspace }),
@@ -160,7 +160,7 @@ function acceptedPolicySettings(
   };
 }
 
-async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
+async function openBot(base: AppContext, opening: StartupComponents): Promise<BotRun> {
   const queue = await queueSource(base, queueDatabase(base));
   const { record, workspace, policy, checkpointer, operations } = opening;
   let actions: Dispatch | null = null;

@@ -3,7 +3,7 @@
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { AuditHead } from "../store/backend.ts";
-import { markMoved, movedFile, movedTo } from "../store/moved.ts";
+import { findMoveTarget, markMoved, movedFile } from "../store/moved.ts";
 import { hasStore, storedHead } from "../store/offline.ts";
 import type { ConnectedDatabase } from "../store/postgres/open.ts";
 
@@ -19,14 +19,14 @@ interface CheckedStore extends Pick<Stores, "config"> {
 }
 
 /** The head of the audit log to continue; null for a new log. Throws if the history is in the other store. */
-export async function headOfRightStore(stores: Stores): Promise<AuditHead | null> {
+export async function readCheckedAuditHead(stores: Stores): Promise<AuditHead | null> {
   const { config, database, log } = stores;
   const { dataDirectory: directory } = config;
   const why = await checkRightStore(stores);
   if (why !== null) throw new Error(why);
   if (database === null) return storedHead(directory);
   const databaseHead = await database.head();
-  if (databaseHead === null || movedTo(directory) !== null) return databaseHead;
+  if (databaseHead === null || findMoveTarget(directory) !== null) return databaseHead;
   const fileHead = storedHead(directory);
   // Either a migration was interrupted at its very end, or the history began in the database.
   if (fileHead === null || (await database.holds(fileHead))) markMoved(directory, database.where);
@@ -37,15 +37,15 @@ export async function headOfRightStore(stores: Stores): Promise<AuditHead | null
 /** Says where the history is and what to do; null if this is the right store. */
 export async function checkRightStore({ config, database }: CheckedStore): Promise<string | null> {
   const { dataDirectory: directory } = config;
-  const movedLocation = movedTo(directory);
-  if (database === null) return movedLocation === null ? null : movedText(config, movedLocation);
+  const movedLocation = findMoveTarget(directory);
+  if (database === null) return movedLocation === null ? null : formatStoreMoved(config, movedLocation);
   if ((await database.head()) !== null) return null;
   if (movedLocation !== null) return formatEmptyDatabase(directory, movedLocation, database.where);
   const fileHead = storedHead(directory);
   return fileHead === null ? null : formatMigrationNeeded(directory, fileHead, database.where);
 }
 
-export function movedText({ dataDirectory, database }: Stores["config"], where: string): string {
+export function formatStoreMoved({ dataDirectory, database }: Stores["config"], where: string): string {
   return `The store of ${dataDirectory} is in ${where}: set ${database.urlEnv} to the address of that database, then restart. ${formatUndoHint(dataDirectory)}`;
 }
 

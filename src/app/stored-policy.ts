@@ -43,7 +43,7 @@ export async function readAccepted({ settings }: { readonly settings: Pick<Store
 }
 
 /** All accepted parts. Before an upgrade's first start, the newly covered ones are those that it will take. */
-export function wholeSource(
+export function fullAcceptedSource(
   { source, adopted }: Pick<AcceptedSettings, "source" | "adopted">,
   file: JsonObject,
 ): JsonObject {
@@ -53,7 +53,7 @@ export function wholeSource(
 
 /** Combines the file's keys that need no approval with the accepted settings. Throws if they don't fit. */
 export function withAccepted(file: Config, accepted: AcceptedSettings, context: LoadContext): Config {
-  const config = withPolicy(file, wholeSource(accepted, file.file), context);
+  const config = withPolicy(file, fullAcceptedSource(accepted, file.file), context);
   if (isConfigErrors(config))
     throw new Error(
       `The accepted settings don't work with this configuration file:\n${renderConfigErrors(config)}\n${acceptHint(file)}`,
@@ -81,7 +81,7 @@ export const readAcceptFile = (config: Pick<Config, "dataDirectory">): Promise<s
   readAcceptanceLine(acceptFile(config));
 
 /** Instructions for putting the file in force. */
-export function acceptText({ policy }: Config): string {
+export function formatAcceptInstructions({ policy }: Config): string {
   return `To apply the file, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(policy.digest)}`)}\`.`;
 }
 
@@ -95,7 +95,7 @@ export async function storedAuditChannel(
   file: Config,
 ): Promise<string | null> {
   const accepted = await readAccepted(store);
-  const config = accepted === null ? file : withPolicy(file, wholeSource(accepted, file.file), loadContext);
+  const config = accepted === null ? file : withPolicy(file, fullAcceptedSource(accepted, file.file), loadContext);
   const name = (isConfigErrors(config) ? file : config).channels.audit;
   return textAt(await store.settings.get("channel-ids"), name) || (/^[CG][A-Z0-9]+$/.test(name) ? name : null);
 }

@@ -2,7 +2,7 @@
 
 import type { Jobs } from "../core/ports/jobs.ts";
 import { isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
-import { heldAfterRestore } from "../dispatch/restore/jobs.ts";
+import { withRestoreHold } from "../dispatch/restore/jobs.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
@@ -11,13 +11,13 @@ import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { startJobs } from "./jobs.ts";
 import { holdLeaderLease, permanentLease } from "./leader-lease.ts";
-import type { Opened } from "./opened.ts";
+import type { OpenedComponents } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import type { Pruning } from "./pruning.ts";
 
 export function startWorkers(
   base: AppContext,
-  opened: Opened & {
+  opened: OpenedComponents & {
     readonly dispatch: Dispatch;
     readonly operations: Operations;
     readonly queue: QueueSource | null;
@@ -52,6 +52,6 @@ export function startWorkers(
   closing.add(() => outbox.stop());
   notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
   const allHandlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
-  const handlers = heldAfterRestore(allHandlers, record.restores, clock);
+  const handlers = withRestoreHold(allHandlers, record.restores, clock);
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

@@ -4,7 +4,7 @@ import { readFile, rename } from "node:fs/promises";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import { type LogLoss, restoreHint, type StoreRestore } from "../core/records/store-restore.ts";
-import { copiedLine } from "../core/text/decode-text.ts";
+import { readCopiedLine } from "../core/text/decode-text.ts";
 import type { CheckpointStore } from "./checkpoint-store.ts";
 
 export interface Acceptance {
@@ -87,5 +87,5 @@ export async function readAcceptanceLine(file: string): Promise<string> {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
     throw error;
   });
-  return bytes === null ? "" : copiedLine(bytes, file);
+  return bytes === null ? "" : readCopiedLine(bytes, file);
 }

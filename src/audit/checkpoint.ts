@@ -1,5 +1,5 @@
 // Signs and verifies checkpoints: the audit log's size and root as a signed note (c2sp.org/tlog-checkpoint).
-import { decode, openNote, type Signer, signNote, type Verifier } from "./note.ts";
+import { decodeBase64Strict, openNote, type Signer, signNote, type Verifier } from "./note.ts";
 import { hashBytes } from "./tree.ts";
 
 export interface Checkpoint {
@@ -48,7 +48,7 @@ function parseCheckpoint(text: string): Checkpoint | null {
   const [origin, size, base64, ...rest] = text.slice(0, -1).split("\n");
   if (origin === undefined || origin === "" || size === undefined || base64 === undefined) return null;
   if (rest.includes("") || !/^(0|[1-9][0-9]{0,15})$/.test(size)) return null;
-  const root = decode(base64);
+  const root = decodeBase64Strict(base64);
   if (root === null || root.length !== hashBytes) return null;
   return { origin, size: Number(size), root };
 }

@@ -1,6 +1,6 @@
 // Resolves the input files of `countersign audit`, with their defaults.
 import { readFile } from "node:fs/promises";
-import { readCheckpoints, readLines, verifierFrom } from "./files.ts";
+import { loadVerifier, readCheckpoints, readLines } from "./files.ts";
 import type { Verifier } from "./note.ts";
 import { withRestoredRecords } from "./pruning/restored.ts";
 import type { Lines } from "./verify.ts";
@@ -35,7 +35,7 @@ export interface AuditCliDefaults {
   readonly signingKey?: string;
 }
 
-export class Inputs {
+export class AuditInputs {
   readonly #flags: Flags;
   readonly #defaults: AuditCliDefaults;
 
@@ -82,7 +82,7 @@ export class Inputs {
     const key = this.#flags.key ?? this.#defaults.key;
     if (key === null)
       throw new AuditUsageError("no public key: use --key VKEY, or --key FILE with a file that holds it");
-    const verifier = await verifierFrom(key);
+    const verifier = await loadVerifier(key);
     if (verifier === null) throw new AuditUsageError(`--key ${key} is neither a vkey nor a file with one`);
     return verifier;
   }

@@ -8,12 +8,12 @@ import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { readDuration } from "../core/verbs/read-args.ts";
 import type { CliResult } from "./cli-inputs.ts";
-import { AuditUsageError, type Flags, type Inputs } from "./cli-inputs.ts";
+import { type AuditInputs, AuditUsageError, type Flags } from "./cli-inputs.ts";
 import { searchRecords } from "./sentences/search.ts";
 import { type Lines, verifyLog } from "./verify.ts";
 
 /** Verifies and searches in one pass, so the answer is about exactly the lines that were verified. */
-export async function searchLines(inputs: Inputs, words: string, flags: Flags): Promise<CliResult> {
+export async function searchLines(inputs: AuditInputs, words: string, flags: Flags): Promise<CliResult> {
   const question = { words, ...parseLimits(flags, Date.now()) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const records = new RecordIndex();

@@ -4,7 +4,14 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseRequestId } from "../core/ids.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { type AuditCliDefaults, AuditUsageError, type CliResult, type Flags, Inputs, options } from "./cli-inputs.ts";
+import {
+  type AuditCliDefaults,
+  AuditInputs,
+  AuditUsageError,
+  type CliResult,
+  type Flags,
+  options,
+} from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";
 import { checkTlogProof } from "./proof.ts";
 import { proveRequest } from "./prove.ts";
@@ -26,7 +33,7 @@ export async function auditCommand(argv: readonly string[], defaults: AuditCliDe
   try {
     const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
     const [verb, ...words] = positionals;
-    const inputs = new Inputs(values, defaults);
+    const inputs = new AuditInputs(values, defaults);
     switch (verb) {
       case "verify":
         return await verify(inputs);
@@ -51,7 +58,7 @@ export async function auditCommand(argv: readonly string[], defaults: AuditCliDe
   }
 }
 
-async function verify(inputs: Inputs): Promise<CliResult> {
+async function verify(inputs: AuditInputs): Promise<CliResult> {
   const lines = inputs.lines();
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const verdict = await verifyLog({ lines, checkpoints, verifier });
@@ -59,7 +66,7 @@ async function verify(inputs: Inputs): Promise<CliResult> {
   return { output: `${verdict.message}\n${firstBadLine}`, exitCode: verdict.ok ? 0 : 1 };
 }
 
-async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
+async function exportLog(inputs: AuditInputs, { out }: Flags): Promise<CliResult> {
   if (out === undefined) throw new AuditUsageError("export needs --out FILE");
   const checkpoint = `${out}.checkpoint`;
   // Checked even if there is no checkpoint to write, or a reader would verify the log against an earlier export's checkpoint.
@@ -100,7 +107,7 @@ function newestCheckpoint(notes: readonly string[]): string | null {
 }
 
 async function prove(
-  inputs: Inputs,
+  inputs: AuditInputs,
   { id, out }: { readonly id: string | undefined; readonly out: string | undefined },
 ): Promise<CliResult> {
   const request = parseRequestId(id ?? "");
@@ -122,7 +129,7 @@ async function prove(
   return { output: `${sentences.join("\n")}\n`, exitCode: 0 };
 }
 
-async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): Promise<CliResult> {
+async function checkProof(inputs: AuditInputs, [proof, record]: readonly string[]): Promise<CliResult> {
   if (proof === undefined || record === undefined)
     throw new AuditUsageError("check-proof needs two files: PROOF and RECORD");
   const line = (await readFile(record, "utf8")).replace(/\n$/, "");

@@ -8,13 +8,13 @@ import { parseVkey, type Verifier } from "./note.ts";
 export async function* readLines(file: string): AsyncGenerator<string> {
   // Open the file first, because a stream does not report a missing file until it is read.
   await (await open(file, "r")).close();
-  yield* linesIn(createReadStream(file));
+  yield* splitLines(createReadStream(file));
 }
 
 const newline = 10;
 
 /** Splits only at newlines: node:readline also splits at U+2028, which a record may hold. */
-export async function* linesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let open: Buffer[] = [];
   for await (const chunk of chunks) {
     let from = 0;
@@ -45,7 +45,7 @@ export async function readCheckpoints(directory: string): Promise<readonly strin
 }
 
 /** Parses a vkey, or a file that holds one. Returns null if the text is neither. */
-export async function verifierFrom(text: string): Promise<Verifier | null> {
+export async function loadVerifier(text: string): Promise<Verifier | null> {
   return parseVkey(text) ?? parseVkey(await readFile(text, "utf8").catch(() => ""));
 }
 

@@ -39,7 +39,7 @@ export function formatVkey(verifier: Verifier): string {
 /** Returns null if the text is not an Ed25519 vkey, or its id does not match its key. */
 export function parseVkey(text: string): Verifier | null {
   const [name, id, ...rest] = text.trim().split("+");
-  const key = decode(rest.join("+"));
+  const key = decodeBase64Strict(rest.join("+"));
   if (name === undefined || id === undefined || key === null || !isKeyName(name)) return null;
   if (key.length !== 1 + keyBytes || key[0] !== ed25519) return null;
   const raw = key.subarray(1);
@@ -84,7 +84,7 @@ export function openNote(note: string, verifier: Verifier): OpenedNote {
 function parseSignature(line: string): { readonly name: string; readonly id: string; readonly bytes: Buffer } | null {
   const [dash, name, base64, ...rest] = line.split(" ");
   if (dash !== "—" || name === undefined || !isKeyName(name) || base64 === undefined || rest.length > 0) return null;
-  const bytes = decode(base64);
+  const bytes = decodeBase64Strict(base64);
   if (bytes === null || bytes.length < 5) return null;
   return { name, id: bytes.subarray(0, 4).toString("hex"), bytes: bytes.subarray(4) };
 }
@@ -98,7 +98,7 @@ function rawPublicKey(publicKey: KeyObject): Buffer {
 }
 
 /** Decodes standard base64 strictly: returns null unless it re-encodes to the same text. Node's decoder accepts anything. */
-export function decode(base64: string): Buffer | null {
+export function decodeBase64Strict(base64: string): Buffer | null {
   const bytes = Buffer.from(base64, "base64");
   return bytes.toString("base64") === base64 ? bytes : null;
 }

@@ -1,7 +1,7 @@
 // Writes and checks proofs that a record is in the audit log (c2sp.org/tlog-proof).
 // Checking needs only the record, the proof and the public key.
 import { openCheckpoint } from "./checkpoint.ts";
-import { decode, type Verifier } from "./note.ts";
+import { decodeBase64Strict, type Verifier } from "./note.ts";
 import { hashBytes, leafHash, type MerkleTree } from "./tree.ts";
 import { verifyInclusion } from "./tree-verify.ts";
 
@@ -48,7 +48,7 @@ function parseProof(proof: string): ParsedProof | null {
   // Extra data is not authenticated, so it is ignored.
   if (lines[0]?.startsWith("extra ") === true) lines.shift();
   const index = /^index (0|[1-9][0-9]{0,15})$/.exec(lines.shift() ?? "")?.[1];
-  const hashes = lines.map(decode);
+  const hashes = lines.map(decodeBase64Strict);
   if (index === undefined || !hashes.every((hash) => hash !== null && hash.length === hashBytes)) return null;
   return { index: Number(index), hashes: hashes.filter((hash) => hash !== null), note: proof.slice(end + 2) };
 }

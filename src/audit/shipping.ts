@@ -51,7 +51,7 @@ const maxBatchBytes = 1_000_000;
  * Returns how many records were sent. A batch that arrived before its position was saved is sent again (at least once).
  * Throws on a gap in the record numbers, so that a gap is never shipped unnoticed.
  */
-export async function ship({ lines, after, sink, arrived }: Shipment): Promise<number> {
+export async function shipLog({ lines, after, sink, arrived }: Shipment): Promise<number> {
   let sent = 0;
   let records: ShippedRecord[] = [];
   let bytes = 0;

@@ -53,7 +53,7 @@ export async function verifyAgainst(
   lines: Lines,
   { anchors, verifier }: { readonly anchors: readonly Checkpoint[]; readonly verifier: Verifier },
 ): Promise<Verdict> {
-  const walk = new Walk(
+  const walk = new LogWalker(
     anchors.toSorted((a, b) => a.size - b.size),
     verifier,
   );
@@ -65,7 +65,7 @@ export async function verifyAgainst(
 }
 
 /** Verifies a log line by line. `anchors` are checkpoints with verified signatures, smallest first. */
-export class Walk {
+export class LogWalker {
   readonly #anchors: readonly Checkpoint[];
   readonly #frontier = new Frontier();
   /** All leaves are kept, at 32 bytes a record, because a pruning refers to leaves long before it. */

@@ -25,7 +25,7 @@ export function boundContent({ bound, before }: ObjectChange): JsonObject {
  * A plan that was stored without `bound` still holds its whole object. While those fields are as they were, the change is planned
  * again without `bound`, so the digest and the votes stay.
  */
-export function asApproved(change: Change, approved: readonly Change[] = []): Change {
+export function withApprovedBinding(change: Change, approved: readonly Change[] = []): Change {
   if (change.kind !== "object" || change.bound === undefined) return change;
   const { bound, ...unbound } = change;
   const stored = objectChanges(approved).find(({ object }) => fullName(object) === fullName(change.object));

@@ -7,7 +7,7 @@ import { visible } from "../core/text/visible.ts";
 import type { ChangeCardContent, ChangeView, DigestContext } from "./change-view.ts";
 import { objectView } from "./object.ts";
 import { identityFields } from "./object-content.ts";
-import { objectLines, onlyShown } from "./release.ts";
+import { objectLines, shownObjectChange } from "./release.ts";
 
 /** What is committed where, apart from the objects that it changes. */
 export function commitMeaning({ system, identity, repository, branch, delivery, files }: CommitChange) {
@@ -82,7 +82,7 @@ function waitingLines(change: CommitChange): readonly string[] {
 }
 
 /** The apps make the calls, so a plan keeps only what people may see. */
-export function commitAsShown(change: CommitChange): CommitChange {
-  const waiting = { ...change.waiting, objects: change.waiting.objects.map(onlyShown) };
-  return { ...change, objects: change.objects.map(onlyShown), waiting };
+export function withOnlyShownFields(change: CommitChange): CommitChange {
+  const waiting = { ...change.waiting, objects: change.waiting.objects.map(shownObjectChange) };
+  return { ...change, objects: change.objects.map(shownObjectChange), waiting };
 }

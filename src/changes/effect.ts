@@ -3,7 +3,7 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
-import { findMembership, type MembershipTransition, namedGoal } from "../core/records/membership.ts";
+import { findMembership, type MembershipTransition, toMembershipGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
@@ -82,7 +82,7 @@ export function effectLines(change: EffectChange, formatValue: typeof valueText)
 }
 
 export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, changes: readonly PlannedChange[]): Json {
-  const membership = namedGoal(goal, changes);
+  const membership = toMembershipGoal(goal, changes);
   return membership === null ? { ...goal } : { ...membership, member: membership.member.id };
 }
 

@@ -34,7 +34,7 @@ function fullValueText(value: unknown): string {
   return visible(typeof value === "string" && value !== "" ? value : JSON.stringify(value));
 }
 
-export function moreInDiff(hidden: number): Piece {
+export function moreInDiffNote(hidden: number): Piece {
   return {
     kind: "text",
     icon: "warn",

@@ -44,7 +44,7 @@ export function impliedByPlan(
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
   const callQuestions = objects.flatMap((change) => {
-    const others = commandsFor(change, command.intent, typed).filter((cmd) => !isAskedFor(cmd, command));
+    const others = equivalentCommands(change, command.intent, typed).filter((cmd) => !isCoveredByCommand(cmd, command));
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map(({ verb, args }) => ({
       verb,
@@ -57,17 +57,17 @@ export function impliedByPlan(
     const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
     if (change === undefined) return [];
     const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
-    return [command, ...commandsFor(change, command.intent, typed)].map(({ verb, args }) => ({
+    return [command, ...equivalentCommands(change, command.intent, typed)].map(({ verb, args }) => ({
       verb,
       args: args.target === undefined ? args : { ...args, target: exactName(deployment.object) },
       places,
     }));
   });
-  return [...withTypedPlaces(callQuestions, command, typed.map(placeOfTyped)), ...deploymentQuestions];
+  return [...addTypedObjectQuestions(callQuestions, command, typed.map(placeOfTyped)), ...deploymentQuestions];
 }
 
 /** Whether the typed command has this verb, and names no other object or values. `*=IMAGE` covers every container. */
-export function isAskedFor({ verb, args }: Invocation, command: Invocation): boolean {
+export function isCoveredByCommand({ verb, args }: Invocation, command: Invocation): boolean {
   const { images, ...others } = args;
   const typed = (command.args.images ?? images ?? "").split(" ");
   const isTyped = (pair: string): boolean => typed.includes(pair) || typed.includes(pair.replace(/^[^=]*/, "*"));
@@ -82,7 +82,7 @@ export function isAskedFor({ verb, args }: Invocation, command: Invocation): boo
  * Each verb is also asked about the objects that were typed and do not change, such as the CronJob of a new Job.
  * An implied `delete` is not: the drain of a cordoned node deletes no node.
  */
-export function withTypedPlaces(
+export function addTypedObjectQuestions(
   implied: readonly ImpliedQuestion[],
   { verb, args }: Invocation,
   places: readonly Place[],
@@ -94,7 +94,7 @@ export function withTypedPlaces(
 }
 
 /** The direct commands that would make this change. */
-export function commandsFor(
+export function equivalentCommands(
   change: PreviewedChange,
   intent: InvocationWithIntent["intent"],
   typedObjects: readonly TypedObject[],

@@ -107,7 +107,7 @@ function releaseParts(change: ReleaseChange): readonly (readonly [string, Json])
 }
 
 /** The digest is equal for an inverse and for the change that its owner plans later. The command holds the edits. */
-export const ownedUndoDigest = ({ verb, args }: Invocation, change: PlannedChange): Digest =>
+export const ownerUndoDigest = ({ verb, args }: Invocation, change: PlannedChange): Digest =>
   digestOf({ verb, args, parts: boundParts(change).map(([, part]) => part) });
 
 /** Says in which way `planned` is not the inverse of `original`, or null. */

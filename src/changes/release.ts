@@ -48,14 +48,14 @@ export function objectLines(change: PreviewedChange): readonly string[] {
   return [`${operationLabel(change)} ${fullName(change.object)}`, ...fieldLines(change).map((line) => `  ${line}`)];
 }
 
-export function onlyShown(change: PreviewedChange): PreviewedChange {
+export function shownObjectChange(change: PreviewedChange): PreviewedChange {
   const { kind, object, operation, call } = change;
   const { before, after } = displayedChange(change);
   return { kind, object, operation, call, before, after };
 }
 
 /** Helm reads the release itself, so a plan keeps only what people may see. */
-export function asShown(change: ReleaseChange): ReleaseChange {
-  const hooks = change.hooks.map((hook) => ({ ...onlyShown(hook), events: hook.events }));
-  return { ...change, objects: change.objects.map(onlyShown), hooks };
+export function shownReleaseChange(change: ReleaseChange): ReleaseChange {
+  const hooks = change.hooks.map((hook) => ({ ...shownObjectChange(hook), events: hook.events }));
+  return { ...change, objects: change.objects.map(shownObjectChange), hooks };
 }

@@ -23,7 +23,7 @@ export function runbookChangeView(change: RunbookChange): ChangeView {
     typed: runbook?.name ?? (repeat === null ? "runbook" : "schedule"),
     holdsSecrets: false,
     lines: () => [
-      ...headLines(withoutSecrets(change)),
+      ...runbookHeaderLines(withoutSecrets(change)),
       ...steps.map((step) => `${stepTitle(step)}: ${[step.says, ...step.reach, ...step.risks].join(", ")}`),
     ],
     call: () => ({ content: approvedContent(change), summary: name }),
@@ -71,7 +71,7 @@ export function stepTitle({ name, role }: Pick<Step, "name" | "role">): string {
   return visible({ step: name, undo: `undo ${name}`, finally: `finally ${name}` }[role]);
 }
 
-export function headLines({ runbook, values, account, repeat }: RunbookChange): readonly string[] {
+export function runbookHeaderLines({ runbook, values, account, repeat }: RunbookChange): readonly string[] {
   return [
     ...(runbook === null ? [] : [`runbook: ${runbook.name} ${runbook.version} (${shortDigest(runbook.digest)})`]),
     ...Object.entries(values).map(([name, value]) => `parameter ${name}: ${value}`),

@@ -38,7 +38,7 @@ export function takeSwitch(
 }
 
 /** Quotes a shell argument so that it stays one token. The Slack grammar accepts both kinds of quotes. */
-export function quoted(word: string): string {
+export function quoteArgument(word: string): string {
   if (!/\s/.test(word)) return word;
   return word.includes('"') ? `'${word}'` : `"${word}"`;
 }

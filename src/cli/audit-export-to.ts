@@ -1,7 +1,7 @@
 // `countersign audit export --to`: sends new audit log entries to an external store and saves its position.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { readLines } from "../audit/files.ts";
-import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
+import { type RefusedRecords, type Shipment, shipLog } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { UsageError } from "./args.ts";
@@ -15,7 +15,11 @@ const options = {
 } as const;
 
 /** `lines` reads the log of the running bot or of the store. It is called only if --log names no file. */
-export async function exportTo(argv: readonly string[], lines: () => Lines, env: NodeJS.ProcessEnv): Promise<string> {
+export async function exportToSink(
+  argv: readonly string[],
+  lines: () => Lines,
+  env: NodeJS.ProcessEnv,
+): Promise<string> {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const { to, state, ca, log } = values;
   if (to === undefined) throw new UsageError("export --to needs a destination.");
@@ -29,7 +33,7 @@ export async function exportTo(argv: readonly string[], lines: () => Lines, env:
       if (rejected !== null) refused.push({ first, last, ...rejected });
       writeState(state, { to, last, refused: [...earlierRefused, ...refused].slice(-maxRejectedBatches) });
     };
-    const sent = await ship({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
+    const sent = await shipLog({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
     const message = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;
     return message + refused.map(formatRejectedBatch).join("");
   } finally {

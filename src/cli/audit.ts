@@ -3,18 +3,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findBot, type RunningBot } from "../app/server/control-client.ts";
-import { checkRightStore, movedText } from "../app/store-check.ts";
+import { checkRightStore, formatStoreMoved } from "../app/store-check.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
-import { linesIn } from "../audit/files.ts";
+import { splitLines } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { movedTo } from "../store/moved.ts";
+import { findMoveTarget } from "../store/moved.ts";
 import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
 import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/offline.ts";
 import { takeOption, UsageError } from "./args.ts";
-import { exportTo } from "./audit-export-to.ts";
+import { exportToSink } from "./audit-export-to.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -31,7 +31,7 @@ export const audit: CliRun = async (argv, env) => {
   if (rest[0] === "export" && rest.some((word) => word === "--to" || word.startsWith("--to="))) {
     const lines = config === null ? null : (await cliDefaults(config, rest, env)).lines;
     process.stdout.write(
-      await exportTo(
+      await exportToSink(
         rest.slice(1),
         () => {
           if (lines === null)
@@ -100,7 +100,7 @@ async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.
   // Entries after the last checkpoint can be proved only once the bot has signed them.
   if (bot !== null && (argv[0] === "prove" || argv[0] === "bundle" || argv[0] === "export")) await bot.proving();
   return {
-    lines: () => (bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog())),
+    lines: () => (bot === null ? readStoredAuditLines(config, env) : splitLines(bot.auditLog())),
     checkpoints: config.audit.checkpoints,
     key: join(directory, "keys", "audit.vkey"),
     signingKey: join(directory, "keys", "audit.pem"),
@@ -123,8 +123,8 @@ export function readStoredAuditLines(
   const database = namedDatabase(config, env);
   if (database !== null) return readLines(database, config);
   const directory = config.dataDirectory;
-  const moved = movedTo(directory);
-  if (moved !== null) throw new Error(movedText(config, moved));
+  const moved = findMoveTarget(directory);
+  if (moved !== null) throw new Error(formatStoreMoved(config, moved));
   if (!hasStore(directory))
     throw new Error(`No store found under ${directory}: check dataDirectory, or start the bot first.`);
   if (isInUse(directory))

@@ -7,7 +7,13 @@ import { UsageError } from "./args.ts";
 import { checkBackup } from "./backup/check.ts";
 import { openBytes } from "./backup/input.ts";
 import { keysAsSecret, keysSecretName } from "./backup/keys.ts";
-import { keepNewest, requireRedirection, toDirectory, toFile, toStandardOutput } from "./backup/output.ts";
+import {
+  deleteOldBackups,
+  requireRedirection,
+  writeBackupToDirectory,
+  writeBackupToFile,
+  writeToStandardOutput,
+} from "./backup/output.ts";
 import { contentsText, keysLeftOutText, printRefused } from "./backup/render.ts";
 import { type Installation, takeBackup, type WriteBytes } from "./backup/take.ts";
 import type { CliRun } from "./commands.ts";
@@ -38,21 +44,21 @@ export const backup: CliRun = async (argv, env) => {
 const backupTaker = (installation: Installation) => (write: WriteBytes) => takeBackup(installation, write);
 
 async function backUpToFile(installation: Installation, file: string): Promise<number> {
-  const { checked } = await toFile(file, backupTaker(installation));
+  const { checked } = await writeBackupToFile(file, backupTaker(installation));
   process.stdout.write(`Wrote ${file}\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
 }
 
 async function backUpToDirectory(installation: Installation, directory: string, keep: number): Promise<number> {
-  const written = await toDirectory(directory, backupTaker(installation));
+  const written = await writeBackupToDirectory(directory, backupTaker(installation));
   process.stdout.write(`Wrote ${written.file}\n${contentsText(written.checked)}${keysLeftOutText}`);
-  for (const file of await keepNewest(written, keep)) process.stdout.write(`Deleted ${file}\n`);
+  for (const file of await deleteOldBackups(written, keep)) process.stdout.write(`Deleted ${file}\n`);
   return 0;
 }
 
 async function backUpToStandardOutput(installation: Installation): Promise<number> {
   requireRedirection();
-  const checked = await takeBackup(installation, toStandardOutput);
+  const checked = await takeBackup(installation, writeToStandardOutput);
   const advice = "To check that it arrived whole: countersign backup --verify FILE";
   process.stderr.write(`Wrote the backup. ${advice}\n${contentsText(checked)}${keysLeftOutText}`);
   return 0;
@@ -73,7 +79,7 @@ async function exportKeys(directory: string, file: string): Promise<number> {
     );
   if (file === "-") {
     requireRedirection();
-    await toStandardOutput([Buffer.from(secret)]);
+    await writeToStandardOutput([Buffer.from(secret)]);
   } else writeFileSync(file, secret, { mode: 0o600, flag: "wx", flush: true });
   process.stderr.write(`Wrote the private keys as the Secret ${keysSecretName}. Keep it apart from the backups.\n`);
   return 0;

@@ -5,7 +5,7 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 
 const defaultPort = 4321;
 /** A clean stop takes less than a second. After this long something hangs, and the process exits. */
@@ -24,12 +24,12 @@ export const demo: CliRun = async (argv, env) => {
   const port = Number(values.port ?? defaultPort);
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     process.stderr.write(
-      problem(`--port “${values.port}” is not a port.`, "Use a number from 1 to 65535, or 0 for any free port."),
+      formatProblem(`--port “${values.port}” is not a port.`, "Use a number from 1 to 65535, or 0 for any free port."),
     );
     return 2;
   }
   if (values.context !== undefined && values.kubeconfig === undefined) {
-    process.stderr.write(problem("--context needs a kubeconfig.", "Add: --kubeconfig FILE"));
+    process.stderr.write(formatProblem("--context needs a kubeconfig.", "Add: --kubeconfig FILE"));
     return 2;
   }
   let started: Awaited<ReturnType<typeof startDemo>>;

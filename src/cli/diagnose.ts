@@ -9,7 +9,7 @@ import { invoke } from "../dispatch/parse/invoke.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { systems } from "../integrations/index.ts";
 import { openSystems } from "../integrations/system/open.ts";
-import { quoted, takeOption, takeSwitch } from "./args.ts";
+import { quoteArgument, takeOption, takeSwitch } from "./args.ts";
 import { withClusters } from "./clusters.ts";
 import type { CliRun } from "./commands.ts";
 import { diagnosisJson, diagnosisLines } from "./diagnosis-text.ts";
@@ -19,7 +19,7 @@ import { configFile, readConfig } from "./settings.ts";
 export const diagnose: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
   const configOption = takeOption(json.rest, "--config");
-  const parsed = parse(["diagnose", ...configOption.rest.map(quoted)].join(" "), verbs);
+  const parsed = parse(["diagnose", ...configOption.rest.map(quoteArgument)].join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = readConfig(configFile(configOption.value, env));
   const opened = openSystems(systems, config, (name) => env[name]);

@@ -2,7 +2,7 @@
 
 import type { DiagnosisResult } from "../commands/cluster/diagnose.ts";
 import { risksToShow } from "../commands/diagnose/diagnose.ts";
-import type { Next } from "../commands/diagnose/finding.ts";
+import type { NextStep } from "../commands/diagnose/finding.ts";
 import { formatCommand } from "../commands/diagnose/gather/command.ts";
 import { checksTitle, followUpChecks } from "../commands/diagnose/gather/follow-up-checks.ts";
 import { objectKey } from "../commands/diagnose/object-names.ts";
@@ -50,7 +50,7 @@ function causeJson(
   };
 }
 
-const nextJson = (next: Next, cluster: string): JsonObject =>
+const nextJson = (next: NextStep, cluster: string): JsonObject =>
   next.kind === "run"
     ? { kind: next.kind, label: next.label, command: formatCommand(next, cluster) }
     : { kind: next.kind, says: next.message, ...(next.paste === undefined ? {} : { paste: next.paste }) };
@@ -98,7 +98,7 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isVerbos
 }
 
 /** The command to paste comes below its sentence, which may be a warning. */
-const stepLines = (next: Next, cluster: string): readonly string[] =>
+const stepLines = (next: NextStep, cluster: string): readonly string[] =>
   next.kind === "run"
     ? [`   → /ops ${formatCommand(next, cluster)}`]
     : [`   → ${next.message}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];

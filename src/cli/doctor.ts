@@ -1,7 +1,7 @@
 // `countersign doctor`: checks everything that the bot depends on and says how to fix problems.
 // It changes nothing, except that it uploads a test file to Slack and deletes it.
 
-import { mustKeepOwnSecrets } from "../app/own-secrets.ts";
+import { assertOwnSecretsNotShared } from "../app/own-secrets.ts";
 import { findBot } from "../app/server/control-client.ts";
 import { readVersion } from "../app/version.ts";
 import { isConfigErrors } from "../config/load.ts";
@@ -43,7 +43,7 @@ import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
 import { checkIdentity } from "./doctor/identity.ts";
 import { checkImpersonation } from "./doctor/impersonation.ts";
-import { doctorInPod } from "./doctor/in-pod.ts";
+import { doctorPodCommand } from "./doctor/in-pod.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkListings } from "./doctor/listings.ts";
 import { checkPins } from "./doctor/pins.ts";
@@ -58,7 +58,7 @@ import { checkSystemRules, checkSystems } from "./doctor/systems.ts";
 import { checkRotation, checkTokens } from "./doctor/tokens.ts";
 import { checkWatches, checkWatchRules } from "./doctor/watches.ts";
 import { checkWebhook } from "./doctor/webhook.ts";
-import { checkCards, checkPlan, checkUploads } from "./doctor/workspace.ts";
+import { checkCards, checkUploads, checkWorkspacePlan } from "./doctor/workspace.ts";
 import { openLog } from "./log.ts";
 import { configFile, nonEmpty, readConfigFile } from "./settings.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
@@ -121,7 +121,7 @@ export async function runDoctor({
       fail(
         "clusters",
         "The configuration has inCluster, and this is not a pod.",
-        `Run it there: ${doctorInPod(file, config)}`,
+        `Run it there: ${doctorPodCommand(file, config)}`,
       ),
     ]);
   const skip = isOutsidePod ? podParts : skipped;
@@ -179,7 +179,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["channels", checkChannels],
   ["cards and forms", checkCards],
   ["file uploads", checkUploads],
-  ["the workspace's plan", checkPlan],
+  ["the workspace's plan", checkWorkspacePlan],
   ["groups", checkGroups],
   ["who can act", checkDeadEnds],
   ["sign-in", checkIdentity, "systems"],
@@ -217,7 +217,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
 const fileChecks: ReadonlySet<Check> = new Set([
   checkChannels,
   checkClusterChanges,
-  checkPlan,
+  checkWorkspacePlan,
   checkGroups,
   checkDeadEnds,
   checkSystemRules,
@@ -295,7 +295,7 @@ async function trustedConfig(
 
 function ownSecretProblem(config: Config, secrets: CheckContext["secrets"]): string | null {
   try {
-    mustKeepOwnSecrets(config, secrets);
+    assertOwnSecretsNotShared(config, secrets);
     return null;
   } catch (error) {
     return `${errorMessage(error)}.`;

@@ -6,7 +6,7 @@ import { runInNewContext } from "node:vm";
 /** The delay lets commands that waited for start-up run first. */
 const delayMs = 1_000;
 
-export function settleSoon(): void {
+export function scheduleMemoryRelease(): void {
   setTimeout(() => {
     // Otherwise Node would write the cache only at a clean exit, and hold it in memory until then.
     flushCompileCache();

@@ -17,22 +17,22 @@ import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
-import { beside, casesFileName, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
+import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
-import { recallCluster } from "./init/known-clusters.ts";
+import { reidentifyCluster } from "./init/known-clusters.ts";
 import { askApprovers, confirmApprovable } from "./init/lockout.ts";
 import { askInstallation } from "./init/other-bots.ts";
 import { shellWithoutSecrets } from "./init/plugin-shell.ts";
 import { podKubeconfigName } from "./init/pod-access.ts";
-import { addBaseRules, askPolicy, startingPolicy } from "./init/policies.ts";
+import { addBaseRules, askPolicy, detectStartingPolicy } from "./init/policies.ts";
 import { Cancelled, Questions } from "./init/questions.ts";
 import { rbacFiles } from "./init/rbac-files.ts";
 import { takeRotatedSecrets } from "./init/rotate.ts";
-import type { Run } from "./init/run.ts";
+import type { InitContext } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
-import { firstCommand, type InitResult, ownCommand, rbacSteps, startSteps } from "./init/steps.ts";
+import { firstCommand, formatCliCommand, type InitResult, rbacSteps, startSteps } from "./init/steps.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
@@ -146,7 +146,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
   };
 }
 
-interface InitRun extends Run {
+interface InitRun extends InitContext {
   readonly workspace: Workspace;
   readonly build: Build;
   readonly env: NodeJS.ProcessEnv;
@@ -166,7 +166,7 @@ async function setUp(run: InitRun): Promise<() => Promise<void>> {
   config.add(["groups"], { name: "engineers", ...engineers.source }, engineers.comment);
   config.add(["groups"], { name: "approvers", ...approvers.source }, approvers.comment);
   // Use the absolute path, so that a start from another folder does not create a second store.
-  const absolutePath = (name: string): string => resolve(beside(draft, name));
+  const absolutePath = (name: string): string => resolve(pathBesideConfig(draft, name));
   if (draft.values === null) config.set(["dataDirectory"], absolutePath(".countersign"));
   const checkpoints =
     draft.values === null ? absolutePath("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
@@ -197,10 +197,10 @@ async function addToInstallation(run: InitRun): Promise<undefined> {
   );
   draft.isRotation = choice === "tokens";
   for (const cluster of listAt(draft.config.json, "clusters"))
-    if (!draft.isRotation || textAt(cluster, "name") === homeCluster(draft)) await recallCluster(run, cluster);
+    if (!draft.isRotation || textAt(cluster, "name") === homeCluster(draft)) await reidentifyCluster(run, cluster);
   await takeRotatedSecrets(run, env);
   if (!draft.isRotation) await chooseImage(questions, draft, build);
-  if (choice === "cluster") await addCluster(run, startingPolicy(draft));
+  if (choice === "cluster") await addCluster(run, detectStartingPolicy(draft));
   else if (choice === "alerts") await addAlerts(questions, draft, workspace);
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
 }
@@ -216,7 +216,7 @@ function loadDraftConfig({ config: { text, file } }: Draft): Config {
 function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
   const { cases, values, podKubeconfig, secrets } = draft;
   const envFile = envFileBeside(draft.config.file);
-  const gitignore = beside(draft, ".gitignore");
+  const gitignore = pathBesideConfig(draft, ".gitignore");
   const ignored = [envFileName, podKubeconfigName, tokenFileName, ".countersign/", "countersign-checkpoints/"];
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
@@ -267,7 +267,7 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip, uses: "file" });
-  const doctorCommand = ownCommand("doctor", draft.config.file, env);
+  const doctorCommand = formatCliCommand("doctor", draft.config.file, env);
   const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${doctorCommand}`];
   const [start, first] = [startSteps(written, env), firstCommand(written)];
   const login = `From then on everybody must sign in once, in Slack: ${written.config.command} login`;

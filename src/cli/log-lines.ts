@@ -1,6 +1,6 @@
 // Buffers log lines so that a slow reader never blocks the bot, and counts the lines that are lost.
 
-export interface Lines {
+export interface LineBuffer {
   /** Never throws and never blocks. */
   write(line: string): void;
   /** How many lines could not be written since the process began. */
@@ -12,7 +12,7 @@ export interface Lines {
 /** Writes a chunk, and reports any error and how many bytes were written. */
 export type WriteChunk = (piece: Buffer, done: (error: Error | null, bytesWritten: number) => void) => void;
 
-export interface LinesOptions {
+export interface LineBufferOptions {
   readonly put: WriteChunk;
   /** Called with the number of lost lines when writing works again. */
   readonly recovered: (lost: number) => void;
@@ -26,7 +26,11 @@ const defaultMaxWaitingBytes = 4 * 1024 * 1024;
 const chunkBytes = 64 * 1024;
 const newline = "\n".charCodeAt(0);
 
-export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaitingBytes }: LinesOptions): Lines {
+export function createLineBuffer({
+  put,
+  recovered,
+  maxWaitingBytes = defaultMaxWaitingBytes,
+}: LineBufferOptions): LineBuffer {
   const waiting: Buffer[] = [];
   const flushListeners = new Set<() => void>();
   let waitingBytes = 0;

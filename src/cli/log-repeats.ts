@@ -2,7 +2,7 @@
 import type { Log, LogFields } from "../core/ports/log.ts";
 
 /** Runs the work after `ms`, unless the process has ended by then. */
-export type Later = (ms: number, work: () => void) => void;
+export type ScheduleTimer = (ms: number, work: () => void) => void;
 
 const summaryIntervalMs = 60_000;
 /** The most distinct faults that are tracked at once. Further ones are always written. */
@@ -13,7 +13,7 @@ interface Repeats {
   again: () => void;
 }
 
-export function withoutRepeats(log: Log, schedule: Later): Log {
+export function withoutRepeats(log: Log, schedule: ScheduleTimer): Log {
   const tracked = new Map<string, Repeats>();
   const scheduleSummary = (key: string): void =>
     schedule(summaryIntervalMs, () => {

@@ -2,9 +2,9 @@
 import pino from "pino";
 import type { Log, LogFields } from "../core/ports/log.ts";
 import { redact } from "../core/secrets/secrets.ts";
-import { boundedLines, type Lines } from "./log-lines.ts";
-import { type Later, withoutRepeats } from "./log-repeats.ts";
-import { standardError } from "./standard-error.ts";
+import { createLineBuffer, type LineBuffer } from "./log-lines.ts";
+import { type ScheduleTimer, withoutRepeats } from "./log-repeats.ts";
+import { createStderrWriter } from "./standard-error.ts";
 
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"];
 
@@ -18,11 +18,11 @@ export function openLog(level: string, write: (line: string) => void = writeToSt
 }
 
 /** All loggers of the process share this buffer for the standard error output. */
-let stderrLines: Lines | null = null;
+let stderrLines: LineBuffer | null = null;
 
 function writeToStderr(line: string): void {
-  stderrLines ??= boundedLines({
-    put: standardError(),
+  stderrLines ??= createLineBuffer({
+    put: createStderrWriter(),
     recovered: (lines) =>
       pinoLog("warn", writeToStderr).warn("log lines were lost: standard error was blocked", {
         lines,
@@ -34,7 +34,7 @@ function writeToStderr(line: string): void {
 /** Resolves with true if all lines were written within `withinMs`, so that a blocked log cannot delay the exit. */
 export const flushLog = async (withinMs: number): Promise<boolean> => (await stderrLines?.flush(withinMs)) ?? true;
 
-const schedule: Later = (ms, work) => void setTimeout(work, ms).unref();
+const schedule: ScheduleTimer = (ms, work) => void setTimeout(work, ms).unref();
 
 function pinoLog(level: string, write: (line: string) => void): Log {
   const logger = pino({ level, base: null, timestamp: pino.stdTimeFunctions.isoTime }, { write });

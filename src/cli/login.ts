@@ -10,7 +10,7 @@ import {
   printable,
   type SignInSettings,
 } from "./agent/bot-client.ts";
-import { post } from "./agent/exchange.ts";
+import { postMcpMessage } from "./agent/exchange.ts";
 import { errorFromResponse } from "./agent/http-errors.ts";
 import { clientSettings, loginFile, loginsFolder, toStoredTokens, withLoginLock, writeLogin } from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
@@ -124,6 +124,6 @@ async function checkToken(origin: string, token: string): Promise<void> {
   const credential = { origin, token, renewalHint: "The token was not kept. Send this message to the bot's admin." };
   const message = { jsonrpc: "2.0", id: 1, method: "ping" };
   const ping = { message, handshake: {}, signal: AbortSignal.timeout(15_000), heard: () => undefined };
-  const answer = await post(credential, ping).catch(() => null);
+  const answer = await postMcpMessage(credential, ping).catch(() => null);
   if (answer?.status === 401 || answer?.status === 403) throw errorFromResponse(answer, credential);
 }

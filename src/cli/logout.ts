@@ -5,9 +5,9 @@ import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
 import { ActionableError, parseOrigin } from "./agent/bot-client.ts";
 import {
   clientSettings,
+  findOnlyOrigin,
   type Login,
   loginsFolder,
-  onlyOrigin,
   readLogin,
   removeLogin,
   withLoginLock,
@@ -23,7 +23,7 @@ export const logout: CliRun = withPlainErrors(async (argv, env) => {
   if (positionals.length > 1) throw new UsageError("Name one bot at most.");
   const address = positionals[0] ?? env.COUNTERSIGN_URL;
   const folder = loginsFolder(env);
-  const origin = address ? parseOrigin(address) : await onlyOrigin(folder, "logout");
+  const origin = address ? parseOrigin(address) : await findOnlyOrigin(folder, "logout");
   const message =
     origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
   const tokenNote = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
 import { hashRecord } from "../audit/chain.ts";
-import { readCheckpoints, verifierFrom } from "../audit/files.ts";
+import { loadVerifier, readCheckpoints } from "../audit/files.ts";
 import { type Lines, type Verdict, verifyLog } from "../audit/verify.ts";
 import type { Config } from "../core/config/config.ts";
 import { mustHaveKeys } from "../core/files/lost-keys.ts";
@@ -17,7 +17,7 @@ import { type Moved, moveInto } from "../store/postgres/move.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, requireDatabase } from "./database.ts";
 import { openLog } from "./log.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
@@ -55,7 +55,7 @@ function requireIdleStore(directory: string): void {
 
 async function checkMigration(config: Config, lines: Lines): Promise<Verdict> {
   const key = join(config.dataDirectory, "keys", "audit.vkey");
-  const verifier = await verifierFrom(key);
+  const verifier = await loadVerifier(key);
   if (verifier === null)
     throw new Error(`${key} is missing or is not a public key: restore keys/ from the saved keys.`);
   return verifyLog({ lines, checkpoints: await readCheckpoints(config.audit.checkpoints), verifier });
@@ -122,6 +122,6 @@ function tableText(tables: readonly StoredTable[]): string {
 }
 
 function refuseMigration(message: string): number {
-  process.stderr.write(problem(message, "Nothing was changed."));
+  process.stderr.write(formatProblem(message, "Nothing was changed."));
   return 1;
 }

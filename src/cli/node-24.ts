@@ -18,7 +18,7 @@ export function isTooOld(version: string): boolean {
 }
 
 /** Runs the same command line with the packaged Node, and returns its exit status. */
-export async function runByPackagedNode(argv: readonly string[]): Promise<number> {
+export async function runWithPackagedNode(argv: readonly string[]): Promise<number> {
   const node = findPackagedNode();
   if (node === null) return printNodeError("npm did not install it");
   const child = spawn(node, [...process.execArgv, ...argv], {

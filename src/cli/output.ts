@@ -2,7 +2,7 @@
 import type { Refusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 
-export function problem(message: string, hint: string): string {
+export function formatProblem(message: string, hint: string): string {
   return redact(`${message}\n${hint}\n`);
 }
 

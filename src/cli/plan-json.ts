@@ -6,9 +6,9 @@ import { changeDisplay } from "../changes/display/index.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import { type Plan, planRemarks } from "../core/records/plan.ts";
-import type { MadePlan } from "./plan-make.ts";
+import type { PlanResult } from "./plan-make.ts";
 
-export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {
+export function asPlanJson({ plan, decision, caveats }: PlanResult): JsonObject {
   return {
     verb: plan.verb,
     title: plan.title,

@@ -5,7 +5,7 @@ import { changeView } from "../changes/view.ts";
 import { verbs } from "../commands/index.ts";
 import type { Config } from "../core/config/config.ts";
 import { humanIdOf, type Person } from "../core/person.ts";
-import { groupsAbove } from "../core/policy/groups.ts";
+import { withParentGroups } from "../core/policy/groups.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
@@ -42,7 +42,7 @@ export interface PlanInput {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-export interface MadePlan {
+export interface PlanResult {
   readonly plan: Plan;
   readonly decision: Decision;
   /** Notes about what only the running bot knows. */
@@ -52,7 +52,7 @@ export interface MadePlan {
 /**
  * Throws `UsageError` for groups that the configuration does not have. Also throws when a kubeconfig cannot be used.
  */
-export async function makePlan(config: Config, input: PlanInput): Promise<MadePlan | Refusal> {
+export async function makePlan(config: Config, input: PlanInput): Promise<PlanResult | Refusal> {
   const person = buildRequester(config, input);
   const parsed = withManifest(input);
   if (isRefusal(parsed)) return parsed;
@@ -77,7 +77,7 @@ async function planAndDecide(
   config: Config,
   ports: Pick<Ports, "clock" | "manifests" | "pastChanges"> & { readonly clusters: Clusters },
   { parsed, person }: { readonly parsed: Parsed; readonly person: Person },
-): Promise<Omit<MadePlan, "caveats"> | Refusal> {
+): Promise<Omit<PlanResult, "caveats"> | Refusal> {
   const { clusters } = ports;
   const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return invoked;
@@ -160,7 +160,7 @@ function buildRequester(config: Config, { userId, groups, agent }: PlanInput): P
     name: userId ?? "somebody",
     zone: "UTC",
     ...(agent === undefined ? {} : { agent: { client: agent, title: agent } }),
-    groups: groupsAbove(
+    groups: withParentGroups(
       config.policy.groups,
       memberOf.map((group) => group.name),
     ),

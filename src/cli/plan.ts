@@ -8,12 +8,12 @@ import { isRefusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { visible } from "../core/text/visible.ts";
 import { parse } from "../dispatch/parse/parse.ts";
-import { quoted, takeOption, takeSwitch } from "./args.ts";
+import { quoteArgument, takeOption, takeSwitch } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
 import { printRefusal } from "./output.ts";
 import { asPlanJson, undoText } from "./plan-json.ts";
-import { type MadePlan, makePlan } from "./plan-make.ts";
+import { makePlan, type PlanResult } from "./plan-make.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
@@ -24,7 +24,7 @@ export const plan: CliRun = async (argv, env) => {
   const asOption = takeOption(file.rest, "--as");
   const groups = takeOption(asOption.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
-  const parsed = parse(agent.rest.map(quoted).join(" "), verbs);
+  const parsed = parse(agent.rest.map(quoteArgument).join(" "), verbs);
   if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = withPins(readConfig(configFile(configOption.value, env)), env);
   const manifest = file.value === undefined ? null : await readInput(file.value);
@@ -45,7 +45,7 @@ export const plan: CliRun = async (argv, env) => {
 };
 
 /** Formats a plan as terminal text. */
-function formatPlan({ plan, decision, caveats }: MadePlan): string {
+function formatPlan({ plan, decision, caveats }: PlanResult): string {
   const lines = [
     visible(plan.title),
     "",

@@ -2,7 +2,7 @@
 import { simulationProblems } from "../approvals/lint/simulation.ts";
 import { simulatedIncidents } from "../approvals/simulate/simulated-incident.ts";
 import { simulatedRequester } from "../approvals/simulate/simulated-person.ts";
-import { ruledVerbs, verbNames, verbs } from "../commands/index.ts";
+import { policyVerbs, verbNames, verbs } from "../commands/index.ts";
 import { policyFacts } from "../config/load.ts";
 import type { Config } from "../core/config/config.ts";
 import type { Question } from "../core/policy/policy.ts";
@@ -11,9 +11,9 @@ import { isRefusal } from "../core/refusal.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { simulateQuestion } from "../dispatch/plan/simulate.ts";
 import type { CasesContext } from "./policy-tests/cases.ts";
-import type { GivenContext, ReadCommand } from "./policy-tests/given.ts";
+import type { GivenContext, ParsedCaseCommand } from "./policy-tests/given.ts";
 
-export function questionFor(config: Config, given: SimulatedRequest): Question {
+export function buildSimulatedQuestion(config: Config, given: SimulatedRequest): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
   const { who, agent, beneficiary: givenBeneficiary, incident, ...rest } = given;
@@ -22,7 +22,7 @@ export function questionFor(config: Config, given: SimulatedRequest): Question {
   const beneficiary =
     givenBeneficiary === undefined ? namedPerson : { userId: "somebody-else", ...namedPerson, ...givenBeneficiary };
   const question = simulateQuestion(
-    { verbs: ruledVerbs, access: config.access, environmentOf },
+    { verbs: policyVerbs, access: config.access, environmentOf },
     {
       ...rest,
       who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },
@@ -60,7 +60,7 @@ function verbTargets(verb: string): ReturnType<GivenContext["targetsOf"]> {
   );
 }
 
-export function readCommand(text: string): ReadCommand | { readonly message: string } {
+export function readCommand(text: string): ParsedCaseCommand | { readonly message: string } {
   const parsed = parse(text.replace(/^(!|@[\w.-]+ +)/, ""), verbs);
   if (isRefusal(parsed)) return { message: `${parsed.message} ${parsed.hint}` };
   const { action, typed, typedWord, reason, dryRun, cluster, namespace } = parsed;

@@ -1,9 +1,9 @@
 // `countersign policy replay`: decides the audit log's requests again under a file's policy and prints differences.
 
 import { findBot } from "../app/server/control-client.ts";
-import { PolicyReplayer, type Replay, type Replayed } from "../approvals/simulate/replay.ts";
+import { PolicyReplayer, type Replay, type ReplayDifference } from "../approvals/simulate/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
-import { linesIn, readLines } from "../audit/files.ts";
+import { readLines, splitLines } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -49,7 +49,7 @@ async function openAuditLines(
 ): Promise<AsyncIterable<string> | Iterable<string>> {
   if (log !== undefined) return readLines(log);
   const bot = await findBot(config.dataDirectory);
-  return bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
+  return bot === null ? readStoredAuditLines(config, env) : splitLines(bot.auditLog());
 }
 
 interface Outcome extends Replay {
@@ -68,7 +68,7 @@ function replayText(file: string, since: string, { asked, unknown, differing, pr
   return `${head}${skippedText}${prunedText}${differing.map(formatReplayed).join("")}`;
 }
 
-function formatReplayed({ record, command, by, was, now, because, isWeaker }: Replayed): string {
+function formatReplayed({ record, command, by, was, now, because, isWeaker }: ReplayDifference): string {
   const when = new Date(record.at).toISOString().slice(0, 16).replace("T", " ");
   const id = record.request ?? `record ${record.seq}`;
   return `${isWeaker ? "weaker  " : "differs "} ${when} ${id} ${command} (${by})\n           ${was} → ${now}. ${because}\n`;

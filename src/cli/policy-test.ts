@@ -10,8 +10,8 @@ import type { PolicyCase } from "../core/policy/policy-case.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { UsageError } from "./args.ts";
-import { casesContext, questionFor } from "./policy-question.ts";
-import { loadCases, type ReadCases } from "./policy-tests/cases.ts";
+import { buildSimulatedQuestion, casesContext } from "./policy-question.ts";
+import { loadCases, type ParsedCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 /** Returns exit status 1 if a case differs or a file can't be read. Throws if the configuration is invalid. */
@@ -42,10 +42,10 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
 }
 
 function runPolicyCase(config: Config, { given, expect }: PolicyCase): CaseResult {
-  return runCase(config.policy, questionFor(config, given), expect);
+  return runCase(config.policy, buildSimulatedQuestion(config, given), expect);
 }
 
-interface Cases extends ReadCases {
+interface Cases extends ParsedCases {
   readonly config: Config;
 }
 

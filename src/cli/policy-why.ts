@@ -1,10 +1,10 @@
 // `countersign policy why`: asks the policy one question, given by flags, and prints the tree of its reasons.
 
 import { explain } from "../approvals/policy/explain.ts";
-import { formatOpensAt, opensAt } from "../approvals/policy/opens-at.ts";
+import { findAllowedTime, formatOpensAt } from "../approvals/policy/opens-at.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Problem } from "../config/problem.ts";
-import { suggestion, withSuggestion } from "../config/suggestion.ts";
+import { formatSuggestion, withSuggestion } from "../config/suggestion.ts";
 import type { Config } from "../core/config/config.ts";
 import { assurances } from "../core/person.ts";
 import type { SimulatedRequest } from "../core/policy/policy-case.ts";
@@ -16,7 +16,7 @@ import { visible } from "../core/text/visible.ts";
 import { parseDuration } from "../core/time/duration.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { UsageError } from "./args.ts";
-import { casesContext, questionFor } from "./policy-question.ts";
+import { buildSimulatedQuestion, casesContext } from "./policy-question.ts";
 import { readGiven } from "./policy-tests/given.ts";
 import type { GivenPerson, Given as Written } from "./policy-tests/schema.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -57,9 +57,9 @@ const options = {
 export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const config = readConfig(configFile(values.config, env));
-  const question = questionFor(config, caseFromFlags(config, positionals.join(" "), values));
+  const question = buildSimulatedQuestion(config, caseFromFlags(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
-  const opensAtTime = opensAt(config.policy, question);
+  const opensAtTime = findAllowedTime(config.policy, question);
   const lines = [...explain(decision), ...(opensAtTime === null ? [] : [formatOpensAt(opensAtTime, question.now)])];
   process.stdout.write(`${lines.map(visible).join("\n")}\n`);
   return decision.kind === "deny" ? 1 : 0;
@@ -81,7 +81,7 @@ function givenFromFlags(text: string, flags: Flags, verbs: readonly string[]): W
   const isVerb = verbs.some((verb) => verb === text || verb.replaceAll(" ", "-") === text);
   if (!isVerb && !text.includes(" "))
     throw new UsageError(
-      `Unknown verb “${text}”; ${suggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
+      `Unknown verb “${text}”; ${formatSuggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
     );
   const placeDetails = { ...parseLabels(flags.label), ...parseReplicas(flags.replicas) };
   return {

@@ -7,11 +7,11 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import type { CliRun } from "./commands.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 import { replayPolicy } from "./policy-replay.ts";
 import { testPolicy } from "./policy-test.ts";
 import { whyPolicy } from "./policy-why.ts";
-import { configFile, readIfThere } from "./settings.ts";
+import { configFile, readRequiredConfigFile } from "./settings.ts";
 
 const subcommands: Readonly<Record<string, CliRun>> = {
   check: checkFile,
@@ -26,7 +26,7 @@ export const policy: CliRun = async (argv, env) => {
   if (run !== undefined) return run(rest, env);
   const names = Object.keys(subcommands).join(", ");
   const message = subcommand === "" ? "policy needs a subcommand." : `policy ${subcommand} is not a command.`;
-  process.stderr.write(problem(message, `Use countersign policy with one of ${names}.`));
+  process.stderr.write(formatProblem(message, `Use countersign policy with one of ${names}.`));
   return 2;
 };
 
@@ -40,7 +40,7 @@ async function checkFile(argv: readonly string[], env: NodeJS.ProcessEnv): Promi
     allowPositionals: true,
   });
   const file = configFile(positionals[0] ?? values.config, env);
-  const config = readIfThere(file, (facts) => checkPolicy({ ...facts, now: systemClock.now() }));
+  const config = readRequiredConfigFile(file, (facts) => checkPolicy({ ...facts, now: systemClock.now() }));
   if (isConfigErrors(config)) {
     process.stderr.write(`${renderConfigErrors(config)}\n`);
     return 1;

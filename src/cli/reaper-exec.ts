@@ -32,7 +32,7 @@ export function parseExec(flags: ExecFlags): ExecConfig | null {
 }
 
 /** Throws the error again, with flags in place of its advice about the configuration. */
-export function withReaperFlags(error: unknown): never {
+export function rethrowWithFlagHint(error: unknown): never {
   if (!(error instanceof PluginNotApproved)) throw error;
   const { command, args, env, passEnv } = error.wanted;
   const variables = [...Object.entries(env).map((pair) => pair.join("=")), ...passEnv];

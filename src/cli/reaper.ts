@@ -18,7 +18,7 @@ import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
-import { type ExecFlags, execOptions, parseExec, withReaperFlags } from "./reaper-exec.ts";
+import { type ExecFlags, execOptions, parseExec, rethrowWithFlagHint } from "./reaper-exec.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 
 const options = {
@@ -44,7 +44,7 @@ export const reaper: CliRun = async (argv, env) => {
   const installation = parseInstallation(values.installation);
   const namespace = parseNamespace(values.namespace ?? grantsNamespaceName(installation));
   const resources = parseResources(values.resources);
-  const connection = await connect(parseAccess(values), systemClock).catch(withReaperFlags);
+  const connection = await connect(parseAccess(values), systemClock).catch(rethrowWithFlagHint);
   const version = `${readVersion()} reaper`;
   const cluster = new GrantObjects({
     connection,

@@ -13,7 +13,7 @@ import { type Backup, BackupRefused } from "../store/backup/format.ts";
 import { readBackup } from "../store/backup/read.ts";
 import { replaceStore } from "../store/backup/replace.ts";
 import { replacementFrom } from "../store/backup/restored-rows.ts";
-import { movedTo } from "../store/moved.ts";
+import { findMoveTarget } from "../store/moved.ts";
 import { inspectDatabase } from "../store/postgres/inspect.ts";
 import { replaceStoreOn } from "../store/postgres/replace.ts";
 import { lockDirectory } from "../store/serve.ts";
@@ -28,7 +28,7 @@ import { restoreKeys } from "./backup/restore-keys.ts";
 import { describeStore, type Installation } from "./backup/take.ts";
 import type { CliRun } from "./commands.ts";
 import { namedDatabase } from "./database.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
@@ -65,7 +65,7 @@ async function restoreFile(installation: Installation, file: string): Promise<nu
 async function requireUsableStore({ config, database }: Installation): Promise<void> {
   const refusal = database === null ? null : (await inspectDatabase(database)).refusal;
   if (refusal !== null) throw new Error(refusal);
-  const moved = database === null ? movedTo(config.dataDirectory) : null;
+  const moved = database === null ? findMoveTarget(config.dataDirectory) : null;
   if (moved !== null)
     throw new BackupRefused(
       `The store of ${config.dataDirectory} is in ${moved}.`,
@@ -105,7 +105,7 @@ async function restoreFrom(installation: Installation, input: Rereadable): Promi
     process.stdout.write(await restoreCheckpoints(audit.checkpoints, comparison, input));
   } catch (error) {
     const message = `The store is restored, but its checkpoints could not be added: ${errorMessage(error)}`;
-    process.stderr.write(problem(message, "Fix that, then restore again."));
+    process.stderr.write(formatProblem(message, "Fix that, then restore again."));
     return 1;
   }
   const nextStep = `The bot refuses all changes until you accept this. See what is lost: ${acceptCommand("")}`;

@@ -14,7 +14,7 @@ import { visible } from "../core/text/visible.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
-import { problem, refusalText } from "./output.ts";
+import { formatProblem, refusalText } from "./output.ts";
 
 export const risk: CliRun = async (argv) => {
   const { values } = parseOptions({
@@ -23,7 +23,7 @@ export const risk: CliRun = async (argv) => {
   });
   if (values.file === undefined) {
     process.stderr.write(
-      problem("risk needs a manifest.", "Use countersign risk -f FILE, or -f - for the standard input."),
+      formatProblem("risk needs a manifest.", "Use countersign risk -f FILE, or -f - for the standard input."),
     );
     return 2;
   }

@@ -8,7 +8,7 @@ import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { envFileBeside, loadEnvFile } from "./env-file.ts";
 import { flushLog, openLog } from "./log.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 import { killIfWriteHangs } from "./standard-error.ts";
 
 export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
@@ -21,7 +21,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     return (await import("./version.ts")).printVersion(rest);
   const command = findCommand(word);
   if (command === null) {
-    process.stderr.write(problem(`There is no command “${word}”.`, "To list all commands: countersign help"));
+    process.stderr.write(formatProblem(`There is no command “${word}”.`, "To list all commands: countersign help"));
     return 2;
   }
   // Among more arguments, `--help` may be a value, as in `--title "$TITLE"`.
@@ -52,7 +52,7 @@ function readSecrets({ name }: CliCommand, file: string, env: NodeJS.ProcessEnv)
     if (name === "init") throw error;
     if (name === "start" && !process.stderr.isTTY)
       openLog("warn").warn("a file of secrets is left out", { why: errorMessage(error) });
-    else process.stderr.write(problem(`warning: ${errorMessage(error)}`, "The file is left out."));
+    else process.stderr.write(formatProblem(`warning: ${errorMessage(error)}`, "The file is left out."));
   }
 }
 
@@ -76,7 +76,7 @@ function reportError(command: CliCommand, error: unknown): number {
 function printError({ name }: CliCommand, why: string, hint: string): void {
   const keepsLog = name === "start" || name === "reaper";
   if (keepsLog && !process.stderr.isTTY) openLog("error").error(`${name} failed`, { why, hint });
-  else process.stderr.write(problem(why, hint));
+  else process.stderr.write(formatProblem(why, hint));
 }
 
 /** Our own usage errors, and those of node:util's parseArgs. */

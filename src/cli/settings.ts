@@ -53,13 +53,13 @@ export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): 
 
 /** Throws with every error of the file, each with its line. */
 export function readConfig(file: string): Config {
-  const config = readIfThere(file);
+  const config = readRequiredConfigFile(file);
   if (isConfigErrors(config)) throw new Error(renderConfigErrors(config));
   return config;
 }
 
 /** If the file is missing, throws an error that mentions --config. */
-export function readIfThere(file: string, check?: PolicyCheck): Config | ConfigErrors {
+export function readRequiredConfigFile(file: string, check?: PolicyCheck): Config | ConfigErrors {
   try {
     return readConfigFile(file, check);
   } catch (error) {

@@ -2,7 +2,7 @@
 import { fstatSync, write } from "node:fs";
 import type { WriteChunk } from "./log-lines.ts";
 
-export function standardError(): WriteChunk {
+export function createStderrWriter(): WriteChunk {
   if (!isPipe()) return (piece, done) => writeAll({ piece, done }, 0);
   const { stderr } = process;
   // Each write gets its own error through its callback. A closed reader is not a fault of the bot.

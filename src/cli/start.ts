@@ -9,11 +9,11 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import type { CliRun } from "./commands.ts";
-import { settleSoon } from "./free-startup-memory.ts";
+import { scheduleMemoryRelease } from "./free-startup-memory.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
-import { overriddenKeys, pinOptions, withPinFlags, withPins } from "./store-pins.ts";
+import { pinOptions, pinOverrideWarnings, withPinFlags, withPins } from "./store-pins.ts";
 
 /** After a fault, parts may hang forever, so the stop gets only this long. */
 const stopTimeoutMs = 10_000;
@@ -35,7 +35,7 @@ export const start: CliRun = async (argv, processEnv) => {
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
   for (const message of config.warnings ?? []) log.warn("policy warning", { says: message });
-  for (const message of overriddenKeys(fileConfig, env))
+  for (const message of pinOverrideWarnings(fileConfig, env))
     log.warn("a pin overrides the configuration file", { says: message });
   const fault = waitForUncaughtError(process, log, () => randomBytes(5).toString("hex"));
   const signal = waitForStopSignal();
@@ -43,7 +43,7 @@ export const start: CliRun = async (argv, processEnv) => {
   // The bot has not fully started, so there is nothing to stop cleanly. Stored work resumes at the next start.
   if (bot === "fault") return faultExitCode;
   if (bot === "SIGINT" || bot === "SIGTERM") return 0;
-  settleSoon();
+  scheduleMemoryRelease();
   process.on("SIGHUP", () => reload(bot, log));
   const stopCause = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
   if (stopCause === "fault") {

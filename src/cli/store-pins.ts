@@ -58,7 +58,7 @@ export function withPins(config: Config, env: NodeJS.ProcessEnv): Config {
 }
 
 /** For each key of the file that a pin overrides, says which value is used. */
-export function overriddenKeys(config: Config, env: NodeJS.ProcessEnv): readonly string[] {
+export function pinOverrideWarnings(config: Config, env: NodeJS.ProcessEnv): readonly string[] {
   const pinned = withPins(config, env);
   const path = (file: string | null) => (file === null ? null : resolve(file));
   const isWritten = (section: string): boolean => config.file[section] !== undefined;

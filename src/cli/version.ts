@@ -1,18 +1,22 @@
 // `countersign version`: prints the version and the commit, or one value for a script that builds the image.
 import { shortCommit } from "../app/commit.ts";
 import { readCommit, readImageTag, readRelease, readVersion } from "../app/version.ts";
-import { problem } from "./output.ts";
+import { formatProblem } from "./output.ts";
 
 export function printVersion(args: readonly string[]): number {
   const flag = args.join(" ");
   if (flag === "") return print(describeVersion());
   if (flag !== "--commit" && flag !== "--image-tag") {
-    process.stderr.write(problem(`“${flag}” is not known.`, "Usage: countersign version [--commit | --image-tag]"));
+    process.stderr.write(
+      formatProblem(`“${flag}” is not known.`, "Usage: countersign version [--commit | --image-tag]"),
+    );
     return 2;
   }
   const commit = readCommit();
   if (commit !== null) return print(flag === "--commit" ? commit : readImageTag());
-  process.stderr.write(problem("The commit of this program is unknown.", "Run this in a Git checkout of Countersign."));
+  process.stderr.write(
+    formatProblem("The commit of this program is unknown.", "Run this in a Git checkout of Countersign."),
+  );
   return 1;
 }
 

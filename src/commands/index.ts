@@ -3,13 +3,13 @@
 import { approvalService } from "../core/records/statement.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
-import { statement } from "../features/approval-service/model/verb.ts";
+import { statementAction } from "../features/approval-service/model/verb.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
 import { backupVerbs } from "./backups/index.ts";
 import { checkVerbs } from "./checks/index.ts";
-import { type Marks, releaseMarks, requestMarks, withMarks } from "./cluster/changes/plot-marks.ts";
+import { type MarkerReader, releaseMarks, requestMarks, withMarks } from "./cluster/changes/plot-marks.ts";
 import { cluster } from "./cluster/index.ts";
 import { drillVerbs } from "./drills/index.ts";
 import { emergencies } from "./emergencies/index.ts";
@@ -44,7 +44,7 @@ function withSystems(verb: AnyAction): AnyAction {
 }
 
 /** The markers that each verb's plots get. A diagnosis reads the releases itself. */
-const marksByVerb: Readonly<Record<string, readonly Marks[]>> = {
+const marksByVerb: Readonly<Record<string, readonly MarkerReader[]>> = {
   diagnose: [requestMarks],
   search: [releaseMarks, requestMarks],
   metrics: [releaseMarks, requestMarks],
@@ -99,8 +99,8 @@ const allActions = verbGroups.flatMap((group) => group.verbs);
 export const verbs: ReadonlyMap<string, AnyAction> = new Map(allActions.map((action) => [action.name, action]));
 
 /** All verbs that policy rules can name: the typed ones, and the one that only callers of the approval service use. */
-export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
-const policyActions = [...ruledVerbs.values()];
+export const policyVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statementAction.name, statementAction]]);
+const policyActions = [...policyVerbs.values()];
 
 /** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(

@@ -8,7 +8,7 @@ import { rolloutResource, takesRollouts } from "../kubernetes/argo-rollout.ts";
 type Resource = string;
 
 /** Every command needs these to find its target, and every plan to see what is around a workload. */
-export const alwaysRead: readonly Resource[] = [
+export const baseReadResources: readonly Resource[] = [
   "namespaces",
   "nodes",
   "pods",
@@ -85,7 +85,7 @@ const diagnosisResources = [
   "leases.coordination.k8s.io",
 ];
 
-export const readByWatches: readonly Resource[] = [...diagnosisResources, ...backups];
+export const watchReadResources: readonly Resource[] = [...diagnosisResources, ...backups];
 
 /** The resources that a verb reads in addition to its targets, the kinds that it shows and those that it writes. */
 const extraReads: Readonly<Record<string, readonly Resource[]>> = {
@@ -151,7 +151,7 @@ export const isClusterScoped = (resource: Resource): boolean => clusterScoped.ha
 export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("helm ");
 
 /** Whether the verb works on any kind that the admin lists. */
-export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
+export const readsListedKinds = ({ name, access = [] }: AnyAction): boolean =>
   ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
 
 const targetResources = (target: TargetSpec): readonly Resource[] =>

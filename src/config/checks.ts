@@ -11,23 +11,23 @@ function isMoment(text: string): boolean {
 }
 
 /** Builds a check that reports `message` unless the value satisfies `holds`. */
-export function unless(holds: (written: Json) => boolean, message: string): Check {
+export function checkThat(holds: (written: Json) => boolean, message: string): Check {
   return (written) => (holds(written) ? [] : [{ path: [], message }]);
 }
 
 /** Like `checkThat`, for a string. The message begins with the string. */
-export function unlessText(holds: (written: string) => boolean, message: string): Check {
+export function checkThatText(holds: (written: string) => boolean, message: string): Check {
   return (written) => {
     const actual = String(written);
     return holds(actual) ? [] : [{ path: [], message: `“${actual}” ${message}`, actual }];
   };
 }
 
-export const isRealMoment = unlessText(isMoment, "is not a moment that exists.");
-export const isRealDay = unlessText((day) => isMoment(`${day}T00:00:00Z`), "is not a day that exists.");
+export const checkRealMoment = checkThatText(isMoment, "is not a moment that exists.");
+export const checkRealDay = checkThatText((day) => isMoment(`${day}T00:00:00Z`), "is not a day that exists.");
 
 /** Checks that an object's `until` is after its `from`. */
-export const endsLater = unless(
+export const checkEndsAfterStart = checkThat(
   (written) => !(Date.parse(textAt(written, "from")) >= Date.parse(textAt(written, "until"))),
   "It ends before it begins.",
 );

@@ -23,7 +23,7 @@ export function compileSchema<Raw>(schema: Schema): ValidateFunction<Raw> {
 }
 
 /** Compiles the schema and keeps the source, from which `ajv/dist/standalone` makes a module. */
-export function schemaInSource(schema: Schema): { readonly ajv: Ajv2020; readonly validate: ValidateFunction } {
+export function compileWithSource(schema: Schema): { readonly ajv: Ajv2020; readonly validate: ValidateFunction } {
   const ajv = new Ajv2020({ ...options, code: { regExp: linearRegExp, source: true } });
   return { ajv, validate: ajv.compile(deduplicateSchema(schema)) };
 }

@@ -10,7 +10,7 @@ import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { promotionProblems } from "./sections/promotion.ts";
 import { retentionProblems } from "./sections/retention.ts";
-import { unlessKnown } from "./suggestion.ts";
+import { checkKnownName } from "./suggestion.ts";
 
 export function crossSectionProblems(config: Config): readonly Problem[] {
   return [
@@ -55,7 +55,7 @@ function groupProblems({ identity, file }: Config): readonly Problem[] {
     const isUnread = namesAt(group, "idpGroups").length > 0 && (identity?.provider.groupsClaim ?? null) === null;
     return [
       ...(isUnread ? [{ path: ["groups", index, "idpGroups"], message: missing }] : []),
-      ...(schedule === "" ? [] : unlessKnown(["groups", index, "onCall"], "schedule", schedule, schedules)),
+      ...(schedule === "" ? [] : checkKnownName(["groups", index, "onCall"], "schedule", schedule, schedules)),
     ];
   });
 }
@@ -63,6 +63,6 @@ function groupProblems({ identity, file }: Config): readonly Problem[] {
 function channelProblems({ channels, clusters }: Config): readonly Problem[] {
   const names = clusters.map(({ name }) => String(name));
   return channels.defaults.flatMap(({ cluster }, index) =>
-    cluster === undefined ? [] : unlessKnown(["channels", "defaults", index, "cluster"], "cluster", cluster, names),
+    cluster === undefined ? [] : checkKnownName(["channels", "defaults", index, "cluster"], "cluster", cluster, names),
   );
 }

@@ -3,7 +3,7 @@ import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument }
 import type { Json } from "../core/json/json.ts";
 import { withoutFileSecrets } from "../core/secrets/secrets.ts";
 import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
-import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
+import { findYamlCause, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
 import type { YamlSource } from "./yaml-mistakes.ts";
 
@@ -44,7 +44,7 @@ function parseDocumentText(text: string): ConfigDocument {
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1);
   const problems = [...document.errors, ...document.warnings].map((error) => {
     const line = lineAt(error.pos[0]);
-    const cause = causeNear(text.split("\n"), line - 1, [findUnquotedPlaceholder, findUnquotedChannel]);
+    const cause = findYamlCause(text.split("\n"), line - 1, [findUnquotedPlaceholder, findUnquotedChannel]);
     const why =
       error.code === "MULTIPLE_DOCS"
         ? "a second document begins here, and a file holds one"

@@ -9,7 +9,7 @@ import type { WeeklyWindow } from "../core/policy/policy.ts";
 import { weekdayNumber, weekdays } from "../core/time/weekdays.ts";
 import { isZone } from "../core/time/zone.ts";
 import { fromWindowsZone } from "../core/time/zone-names.ts";
-import { isRealDay, isRealMoment, unless, unlessText } from "./checks.ts";
+import { checkRealDay, checkRealMoment, checkThat, checkThatText } from "./checks.ts";
 
 const namePattern = { pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$", examples: ["platform"] };
 export const name = s.kind<string>({ type: "string", ...namePattern });
@@ -39,18 +39,18 @@ export const clock = s.kind(
 const momentPattern = "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(:[0-9]{2})?(Z|[+-][0-9]{2}:?[0-9]{2})$";
 /** A timestamp in ms. An invalid date is reported as a problem and read as 0. */
 export const moment = s.kind(
-  { type: "string", pattern: momentPattern, examples: ["2026-12-23T18:00:00+01:00"], check: isRealMoment },
+  { type: "string", pattern: momentPattern, examples: ["2026-12-23T18:00:00+01:00"], check: checkRealMoment },
   (written) => Date.parse(String(written)) || 0,
 );
 
 export const daySchema = { type: "string", pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$", examples: ["2026-12-24"] };
-export const day = s.kind<string>({ ...daySchema, check: isRealDay });
+export const day = s.kind<string>({ ...daySchema, check: checkRealDay });
 
 export const zone = s.kind({ type: "string", minLength: 1, maxLength: 500, examples: ["Europe/Berlin"] }, (written) =>
   fromWindowsZone(String(written)),
 );
 /** The policy's time zones are checked with the policy. This checks all others. */
-export const isRealZone = unlessText(
+export const checkRealZone = checkThatText(
   (name) => isZone(fromWindowsZone(name)),
   "is not an IANA time zone; write one such as Europe/Berlin or UTC.",
 );
@@ -87,7 +87,7 @@ export const weekly = s.object(
     until: clock("End, local time; `24:00` is midnight."),
   },
   {
-    check: unless(
+    check: checkThat(
       (written) => textAt(written, "from") !== textAt(written, "until"),
       "It ends when it begins. For whole days write 00:00 to 24:00.",
     ),

@@ -20,7 +20,7 @@ import { watchProblems } from "./sections/watches.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { toConfig } from "./to-config.ts";
 import { checkShape } from "./validate.ts";
-import { findProblems, pathIn, withNewNames } from "./walk-schema.ts";
+import { findProblems, toWrittenPath, withNewNames } from "./walk-schema.ts";
 import { findSlips, withCauses } from "./yaml-mistakes.ts";
 
 /** The names that rules can refer to. A list that is absent is not checked. */
@@ -51,7 +51,7 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
   if (problems.length > 0) return errorsAt(lineOf, fileName, problems);
   const schema = configSchemaWith(context.sections);
   // Problems use the current key names, but an older file may use the former ones.
-  const errors: ErrorLocator = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
+  const errors: ErrorLocator = (all) => errorsAt((path) => lineOf(toWrittenPath(schema, value, path)), fileName, all);
   const merged = withRunbookFiles({ value, errors, slips: findSlips(source, schema) }, context.runbookFiles);
   return "kind" in merged ? merged : buildConfig(merged, context);
 }

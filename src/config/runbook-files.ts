@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";
 import { configSchema } from "./schema.ts";
-import { findSlips, type Slip } from "./yaml-mistakes.ts";
+import { findSlips, type YamlSlip } from "./yaml-mistakes.ts";
 
 export interface RunbookFile {
   readonly name: string;
@@ -16,7 +16,7 @@ export type RunbookFiles = (directory: string) => readonly RunbookFile[] | strin
 /** A configuration before it is checked. */
 export interface RawConfig {
   readonly value: Json;
-  readonly slips: readonly Slip[];
+  readonly slips: readonly YamlSlip[];
   /** Gives problems their file and line. */
   readonly errors: (problems: readonly Problem[]) => ConfigErrors;
 }

@@ -4,7 +4,7 @@ import { nearest } from "../core/text/nearest.ts";
 import type { Path, Problem } from "./problem.ts";
 
 /** Suggests the nearest name, or lists the valid names if there are few. */
-export function suggestion(given: string, names: readonly string[]): string {
+export function formatSuggestion(given: string, names: readonly string[]): string {
   const [near] = nearest(given, names, 1);
   if (near !== undefined) return `did you mean “${near}”?`;
   if (names.length === 0) return "there is none.";
@@ -12,16 +12,16 @@ export function suggestion(given: string, names: readonly string[]): string {
 }
 
 export function unknownNameProblem(path: Path, noun: string, given: string, known: readonly string[]): Problem {
-  return { path, message: `There is no ${noun} “${given}”; ${suggestion(given, known)}`, actual: given };
+  return { path, message: `There is no ${noun} “${given}”; ${formatSuggestion(given, known)}`, actual: given };
 }
 
 /** Reports a problem unless the name is known. */
-export function unlessKnown(path: Path, noun: string, given: string, known: readonly string[]): readonly Problem[] {
+export function checkKnownName(path: Path, noun: string, given: string, known: readonly string[]): readonly Problem[] {
   return known.includes(given) ? [] : [unknownNameProblem(path, noun, given, known)];
 }
 
 /** Turns a policy problem into a configuration problem with a suggestion. */
 export function withSuggestion({ path, message, known, actual }: PolicyProblem, basePath: Path = []): Problem {
-  const hint = known === undefined ? "" : `; ${suggestion(actual ?? "", known)}`;
+  const hint = known === undefined ? "" : `; ${formatSuggestion(actual ?? "", known)}`;
   return { path: [...basePath, ...path], message: `${message}${hint}`, actual: actual ?? "" };
 }

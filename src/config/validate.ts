@@ -5,7 +5,7 @@ import type { Json, JsonObject } from "../core/json/json.ts";
 import { configValidator } from "./config-validator.ts";
 import { formatConfigValue, type Path, type Problem } from "./problem.ts";
 import { configSchemaWith } from "./schema.ts";
-import { suggestion } from "./suggestion.ts";
+import { formatSuggestion } from "./suggestion.ts";
 import { duplicateKeyProblems, withNewNames } from "./walk-schema.ts";
 
 export interface ValidatedConfig {
@@ -41,12 +41,16 @@ function toProblem(error: ErrorObject): Problem {
     case "additionalProperties": {
       const key = String(params.additionalProperty);
       const known = Object.keys((error.parentSchema?.properties as object | undefined) ?? {});
-      return { path: [...path, key], message: `“${key}” is not known here; ${suggestion(key, known)}`, actual: key };
+      return {
+        path: [...path, key],
+        message: `“${key}” is not known here; ${formatSuggestion(key, known)}`,
+        actual: key,
+      };
     }
     case "enum": {
       const known = (params.allowedValues as readonly unknown[]).map(String);
       const given = typeof error.data === "string" ? error.data : actual;
-      return { path, message: `${actual} is not possible here; ${suggestion(given, known)}`, actual };
+      return { path, message: `${actual} is not possible here; ${formatSuggestion(given, known)}`, actual };
     }
     case "type":
       return {

@@ -88,12 +88,12 @@ function renameKeys(schema: Schema, written: Json, direction: RenameDirection): 
 }
 
 /** Translates a path to the key names that the file uses. */
-export function pathIn(schema: Schema, written: Json | undefined, [step, ...rest]: Path): Path {
+export function toWrittenPath(schema: Schema, written: Json | undefined, [step, ...rest]: Path): Path {
   if (step === undefined) return [];
   const inner = typeof step === "number" ? schema.items : schema.properties?.[step];
   const old = inner?.[oldName];
   const key = old !== undefined && at(written, step) === undefined ? old : step;
-  return [key, ...pathIn(inner ?? {}, at(written, key), rest)];
+  return [key, ...toWrittenPath(inner ?? {}, at(written, key), rest)];
 }
 
 /** Normalizes a value: drops explicit defaults, and turns a single name into a list. */

@@ -5,7 +5,7 @@ import { type Path, type Problem, pathText } from "./problem.ts";
 import { checkScalar } from "./scalar-mistakes.ts";
 
 /** A likely typing mistake. It is a warning if the file loads. Otherwise it may be the cause of an error. */
-export interface Slip extends Problem {
+export interface YamlSlip extends Problem {
   readonly line: number;
   /** The path of the error that it would cause. */
   readonly explains: Path;
@@ -18,8 +18,8 @@ export interface YamlSource {
 }
 
 /** `path` is where the document belongs in `schema`, for a runbook that has its own file. */
-export function findSlips({ text, root, lineAt }: YamlSource, schema: Schema, path: Path = []): readonly Slip[] {
-  const slips: Slip[] = [];
+export function findSlips({ text, root, lineAt }: YamlSource, schema: Schema, path: Path = []): readonly YamlSlip[] {
+  const slips: YamlSlip[] = [];
   const childSchema = (outer: Schema | undefined, step: string | number): Schema | undefined => {
     const part = typeof step === "number" ? outer?.items : schemaOfKey(outer, step);
     return part?.$ref === undefined ? part : schema.$defs?.[part.$ref.replace("#/$defs/", "")];
@@ -76,7 +76,7 @@ function checkComma({ value: first }: Pair, { key: rest, value }: Pair): string 
 }
 
 /** Replaces each error that a slip explains with that slip. Other slips are reported only once the file loads. */
-export function withCauses(problems: readonly Problem[], slips: readonly Slip[]): readonly Problem[] {
+export function withCauses(problems: readonly Problem[], slips: readonly YamlSlip[]): readonly Problem[] {
   const causeOf = (problem: Problem) => slips.find(({ explains }) => pathText(explains) === pathText(problem.path));
   return [...new Set(problems.map((problem) => causeOf(problem) ?? problem))];
 }

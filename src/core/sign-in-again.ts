@@ -3,4 +3,4 @@
 export const signInAgainHint = "To sign in again, type `/ops login`";
 
 /** Goes before the hint of a refusal that may have another cause. */
-export const mayBeWhyHint = `Your groups have expired, which may be why. ${signInAgainHint}.`;
+export const expiredGroupsHint = `Your groups have expired, which may be why. ${signInAgainHint}.`;

@@ -17,7 +17,7 @@ function toAuditActor(person: Person): AuditActor {
   };
 }
 
-export interface Recorded {
+export interface EventFields {
   readonly actor: Person | null;
   readonly channel?: string;
   readonly outcome?: AuditEvent["outcome"];
@@ -25,7 +25,7 @@ export interface Recorded {
 }
 
 /** Builds an event that belongs to a request. */
-export function requestEvent(code: AuditCode, request: Request, fields: Recorded): AuditEvent {
+export function requestEvent(code: AuditCode, request: Request, fields: EventFields): AuditEvent {
   return {
     code,
     outcome: fields.outcome ?? "ok",
@@ -39,7 +39,7 @@ export function requestEvent(code: AuditCode, request: Request, fields: Recorded
 }
 
 /** Builds an event that belongs to no request. */
-export function plainEvent(code: AuditCode, fields: Recorded): AuditEvent {
+export function plainEvent(code: AuditCode, fields: EventFields): AuditEvent {
   return {
     code,
     outcome: fields.outcome ?? "ok",

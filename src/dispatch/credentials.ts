@@ -8,16 +8,13 @@ import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
-import { isFirst } from "./dedupe.ts";
+import { markDelivery } from "./dedupe.ts";
 import type { Deps } from "./deps.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { plainText } from "./parse/tokens.ts";
 
 /** Call this before answering a command that was not understood, because that answer would quote its words. */
-export function credentialInCommand(
-  { origin, text, document }: CommandInput,
-  parsed: Parsed | Refusal,
-): Refusal | null {
+export function checkNoCredential({ origin, text, document }: CommandInput, parsed: Parsed | Refusal): Refusal | null {
   const refusal = credentialRefusal(origin.surface === "form" ? "form" : "command", credentialKinds(text));
   if (refusal !== null || document === null) return refusal;
   // A verb's own document gets the thorough search, which names the lines.
@@ -29,7 +26,7 @@ export function credentialInCommand(
  * A leaked token is a reason to stop things, so commands that stop something run without the credential. Returns null
  * if the command stays refused.
  */
-export function despiteCredential(verb: string, input: CommandInput): CommandInput | null {
+export function redactIfStopping(verb: string, input: CommandInput): CommandInput | null {
   const text = escapedText(redact(plainText(input.text)));
   const stops = ["halt", "freeze", "revoke", "cancel"].includes(verb);
   return stops && credentialKinds(text).length === 0 ? { ...input, text, document: null } : null;
@@ -50,7 +47,8 @@ export async function reportCredential(
     details: { command, refusal: refusal.code, says: refusal.message, userId, ...privacy },
   });
   await deps.store.transact(async (tx) => {
-    if (await isFirst(tx, `credential:${deliveryKey}`, deps.clock)) await appendAudit(tx, event, deps.channels.audit);
+    if (await markDelivery(tx, `credential:${deliveryKey}`, deps.clock))
+      await appendAudit(tx, event, deps.channels.audit);
   });
   deps.nudge();
   return { kind: "refusal", refusal };

@@ -8,7 +8,7 @@ import { hourMs } from "../core/time/duration.ts";
 const deliveryTtlMs = 25 * hourMs;
 
 /** Call this in the transaction of the effect. Returns false if the delivery was seen before. */
-export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<boolean> {
+export function markDelivery(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<boolean> {
   return tx.seen.mark(deliveryKey, clock.now() + deliveryTtlMs);
 }
 
@@ -18,6 +18,6 @@ export async function checkFirstDelivery(
   deliveryKey: string,
   clock: Pick<Clock, "now">,
 ): Promise<Refusal | null> {
-  if (await isFirst(tx, deliveryKey, clock)) return null;
+  if (await markDelivery(tx, deliveryKey, clock)) return null;
   return refuse("already-so", "Already recorded: this click was delivered twice.", "");
 }

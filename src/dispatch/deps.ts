@@ -12,7 +12,7 @@ import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Clusters, Progress } from "../core/ports/clusters.ts";
 import type { Effects } from "../core/ports/effects.ts";
-import type { FreezesNow } from "../core/ports/freezes.ts";
+import type { ReadFreezes } from "../core/ports/freezes.ts";
 import type { Health } from "../core/ports/health.ts";
 import type { Identity } from "../core/ports/identity.ts";
 import type { IncidentChannels } from "../core/ports/incident-channels.ts";
@@ -28,7 +28,7 @@ import type { Statements } from "../core/ports/statements.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
-import type { TemporaryThing } from "../core/records/access.ts";
+import type { ExpiringItem } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { PlannedSetting } from "../core/records/plan.ts";
@@ -73,7 +73,7 @@ export interface Deps {
   /** Returns the policy in force. The file may already hold another one that nobody has approved. */
   readonly policy: () => Policy;
   /** Returns the freezes that people set, and when they were read. */
-  readonly freezesNow: FreezesNow;
+  readonly freezesNow: ReadFreezes;
   readonly policyFile: PolicyFile;
   readonly verbs: Verbs;
   readonly features: readonly Feature[];
@@ -87,7 +87,7 @@ export interface Deps {
   /** The approval service's callers and keys. Absent where nothing can call it. */
   readonly statements?: Statements;
   /** More providers of things that end by themselves, for `temp`. */
-  readonly temporary?: readonly (() => Promise<readonly TemporaryThing[]>)[];
+  readonly temporary?: readonly (() => Promise<readonly ExpiringItem[]>)[];
   /** Channel ids, resolved from the config's names at start. */
   readonly channels: { readonly approvals: string; readonly audit: string };
   /** Resolves a configured channel's name or id to its id. Refuses if the bot can't see the channel. */

@@ -14,11 +14,11 @@ import type { Effect, EffectSystem } from "../core/ports/effects.ts";
 import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { JobHandler } from "../core/ports/jobs.ts";
-import type { AccountOf, ResourceServer } from "../core/ports/resource-server.ts";
+import type { FindAccount, ResourceServer } from "../core/ports/resource-server.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import type { TemporaryThing } from "../core/records/access.ts";
+import type { ExpiringItem } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import type { Rename } from "../core/records/known-clusters.ts";
 import type { EffectChange, Goal, PlannedSetting } from "../core/records/plan.ts";
@@ -33,9 +33,9 @@ import type {
   CommandDeps,
   CommitOutcome,
   CommitStep,
-  CutShort,
+  EarlyOutcome,
   ExecutionContext,
-  Failed,
+  FailedCommand,
   PortsFor,
   ResolvedCommand,
   StepDone,
@@ -91,14 +91,18 @@ export interface Feature {
   readonly onSetting?: (deps: Deps, tx: Tx, request: Request, change: ChangedSetting) => Done;
 
   /** Runs before each change of a plan. Any result but null ends the execution. */
-  readonly beforeChange?: (execution: ExecutionContext, request: Request, next: NextChange) => Promise<CutShort | null>;
+  readonly beforeChange?: (
+    execution: ExecutionContext,
+    request: Request,
+    next: NextChange,
+  ) => Promise<EarlyOutcome | null>;
   /** Executes a kind of change that the kernel can't. A change without an executor fails. */
   readonly changes?: {
     readonly procedure?: (
       execution: ExecutionContext,
       request: Request,
       step: ChangeStep<RunbookChange>,
-    ) => Promise<StepDone | CutShort>;
+    ) => Promise<StepDone | EarlyOutcome>;
     readonly commit?: (execution: ExecutionContext, request: Request, step: CommitStep) => Promise<CommitOutcome>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
@@ -129,7 +133,7 @@ export interface Feature {
   /** Returns parts of App Home: what is broken, for its top, and buttons, for its end. `mayRead` asks the policy about a verb. */
   readonly home?: (deps: Deps, mayRead: (verb: string) => boolean) => Promise<readonly Part[]>;
   /** Lists what ends by itself, for `/ops temporary`. */
-  readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;
+  readonly temporary?: (deps: Deps) => Promise<readonly ExpiringItem[]>;
 }
 
 type FeatureJob = (commandDeps: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
@@ -143,7 +147,7 @@ interface PrivacyFilter {
 /** A command that one of these hooks finds is handled like a typed one, with all its checks. */
 interface GuessingHooks {
   /** Returns null where the line means nothing else. */
-  readonly reread: (commandDeps: CommandDeps, failed: Failed) => Promise<Reply | null>;
+  readonly reread: (commandDeps: CommandDeps, failed: FailedCommand) => Promise<Reply | null>;
   /** Whether to read a valid line again, because it would not do what it says. */
   readonly wouldBeMisread: (parsed: Parsed, input: CommandInput) => boolean;
   /** Builds the refusal of a command whose reason is a time. `parsed` is the command without that time. */
@@ -171,7 +175,7 @@ export interface ServeContext {
   /** Reads the environment variables that the configuration names. */
   readonly secrets: { readonly named?: (name: string) => string | undefined };
   readonly resourceServer: ResourceServer;
-  readonly accountOf: AccountOf;
+  readonly accountOf: FindAccount;
 }
 
 interface Served {

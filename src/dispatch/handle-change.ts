@@ -1,6 +1,6 @@
 // Handles a command that changes something: plans it, asks the policy, and creates a request or a dry run.
 
-import { frozenBy } from "../approvals/freezes/manual-freezes.ts";
+import { findBlockingFreeze } from "../approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { formatInitialNeed } from "../approvals/quorum/format-need.ts";
 import { reviewButtons } from "../changes/render/review.ts";
@@ -20,8 +20,8 @@ import { policyWithFreezes } from "./decide/decide-now.ts";
 import { lacksUndo, undoDemanded, unmetUndoRule } from "./decide/demanded-undo.ts";
 import { findMissingApprovals } from "./decide/eligibility.ts";
 import { withPolicyCause } from "./decide/missing-setup.ts";
-import { typedIn, withIncidents } from "./decide/with-incidents.ts";
-import { deniedCommand } from "./handle-read.ts";
+import { originOfCommand, withIncidents } from "./decide/with-incidents.ts";
+import { refuseDeniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { findCause } from "./lookups/find-cause.ts";
 import { withPatchOffer } from "./offer-patch.ts";
@@ -34,12 +34,12 @@ import { buildQuestion } from "./plan/question.ts";
 import { privacyDetails } from "./privacy/commands.ts";
 import { reasonOutside } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { askedMessage } from "./render/card.ts";
+import { requestedMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
 import { askedBeforeMessage, duplicateMessage, sharedRepeatMessage } from "./render/repeated.ts";
 import { findAuthors } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
-import { haltNow } from "./request/on-hold.ts";
+import { currentHaltText } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
 /** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
@@ -91,7 +91,7 @@ export async function handleChange(
   const question = await withIncidents(
     deps,
     baseQuestion,
-    isRefusal(authors) ? undefined : typedIn(commandContext, invoked.action.name, authors),
+    isRefusal(authors) ? undefined : originOfCommand(commandContext, invoked.action.name, authors),
   );
   if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, sender, question);
   const policy = await policyWithFreezes(deps, question);
@@ -106,11 +106,11 @@ export async function handleChange(
       lacksUndo(undoRule, plan, noUndoOfVerb(invoked.action).message),
     );
   if (undoRule !== null) return handleChange(commandDeps, { ...resolved, invoked: withUndoFlag(invoked) }, undoRule);
-  const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
+  const frozen = parsed.dryRun ? findBlockingFreeze(policy, question) : null;
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
     return dryRun(commandDeps, resolved, { plan, decision, frozen });
   if (decision.kind === "deny") {
-    const denial = deniedCommand(commandDeps, resolved, decision, parsed.dryRun ? undefined : plan.title);
+    const denial = refuseDeniedCommand(commandDeps, resolved, decision, parsed.dryRun ? undefined : plan.title);
     const denied = { invoked, plan, commandContext, digestKey, dryRun: parsed.dryRun, reason: parsed.reason };
     return recordedRefusal(commandDeps, parsed, sender, await withPatchOffer(commandDeps, denial, denied), question);
   }
@@ -168,11 +168,11 @@ export async function handleChange(
   const waiting = await findMissingApprovals(deps.people, request);
   return {
     kind: "message",
-    message: askedMessage({
+    message: requestedMessage({
       request,
       approvalStatus: { ...waiting, because: "" },
       approvalsChannel: request.card.channelId,
-      halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
+      halted: changesOnlySettings(request.plan) ? null : await currentHaltText(deps),
       isShared: isPublic && person.agent === undefined,
     }),
     audience: isPublic ? "channel" : "asker",
@@ -240,7 +240,7 @@ async function dryRun(
       missing,
       frozen,
       command: commandToRequest(deps.verbs, resolved, plan),
-      halted: changesOnlySettings(plan) ? null : await haltNow(deps),
+      halted: changesOnlySettings(plan) ? null : await currentHaltText(deps),
     }),
     audience: commandContext.isShared ? "channel" : "asker",
   };

@@ -4,8 +4,8 @@ import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
-import { isFirst } from "./dedupe.ts";
-import { deniedCommand } from "./handle-read.ts";
+import { markDelivery } from "./dedupe.ts";
+import { refuseDeniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { commandText } from "./parse/command-text.ts";
 import { pickPorts } from "./plan/prepare.ts";
@@ -21,7 +21,7 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   if (isRefusal(question)) return recordedRefusal(commandDeps, parsed, sender, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
-    return recordedRefusal(commandDeps, parsed, sender, deniedCommand(commandDeps, command, decision));
+    return recordedRefusal(commandDeps, parsed, sender, refuseDeniedCommand(commandDeps, command, decision));
   if (action.typedOnly === true && input.origin.surface === "button") {
     const typed = commandText(action, invoked.invocation.args);
     const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
@@ -33,7 +33,7 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
   if (form !== null) return { kind: "form", form: { verb: action.name, ...form } };
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
-  if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
+  if (!(await deps.store.transact((tx) => markDelivery(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
   const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, commandContext);
   if (done === undefined) throw new Error(`${action.name} does nothing`);
   // This is the only verb here that takes a workload's name. A correction is only offered, because this delivery has run.

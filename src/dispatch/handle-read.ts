@@ -34,7 +34,7 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
   const context = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
   return decision.kind === "deny"
-    ? deniedCommand(commandDeps, command, decision)
+    ? refuseDeniedCommand(commandDeps, command, decision)
     : withExpiredGroupsNote(deps, await filteredAnswer(commandDeps, command), { person, action: invoked.action });
 }
 
@@ -79,7 +79,7 @@ async function buildAnswer({ ports, invoked, commandContext }: ReadContext) {
   return action.answer(facts, args, commandContext);
 }
 
-export function deniedCommand(
+export function refuseDeniedCommand(
   { deps }: CommandDeps,
   { invoked, person }: ReadContext,
   decision: Denial,

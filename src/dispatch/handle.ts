@@ -6,17 +6,17 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { buildCommandContext } from "./command-context.ts";
-import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
+import { checkNoCredential, redactIfStopping, reportCredential } from "./credentials.ts";
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { replyToSignInAgain } from "./decide/expired-groups.ts";
 import { mayShow } from "./decide/may-read.ts";
 import { withSetupHint } from "./decide/missing-setup.ts";
-import { signInFirst } from "./decide/sign-in-first.ts";
+import { withSignInHint } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
 import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
-import type { CommandDeps, Failed, ResolvedCommand } from "./handling.ts";
+import type { CommandDeps, FailedCommand, ResolvedCommand } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { findDefaultScope, withThreadRequest } from "./parse/default-scope.ts";
@@ -44,7 +44,7 @@ export async function handle(
     input.text,
     parsed,
   );
-  const reply = await signInFirst(commandDeps.deps, input.origin.account.userId, answered);
+  const reply = await withSignInHint(commandDeps.deps, input.origin.account.userId, answered);
   if (reply.kind !== "refusal" || isRefusal(parsed)) return reply;
   return refusal(withSetupHint(commandDeps.deps.config, parsed.action, reply.refusal));
 }
@@ -56,11 +56,11 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   const limited = await commandDeps.commandRate.take(origin.account.userId);
   if (limited !== null) return refusal(limited);
   const { input, parsed } = await respell(deps, typed, asTyped);
-  const leak = credentialInCommand(input, parsed);
+  const leak = checkNoCredential(input, parsed);
   if (leak !== null) {
     const command = isRefusal(parsed) ? "a command" : parsed.action.name;
     const refused = await reportCredential(deps, origin, { command, refusal: leak });
-    const clean = despiteCredential(command, input);
+    const clean = redactIfStopping(command, input);
     return clean === null ? refused : replyTo(commandDeps, clean, parse(clean.text, deps.verbs));
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
@@ -83,7 +83,7 @@ async function withHints({ deps }: CommandDeps, { input, parsed }: ParsedInput, 
 async function rereadCommand(
   commandDeps: CommandDeps,
   typed: ParsedInput,
-  code: Failed["code"],
+  code: FailedCommand["code"],
   refused: RefuseReply,
 ): Promise<Reply | null> {
   const run = async (input: CommandInput, parsed: Parsed): Promise<Reply> =>
@@ -123,7 +123,7 @@ async function replyToPerson(commandDeps: CommandDeps, input: CommandInput, { pa
   const channel = await deps.people.channel(origin.channelId);
   if (isRefusal(channel)) return recordedRefusal(commandDeps, parsed, where, channel);
   const refused: RefuseReply = (why) => recordedRefusal(commandDeps, parsed, where, why);
-  const otherReading = (code: Failed["code"]) => rereadCommand(commandDeps, { input, parsed }, code, refused);
+  const otherReading = (code: FailedCommand["code"]) => rereadCommand(commandDeps, { input, parsed }, code, refused);
   const denied = checkEverAllowed(deps, parsed.action, person);
   if (denied !== null) return (await otherReading(denied.code)) ?? refused(denied);
   const badReason = await checkReason(deps, parsed, { input, person });

@@ -62,7 +62,7 @@ export type ApplyOutcome =
   | { readonly kind: "lost"; readonly message: string };
 
 /** An outcome that ends an execution before everything is written. */
-export type CutShort = Extract<ApplyOutcome, { readonly kind: "stopped" | "lost" }>;
+export type EarlyOutcome = Extract<ApplyOutcome, { readonly kind: "stopped" | "lost" }>;
 
 export interface ChangeStep<C extends PlannedChange> {
   readonly index: number;
@@ -122,7 +122,7 @@ export interface StepDone {
 }
 
 /** A command line that can't be run as typed. */
-export interface Failed {
+export interface FailedCommand {
   readonly input: CommandInput;
   readonly parsed: Parsed | Refusal;
   /** null for a line that was not refused, and would be misread. */

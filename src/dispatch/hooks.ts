@@ -10,7 +10,7 @@ import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { ChangeStep, CommitOutcome, CommitStep, CutShort, ExecutionContext, StepDone } from "./handling.ts";
+import type { ChangeStep, CommitOutcome, CommitStep, EarlyOutcome, ExecutionContext, StepDone } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -51,7 +51,7 @@ export async function beforeChange(
   execution: ExecutionContext,
   request: Request,
   next: NextChange,
-): Promise<CutShort | null> {
+): Promise<EarlyOutcome | null> {
   for (const feature of execution.deps.features) {
     const cutShort = (await feature.beforeChange?.(execution, request, next)) ?? null;
     if (cutShort !== null) return cutShort;
@@ -63,7 +63,7 @@ export async function executeInFeature(
   execution: ExecutionContext,
   request: Request,
   step: ChangeStep<RunbookChange>,
-): Promise<StepDone | CutShort> {
+): Promise<StepDone | EarlyOutcome> {
   const { kind } = step.change;
   const executor = firstResult(execution.deps, ({ changes }) => changes?.[kind]);
   if (executor !== undefined) return executor(execution, request, step);

@@ -1,14 +1,14 @@
 // Plans a Flux sync again without fetching its source, if the policy or a freeze blocks that fetch.
 // The fetch also affects other apps, and their restrictions must not block the plain sync.
 
-import { isEnough } from "../approvals/policy/steps.ts";
+import { hasEnoughApprovals } from "../approvals/policy/steps.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Ports } from "../core/ports/index.ts";
 import { objectChanges, type Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { fluxFetch } from "../kubernetes/judges/flux.ts";
 import { decideNow } from "./decide/decide-now.ts";
-import { typedIn, withIncidents } from "./decide/with-incidents.ts";
+import { originOfCommand, withIncidents } from "./decide/with-incidents.ts";
 import type { Deps } from "./deps.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import { type PlanInput, preparePlan } from "./plan/prepare.ts";
@@ -48,7 +48,7 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, context: P
   const plain = await planWithout(`${reach}, and that needs more approvals.`);
   const needed = isRefusal(plain) ? plain : await decide(deps, plain, context);
   if (isRefusal(needed)) return needed;
-  return needed.kind === "approvals" && isEnough(needed.requirement, decision) ? plan : plain;
+  return needed.kind === "approvals" && hasEnoughApprovals(needed.requirement, decision) ? plan : plain;
 }
 
 async function decide(
@@ -58,6 +58,6 @@ async function decide(
 ): Promise<Decision | Refusal> {
   const { person, requestedAt: now, reason = null } = commandContext;
   const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
-  const question = await withIncidents(deps, base, typedIn(commandContext, invoked.action.name));
+  const question = await withIncidents(deps, base, originOfCommand(commandContext, invoked.action.name));
   return isRefusal(question) ? question : decideNow(deps, question);
 }

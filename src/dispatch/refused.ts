@@ -6,7 +6,7 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
-import { isFirst } from "./dedupe.ts";
+import { markDelivery } from "./dedupe.ts";
 import type { CommandDeps } from "./handling.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
@@ -55,7 +55,7 @@ export async function recordedRefusal(
   // A deployment that waits for a gate is requested again at each poll, with the same key.
   const key = reason.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
   await deps.store.transact(async (tx) => {
-    if (!key || (await isFirst(tx, `gated:${key}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
+    if (!key || (await markDelivery(tx, `gated:${key}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
   });
   return refusal(reason);
 }

@@ -26,8 +26,8 @@ import { planWithOptionalFetch } from "./optional-fetch.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import type { PlanInput } from "./plan/prepare.ts";
-import { aboutPlan, placeContext } from "./plan/question.ts";
-import { restoringAs } from "./plan/restoration.ts";
+import { placeContext, planScope } from "./plan/question.ts";
+import { withRestoredRevision } from "./plan/restoration.ts";
 
 const verb = "rollback";
 
@@ -139,8 +139,8 @@ async function planForOwned(rollback: Rollback, plain: Plan | Refusal): Promise<
     ? await planVerb(planner, invoked, { ...context, commandContext: { ...context.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
-  const scope = aboutPlan(simulated, placeContext(planner.deps));
-  const other = await planThrough({ ...rollback, context: restoringAs(simulated, context) }, route, scope);
+  const scope = planScope(simulated, placeContext(planner.deps));
+  const other = await planThrough({ ...rollback, context: withRestoredRevision(simulated, context) }, route, scope);
   // Offering a step that unblocks the owner's route is better than a rollback that the owner reverts.
   const step = route.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
@@ -186,7 +186,7 @@ const isAccepted = async (rollback: Rollback, command: string): Promise<boolean>
 async function planThrough(
   rollback: Rollback,
   { command, because }: RollbackRoute,
-  scope: ReturnType<typeof aboutPlan>,
+  scope: ReturnType<typeof planScope>,
 ): Promise<Planned> {
   const { invoked: typed } = rollback;
   const { invoked, plan } = await planCommand(rollback, command ?? "");

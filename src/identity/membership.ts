@@ -2,7 +2,7 @@
 
 import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
-import { groupsAbove } from "../core/policy/groups.ts";
+import { withParentGroups } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupMembershipStatus } from "../core/ports/identity.ts";
 import { signInAgainHint } from "../core/sign-in-again.ts";
@@ -35,11 +35,11 @@ export function membership(
   const fromProvider = names((group) => idpGroupNames(group, link).length > 0);
   const fresh = isStale(facts) ? [] : fromProvider;
   const listed = names((group) => group.members.includes(userId));
-  const verified = new Set(groupsAbove(groups, [...listed, ...fresh]));
-  const counted = new Set(groupsAbove(groups, [...direct, ...fresh]));
+  const verified = new Set(withParentGroups(groups, [...listed, ...fresh]));
+  const counted = new Set(withParentGroups(groups, [...direct, ...fresh]));
   const strengthOf = (group: GroupName): MembershipStrength =>
     verified.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed";
-  return groupsAbove(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: strengthOf(group) }));
+  return withParentGroups(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: strengthOf(group) }));
 }
 
 /**
@@ -55,7 +55,7 @@ export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
 
 /** The groups that a sign-in can put somebody in. */
 export function groupsOfProvider(groups: readonly GroupConfig[]): readonly GroupName[] {
-  return groupsAbove(
+  return withParentGroups(
     groups,
     groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name),
   );

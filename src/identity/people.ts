@@ -2,7 +2,7 @@
 
 import type { GroupName } from "../core/ids.ts";
 import { humanIdOf, type Person, toPersonRef } from "../core/person.ts";
-import { groupsBelow } from "../core/policy/groups.ts";
+import { withNestedGroups } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Member, People } from "../core/ports/people.ts";
@@ -24,7 +24,7 @@ export interface CachingPeople extends People {
   several?(userIds: readonly string[]): Promise<readonly (Person | Refusal)[]>;
 }
 
-export interface Overlay {
+export interface LinkContext {
   readonly linkCache: LinkCache;
   /** The groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
@@ -37,7 +37,7 @@ export interface Overlay {
 /** Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for display. */
 function withLink(
   person: Person,
-  linkContext: Omit<Overlay, "clock" | "groups">,
+  linkContext: Omit<LinkContext, "clock" | "groups">,
   now: {
     readonly ms: number;
     readonly groups: readonly GroupConfig[];
@@ -78,7 +78,7 @@ function withLink(
 }
 
 /** A person whom the directory refuses stays refused, so a link gives nothing to a deactivated account. */
-export function linkedPeople<D extends CachingPeople>(directory: D, linkContext: Overlay): D {
+export function linkedPeople<D extends CachingPeople>(directory: D, linkContext: LinkContext): D {
   const addLink = (person: Person | Refusal): Person | Refusal =>
     isRefusal(person)
       ? person
@@ -113,12 +113,12 @@ export function linkedPeople<D extends CachingPeople>(directory: D, linkContext:
 
 async function groupMemberIds(
   directory: People,
-  linkContext: Overlay,
+  linkContext: LinkContext,
   name: GroupName,
 ): Promise<ReadonlySet<string> | Refusal> {
   const groups = linkContext.groups();
   const userIds = new Set<string>();
-  for (const subgroup of groupsBelow(groups, name)) {
+  for (const subgroup of withNestedGroups(groups, name)) {
     const listed = await directory.members(subgroup);
     if (isRefusal(listed)) return listed;
     for (const { userId } of listed) userIds.add(userId);

@@ -17,7 +17,11 @@ export function reasonToStop(link: Link, settings: RenewalSettings | null, now: 
 }
 
 /** Renewal is due at half of the groups' lifetime, so that the provider can be down for the other half. */
-export function isDue({ seenAt, renewedAt = seenAt }: Link, { groupMaxAgeMs }: RenewalSettings, now: number): boolean {
+export function isRenewalDue(
+  { seenAt, renewedAt = seenAt }: Link,
+  { groupMaxAgeMs }: RenewalSettings,
+  now: number,
+): boolean {
   return now - renewedAt >= groupMaxAgeMs / 2 || (renewedAt > now && seenAt <= now);
 }
 

@@ -41,7 +41,7 @@ const nextStates = {
 } as const;
 
 /** Returns the next state, or refuses an event that is out of turn. Nothing follows a finished, refused or expired sign-in. */
-export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | Refusal {
+export function advanceSignIn(signIn: SignIn, event: SignInEvent, now: number): SignIn | Refusal {
   const refusal = checkSignInOpen(signIn, now);
   if (refusal !== null) return refusal;
   const next = (part: Partial<SignIn>): SignIn => ({ ...signIn, ...part, revision: signIn.revision + 1 });

@@ -33,12 +33,12 @@ export function startEmbeddedJobs(options: JobsOptions): Jobs {
 }
 
 async function begin(options: JobsOptions, work: JobRunner, pollers: readonly PoolPoller[]): Promise<void> {
-  if (options.isAlone) await releaseAll(options, work.signal);
+  if (options.isAlone) await releaseAllClaims(options, work.signal);
   await Promise.all(pollers.map((poller) => poller.loop()));
 }
 
 /** Releases the claims that the previous process held when it ended. */
-export async function releaseAll({ store, clock, log }: JobsOptions, signal: AbortSignal): Promise<void> {
+export async function releaseAllClaims({ store, clock, log }: JobsOptions, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
       await store.transact((tx) => tx.jobs.release());

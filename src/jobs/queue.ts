@@ -33,7 +33,7 @@ export interface QueueSource {
 }
 
 /** Adds a timeout to a promise that may hang forever. */
-export async function within<T>(ms: number, operation: string, work: Promise<T>): Promise<T> {
+export async function withDeadline<T>(ms: number, operation: string, work: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`${operation}: no answer within ${ms} ms`)), ms);

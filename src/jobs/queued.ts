@@ -1,6 +1,6 @@
 // Runs due jobs by hints from a queue that several processes share, and from the store while the queue is down.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
-import { releaseAll } from "./embedded.ts";
+import { releaseAllClaims } from "./embedded.ts";
 import { defaultFeederTimes, Feeder, type FeederTimes } from "./feeder.ts";
 import { HintConsumer } from "./hint-consumer.ts";
 import { type JobPool, jobPoolOf, jobPools } from "./pools.ts";
@@ -56,6 +56,6 @@ interface Running {
 }
 
 async function begin(options: JobsOptions, work: JobRunner, { connection, feeders, closing }: Running): Promise<void> {
-  if (options.isAlone) await releaseAll(options, work.signal);
+  if (options.isAlone) await releaseAllClaims(options, work.signal);
   await Promise.all([connection.run(closing), ...feeders.map((feeder) => feeder.loop())]);
 }

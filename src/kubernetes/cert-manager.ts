@@ -27,6 +27,6 @@ export function stuckForMs(certificate: Json, now: number): number | null {
 }
 
 /** A certificate that lives for a day always ends soon. That matters only once its renewal is late. */
-export function warnFrom(endsAt: number, certificate: Json): number {
+export function warningStart(endsAt: number, certificate: Json): number {
   return Math.min(endsAt, Math.max(endsAt - soonMs, (statusTime(certificate, "renewalTime") ?? 0) + issuingMs));
 }

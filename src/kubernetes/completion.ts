@@ -19,7 +19,7 @@ const judges: ReadonlyMap<string, Judge> = new Map([
 ]);
 
 /** Whether the goal `complete` can follow objects of this kind. */
-export function hasEnd({ group, kind }: Kind): boolean {
+export function canComplete({ group, kind }: Kind): boolean {
   return judges.has(`${group}/${kind}`);
 }
 

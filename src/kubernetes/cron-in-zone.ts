@@ -14,7 +14,7 @@ const descriptors: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Splits off `CRON_TZ=ZONE`, which wins over the zone of the object. `zone` is "" where neither names one. */
-export function withZone(schedule: string, defaultZone: string): { readonly cron: string; readonly zone: string } {
+export function splitZone(schedule: string, defaultZone: string): { readonly cron: string; readonly zone: string } {
   const [, zone = defaultZone, cron = schedule] = /^(?:CRON_)?TZ=(\S+)\s+(.*)$/s.exec(schedule.trim()) ?? [];
   return { cron: cron.trim(), zone };
 }

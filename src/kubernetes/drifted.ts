@@ -12,7 +12,7 @@ export function driftedFields(declared: JsonObject, live: JsonObject): readonly 
 const unstableKey = /^(clusterIPs?|nodePort|healthCheckNodePort|kubectl\.kubernetes\.io\/restartedAt)$/;
 
 /** Turns a dry run's result into a manifest, without the fields that always differ and the values hidden as secrets. */
-export function comparable(result: JsonObject): JsonObject {
+export function toComparable(result: JsonObject): JsonObject {
   const replacer = (key: string, value: Json): Json =>
     unstableKey.test(key) || (typeof value === "string" && /^\*{3}$|\*{3} \(/.test(value)) ? null : value;
   return JSON.parse(JSON.stringify(result, replacer)) as JsonObject;

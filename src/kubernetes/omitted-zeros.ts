@@ -3,7 +3,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
 import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
-import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
+import type { PreviewedChange, RedactedChange } from "../core/records/object-change.ts";
 import { displayedChange } from "../core/records/plan.ts";
 import { redactSide } from "./redact-diff.ts";
 
@@ -26,14 +26,14 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the before and after that people and agents see. Secrets become tags, whenever the plan was stored. */
-export function changeSides(change: PreviewedChange): Shown {
+export function changeSides(change: PreviewedChange): RedactedChange {
   const { before, after } = withZeros(displayedChange(change));
   const name = fullName(change.object);
   return { before: redactSide(name, before), after: redactSide(name, after) };
 }
 
 /** Adds to each side the zeros that it omits, where the other side has a value. */
-export function withZeros({ before, after }: Shown): Shown {
+export function withZeros({ before, after }: RedactedChange): RedactedChange {
   if (before === null || after === null || !isBuiltIn(before) || !isBuiltIn(after)) return { before, after };
   return { before: filledMap(before, after), after: filledMap(after, before) };
 }

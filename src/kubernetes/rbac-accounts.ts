@@ -3,7 +3,7 @@
 import type { AccountConfig, Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { botObjectName } from "../core/kube/installation.ts";
-import { botSubject, impersonating, type RbacInput, reviewRule } from "./rbac.ts";
+import { botSubject, impersonateRules, type RbacInput, reviewRule } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding } from "./rbac-objects.ts";
 
 const requestRule = {
@@ -29,10 +29,12 @@ export function accountObjects(
   const writing = writingAccounts(config);
   const reading = config.accounts.filter((account) => !writing.includes(account));
   const rules = [
-    ...(reading.length === 0 ? [] : impersonating({ ...accountNames(reading), constrained })),
+    ...(reading.length === 0 ? [] : impersonateRules({ ...accountNames(reading), constrained })),
     // A constrained right to write would apply to every person whom the bot may act as. The plain one applies only to
     // these names.
-    ...(writing.length === 0 ? [] : [...impersonating({ ...accountNames(writing), constrained: false }), requestRule]),
+    ...(writing.length === 0
+      ? []
+      : [...impersonateRules({ ...accountNames(writing), constrained: false }), requestRule]),
     reviewRule,
   ];
   return [clusterRole(name, rules), clusterRoleBinding(name, name, botSubject(bot))];

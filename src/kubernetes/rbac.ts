@@ -146,14 +146,14 @@ function impersonationRules(input: RbacInput, approved: readonly string[]): read
   const verb = input.constrained ? "impersonate:user-info" : "impersonate";
   const extras = ["countersign.dev/request", ...input.extraKeys].map((key) => `userextras/${key}`);
   return [
-    ...impersonating({ ...input, groups: [...input.groups, ...approved] }),
+    ...impersonateRules({ ...input, groups: [...input.groups, ...approved] }),
     { apiGroups: [authentication], resources: extras, verbs: [verb] },
     ...(input.hasUid ? [{ apiGroups: [authentication], resources: ["uids"], verbs: [verb] }] : []),
   ];
 }
 
 /** Returns the rules for whom the bot may impersonate and, if constrained, for which reads. */
-export function impersonating({
+export function impersonateRules({
   users,
   groups,
   constrained,

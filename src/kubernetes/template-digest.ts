@@ -8,7 +8,7 @@ import { withoutHash } from "./history.ts";
 const onlyRestarts = /restart(?:ed)?[-_]?at|checksum|[-/]hash$|reloade[dr]|redeploy|rollme|timestamp/i;
 
 /** The same text for ReplicaSets that start the same pods. A rollback from one to the other changes nothing. */
-export function startsAs(set: JsonObject): string {
+export function podIdentity(set: JsonObject): string {
   const template = withoutHash(mapAt(set, "spec", "template"));
   const annotations = Object.entries(mapAt(template, "metadata", "annotations"));
   const { [rolloutHash]: _, ...labels } = mapAt(template, "metadata", "labels");
@@ -24,4 +24,4 @@ export function startsAs(set: JsonObject): string {
 }
 
 /** The same for a Deployment and for the ReplicaSet of its template. */
-export const templateDigest = (holder: JsonObject): string => shortDigest(digestOfText(startsAs(holder)));
+export const templateDigest = (holder: JsonObject): string => shortDigest(digestOfText(podIdentity(holder)));

@@ -15,10 +15,10 @@ export const managedWrites = (object: JsonObject): readonly Json[] =>
 
 /** Returns the manager of a spec field, for writes without a time such as `scale`. null if it has none or several. */
 export const findManager = (object: JsonObject, field: string): string | null =>
-  ownerAt(object, ["f:spec", `f:${field}`]);
+  findManagerAt(object, ["f:spec", `f:${field}`]);
 
 /** The same for any path, written as managedFields do. */
-export function ownerAt(object: JsonObject, path: readonly string[]): string | null {
+export function findManagerAt(object: JsonObject, path: readonly string[]): string | null {
   const owners = managedWrites(object).filter((item) => at(item, "fieldsV1", ...path) !== undefined);
   const [first, ...others] = new Set(owners.map((owner) => textAt(owner, "manager")));
   return others.length > 0 ? null : first || null;

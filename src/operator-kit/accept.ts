@@ -7,7 +7,7 @@ import { noStart, type StoredResource } from "./resource-store.ts";
 const maxCommands = 50;
 
 /** Returns null for a command that was seen before. */
-export function afterCommand(stored: StoredResource, command: Command, now: number): StoredResource | null {
+export function acceptCommand(stored: StoredResource, command: Command, now: number): StoredResource | null {
   const { key } = command;
   if (stored.generation === key || stored.commands.some((earlier) => earlier.key === key)) return null;
   const refused = checkCommand(stored, command, now);

@@ -16,7 +16,7 @@ export interface ServeContext {
 
 const callMs = 30_000;
 /** How long an attempt holds a run. A call lasts at most its deadline here, and as long again at the platform. */
-export const heldMs = 2 * callMs;
+export const attemptHoldMs = 2 * callMs;
 export const maxAttempts = 5;
 
 export const needsWork = ({ status, run }: StoredResource): boolean =>
@@ -39,7 +39,7 @@ async function start(context: ServeContext, snapshot: StoredResource): Promise<v
     if (attempts >= maxAttempts) return markGivenUp(stored);
     return {
       ...stored,
-      start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + heldMs },
+      start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + attemptHoldMs },
     };
   });
   if (claimed === null || !needsWork(claimed)) return;

@@ -12,7 +12,7 @@ export interface AnswerContext extends ServeContext {
   readonly move: (stored: StoredResource) => Promise<void>;
 }
 
-export async function answerTo(query: JsonObject, context: AnswerContext): Promise<JsonObject> {
+export async function answerQuery(query: JsonObject, context: AnswerContext): Promise<JsonObject> {
   const { workspace, name } = query;
   if (query.query === "get" && isName(workspace) && isName(name))
     return { state: await readState({ workspace, name }, context) };

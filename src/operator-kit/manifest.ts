@@ -3,7 +3,7 @@ import type { JsonObject } from "../core/json/json.ts";
 import type { Operator } from "./operator.ts";
 import { isName } from "./protocol.ts";
 
-export const bucketOf = (operator: string): string => `countersign-operator-${operator}`;
+export const operatorBucket = (operator: string): string => `countersign-operator-${operator}`;
 
 /** The type `*` stands for all of the operator's types. */
 export function natsApiOf(operator: string, type: string) {

@@ -6,10 +6,10 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { oneLine } from "../core/text/one-line.ts";
-import { afterCommand } from "./accept.ts";
+import { acceptCommand } from "./accept.ts";
 import { advance, needsWork, type ServeContext } from "./advance.ts";
-import { type AnswerContext, answerTo } from "./answer.ts";
-import { bucketOf, checkNames, natsApiOf } from "./manifest.ts";
+import { type AnswerContext, answerQuery } from "./answer.ts";
+import { checkNames, natsApiOf, operatorBucket } from "./manifest.ts";
 import type { Operator } from "./operator.ts";
 import { parseCommand, parseMessage, protocol } from "./protocol.ts";
 import { openResourceStore } from "./resource-store.ts";
@@ -36,7 +36,7 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
   checkNames(options);
   const { name, broker, clock, log } = options;
   const { command, query } = natsApiOf(name, "*");
-  const prepare = () => broker.makeBucket(bucketOf(name)).then(() => broker.makeStream(command, limits));
+  const prepare = () => broker.makeBucket(operatorBucket(name)).then(() => broker.makeStream(command, limits));
   await prepare();
   const stopping = new AbortController();
   const { signal } = stopping;
@@ -44,7 +44,7 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
   const steps = new Map<string, Promise<void>>();
   const types = new Map(
     options.operators.map((operator) => {
-      const serving = { operator, clock, shelf: openResourceStore(broker, bucketOf(name), operator.type) };
+      const serving = { operator, clock, shelf: openResourceStore(broker, operatorBucket(name), operator.type) };
       return [operator.type, withMove(serving, { steps, signal, failed: warn("a run was not moved on") })];
     }),
   );
@@ -54,7 +54,7 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
     const type = read?.operator === name ? types.get(read.type) : undefined;
     if (read === null || type === undefined) return log.warn("a command was not understood", { operator: name });
     // Record it before acknowledging, so that it is redelivered if the process dies here.
-    const stored = await type.shelf.change(read, (before) => afterCommand(before, read, clock.now()));
+    const stored = await type.shelf.change(read, (before) => acceptCommand(before, read, clock.now()));
     if (stored !== null) void type.move(stored);
   }
 
@@ -64,7 +64,7 @@ export async function serveOn(options: ServeOnOptions): Promise<Served> {
     const body =
       read === null || type === undefined
         ? { error: "it does not serve this type, or this version of the protocol" }
-        : await answerTo(read, type).catch((error: unknown) => ({ error: formatError(error) }));
+        : await answerQuery(read, type).catch((error: unknown) => ({ error: formatError(error) }));
     return JSON.stringify({ protocol, operator: name, type: read?.type ?? "", ...body });
   }
 

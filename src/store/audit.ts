@@ -13,7 +13,7 @@ export type HashRecord = (
   at: number,
 ) => { readonly record: AuditRecord; readonly line: string };
 
-export async function headQuery(database: Database): Promise<AuditHead> {
+export async function readAuditHead(database: Database): Promise<AuditHead> {
   return database.selectFrom("audit_head").select(["size", "hash"]).where("id", "=", 1).executeTakeFirstOrThrow();
 }
 

@@ -12,7 +12,7 @@ interface Member {
   readonly reject: (error: Error) => void;
 }
 
-export class Batches {
+export class CommitBatches {
   readonly #worker: WorkerClient;
   readonly #onFailure: () => void;
   #members: Member[] = [];

@@ -28,7 +28,7 @@ const sqlite: DialectParts = {
 };
 
 /** Returns a Kysely that runs every query through `run`. The writer manages transactions, not Kysely. */
-export function databaseOn(run: RunStatement, dialectParts: DialectParts = sqlite): Database {
+export function createDatabase(run: RunStatement, dialectParts: DialectParts = sqlite): Database {
   return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => createDriver(run) } });
 }
 
@@ -38,7 +38,7 @@ export function toStatement(query: CompiledQuery, mustChange?: number): Statemen
 }
 
 /** Repeats the first value until the length is a power of two, so that few statements with a list are planned. */
-export function padded<T>(values: readonly T[]): readonly T[] {
+export function padToPowerOfTwo<T>(values: readonly T[]): readonly T[] {
   const [first] = values;
   if (first === undefined) return values;
   return Array.from({ length: 2 ** Math.ceil(Math.log2(values.length)) }, (_, index) => values[index] ?? first);
@@ -70,6 +70,6 @@ function createDriver(run: RunStatement): Driver {
 export function paddedList<T extends SqlValue>(
   values: readonly T[],
 ): { readonly places: string; readonly params: readonly T[] } {
-  const params = padded(values);
+  const params = padToPowerOfTwo(values);
   return { places: `(${params.map(() => "?").join(", ")})`, params };
 }

@@ -1,7 +1,7 @@
 // Stores each person's last digest of the requests that wait for them, one row per person.
 import type { DigestReads, SentDigest } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, padded, paddedList } from "./dialect.ts";
+import { type Database, paddedList, padToPowerOfTwo } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import type { Tables } from "./tables.ts";
 
@@ -41,7 +41,11 @@ export async function putDigest(transaction: Transaction, next: SentDigest): Pro
 export function digestReads(database: Database, byKey: ReadByKey): DigestReads {
   return {
     get: byKey(async (userIds: readonly string[]) => {
-      const rows = await database.selectFrom("digests").selectAll().where("user_id", "in", padded(userIds)).execute();
+      const rows = await database
+        .selectFrom("digests")
+        .selectAll()
+        .where("user_id", "in", padToPowerOfTwo(userIds))
+        .execute();
       return new Map(rows.map((row) => [row.user_id, toSentDigest(row)]));
     }),
     async loud() {

@@ -2,7 +2,7 @@
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
-import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
+import type { PreviewedChange, RedactedChange } from "../core/records/object-change.ts";
 import type { EffectChange, Invocation, PlannedChange, Undo } from "../core/records/plan.ts";
 import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
 
@@ -15,9 +15,9 @@ interface Secrets {
   readonly changes: readonly (ObjectSecrets | EffectSecrets | null)[];
 }
 
-interface ObjectSecrets extends Shown {
+interface ObjectSecrets extends RedactedChange {
   readonly body: Json;
-  readonly shown?: Shown;
+  readonly shown?: RedactedChange;
 }
 
 type EffectSecrets = Pick<EffectChange, "input" | "before" | "unshown">;
@@ -96,7 +96,7 @@ function withoutArgs(invocation: Invocation): Invocation {
   return { ...invocation, args: {} };
 }
 
-function pickShown({ shown }: { readonly shown?: Shown }): { readonly shown?: Shown } {
+function pickShown({ shown }: { readonly shown?: RedactedChange }): { readonly shown?: RedactedChange } {
   return shown === undefined ? {} : { shown };
 }
 

@@ -19,7 +19,10 @@ export function grantTokenReads(database: Database): GrantTokenReads {
   };
 }
 
-export function grantTokensIn(transaction: Transaction, encryptor: Encryptor): GrantTokenReads & GrantTokenWrites {
+export function grantTokenOperations(
+  transaction: Transaction,
+  encryptor: Encryptor,
+): GrantTokenReads & GrantTokenWrites {
   return {
     expiresAt: (request) => grantTokenReads(transaction.database).expiresAt(request),
     async put(request, issued) {

@@ -7,7 +7,7 @@ import { fingerprintOf } from "../core/records/alert.ts";
 import type { Incident, TimelineEntry } from "../core/records/incident.ts";
 import { ongoingStates } from "../core/records/incident-status.ts";
 import type { Transaction } from "./backend.ts";
-import { bodies } from "./bodies.ts";
+import { parseBodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 
@@ -18,30 +18,30 @@ export function incidentReads(input: { readonly database: Database }): IncidentR
   const reports = (id: string) =>
     input.database.selectFrom("incident_reports").select("body").where("incident", "=", id);
   return {
-    get: async (id) => bodies<Incident>(await incidents().where("id", "=", id).execute())[0] ?? null,
+    get: async (id) => parseBodies<Incident>(await incidents().where("id", "=", id).execute())[0] ?? null,
     async inChannel(channelId) {
       const joined = incidents().innerJoin("incident_channels", "incident", "id");
-      return bodies<Incident>(await joined.where("channel", "=", channelId).execute())[0] ?? null;
+      return parseBodies<Incident>(await joined.where("channel", "=", channelId).execute())[0] ?? null;
     },
     async list({ states, declaredSince, limit }) {
       let query = incidents();
       if (states !== undefined) query = query.where("state", "in", states);
       if (declaredSince !== undefined) query = query.where("declared_at", ">=", declaredSince);
-      return bodies(await query.orderBy("number", "desc").limit(limit).execute());
+      return parseBodies(await query.orderBy("number", "desc").limit(limit).execute());
     },
     async timeline(ids, { kinds, limit }) {
       let query = entries().where("incident", "in", ids);
       if (kinds !== undefined) query = query.where("kind", "in", kinds);
-      return bodies<TimelineEntry>(
+      return parseBodies<TimelineEntry>(
         await query.orderBy("at", "desc").orderBy("seq", "desc").limit(limit).execute(),
       ).reverse();
     },
     async withOpenFollowUps(owner, limit) {
       const all = input.database.selectFrom("incident_owners").select("incident");
       const ids = owner === null ? all : all.where("owner", "=", owner);
-      return bodies(await incidents().where("id", "in", ids).orderBy("number", "desc").limit(limit).execute());
+      return parseBodies(await incidents().where("id", "in", ids).orderBy("number", "desc").limit(limit).execute());
     },
-    entries: async (key) => bodies(await entries().where("key", "=", key).execute()),
+    entries: async (key) => parseBodies(await entries().where("key", "=", key).execute()),
     async privateIncidentsFor(requests) {
       const found = new Map<RequestId, string>();
       for (const chunk of chunks(requests)) {
@@ -56,7 +56,7 @@ export function incidentReads(input: { readonly database: Database }): IncidentR
     },
     wasPrivate: async (key) =>
       (await input.database.selectFrom("pruned_private").select("key").where("key", "=", key).execute()).length > 0,
-    reports: async (id) => bodies(await reports(id).orderBy("version").execute()),
+    reports: async (id) => parseBodies(await reports(id).orderBy("version").execute()),
     async report(id, version) {
       const row = await reports(id).select("content").where("version", "=", version).executeTakeFirst();
       return row === undefined ? null : { ...JSON.parse(row.body), ...JSON.parse(row.content) };
@@ -97,7 +97,7 @@ function toAlert({ key, incident, firing, name, heard_at, listed_by }: Tables["i
   return { key, incident, isFiring: Number(firing) === 1, name, heardAt: Number(heard_at), listedBy: listed_by };
 }
 
-export function incidentsIn(transaction: Transaction): Tx["incidents"] {
+export function incidentOperations(transaction: Transaction): Tx["incidents"] {
   return {
     ...incidentReads(transaction),
     async nextId() {

@@ -29,7 +29,7 @@ const pageSize = 100;
  * only once the key decrypts all waiting values, so that the right key can still be restored. Throws if the key differs
  * or is lost, unless a person accepted a new one.
  */
-export async function keyOfStore(send: Send, context: KeyContext): Promise<Uint8Array> {
+export async function loadStoreKey(send: Send, context: KeyContext): Promise<Uint8Array> {
   const { directory, random, log } = context;
   const stored = await readFingerprint(send);
   if (stored !== null) mustHaveKeys(context, ["requests.key"]);
@@ -50,7 +50,7 @@ export async function keyOfStore(send: Send, context: KeyContext): Promise<Uint8
   if ((await readFingerprint(send)) === fingerprint) return key;
   const hasTwoKeys = (await tryDecrypting(send, key)).has(true);
   throw new Error(
-    `${anotherKeyText(context)} ${hasTwoKeys ? twoKeysText(context) : putBackText(context, ["requests.key"])}`,
+    `${wrongKeyText(context)} ${hasTwoKeys ? twoKeysText(context) : putBackText(context, ["requests.key"])}`,
   );
 }
 
@@ -59,7 +59,7 @@ function twoKeysText(location: KeyLocation): string {
   return `The store has values of two keys. To keep this key, ${accept}; values encrypted with the other key are then lost. To keep the other key, restore its file.${formatAcceptanceMismatch(location, ["requests.key"])}`;
 }
 
-export function anotherKeyText({ directory }: Pick<KeyLocation, "directory">): string {
+export function wrongKeyText({ directory }: Pick<KeyLocation, "directory">): string {
   return `${directory}/keys/requests.key is not the key that this store was written with.`;
 }
 

@@ -4,7 +4,7 @@
 import type { Transaction } from "./backend.ts";
 import { toStatement } from "./dialect.ts";
 
-export interface LeaseQuestion {
+export interface LeaseRequest {
   readonly name: string;
   readonly holder: string;
   readonly until: number;
@@ -12,7 +12,7 @@ export interface LeaseQuestion {
 }
 
 /** True if the holder has the lease until `until`: it was free, had expired, or was already theirs. */
-export async function takeLease(transaction: Transaction, lease: LeaseQuestion): Promise<boolean> {
+export async function takeLease(transaction: Transaction, lease: LeaseRequest): Promise<boolean> {
   const { name, holder, until, now } = lease;
   const taken = await transaction.database
     .insertInto("leases")

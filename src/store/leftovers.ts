@@ -1,7 +1,7 @@
 // Finds and prunes the expired rows that retention covers other than requests and audit records, a few at a time.
 
 import { type RawBuilder, sql } from "kysely";
-import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";
+import type { LeftoverReads, PrunableCounts } from "../core/ports/pruning.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
@@ -28,7 +28,7 @@ export function leftoverReads(database: Database): LeftoverReads {
   };
   return {
     incidents: (before) => oldIncidentCopies(database, before),
-    async count(before): Promise<Leftovers> {
+    async count(before): Promise<PrunableCounts> {
       return {
         links: await count(sql`links WHERE ${endedLinks(before)}`),
         delegations: await count(sql`delegations WHERE ${endedDelegations(before)}`),

@@ -33,7 +33,7 @@ export async function migrate(
     ],
   });
   const applied = new Set(read[1]?.rows.map((row) => String(row.name)) ?? []);
-  checkKnown(applied, list);
+  requireKnownMigrations(applied, list);
   const pending = list.filter(({ name }) => !applied.has(name));
   if (applied.size > 0 && pending.length > 0) requireFreeSpace();
   for (const migration of pending) {
@@ -50,7 +50,7 @@ export async function migrate(
 }
 
 /** Throws if a newer version has migrated the database. */
-export function checkKnown(applied: ReadonlySet<string>, list: readonly Migration[]): void {
+export function requireKnownMigrations(applied: ReadonlySet<string>, list: readonly Migration[]): void {
   const known = new Set(list.map((migration) => migration.name));
   const unknown = [...applied].filter((name) => !known.has(name));
   if (unknown.length === 0) return;

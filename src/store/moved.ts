@@ -10,7 +10,7 @@ const markName = "store.moved";
 /**
  * Where the store is, such as `db.example.com:5432/countersign`; null if it is in the directory, or there is none yet.
  */
-export function movedTo(directory: string): string | null {
+export function findMoveTarget(directory: string): string | null {
   const mark = join(directory, markName);
   if (existsSync(mark)) return readFileSync(mark, "utf8").trim();
   // An earlier version only renamed the file. A file that was put back since is an ordinary store.

@@ -3,12 +3,12 @@ import { chmodSync, mkdirSync } from "node:fs";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
-import { databaseOn } from "./dialect.ts";
-import { keyOfStore, type Send } from "./key-fingerprint.ts";
+import { createDatabase } from "./dialect.ts";
+import { loadStoreKey, type Send } from "./key-fingerprint.ts";
 import { migrate } from "./migrate.ts";
 import { requireFreeSpace } from "./migration-space.ts";
 import { migrations } from "./migrations/index.ts";
-import { type StoreOptions, storeOn } from "./store-on.ts";
+import { createStore, type StoreOptions } from "./store-on.ts";
 import { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
 import { Writer } from "./writer.ts";
@@ -52,11 +52,11 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   try {
     await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
     const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
-    const sealer = { key: await keyOfStore(send, { ...options, isShared: false }), random: options.random };
-    const database = databaseOn((statement) => runRead(worker, statement));
+    const sealer = { key: await loadStoreKey(send, { ...options, isShared: false }), random: options.random };
+    const database = createDatabase((statement) => runRead(worker, statement));
     const writer = new Writer(worker);
     const overwrite = (): Promise<void> => writer.overwrite();
-    return storeOn({ writer, database, sealer, exclusive: true, overwrite, close: () => worker.close() }, options);
+    return createStore({ writer, database, sealer, exclusive: true, overwrite, close: () => worker.close() }, options);
   } catch (error) {
     await worker.close();
     throw error;

@@ -3,7 +3,7 @@
 import { sql } from "kysely";
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import { padded, toStatement } from "./dialect.ts";
+import { padToPowerOfTwo, toStatement } from "./dialect.ts";
 import type { OutboxOptions } from "./outbox-marks.ts";
 
 interface Claim {
@@ -40,7 +40,7 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
 /** Handles the usual case: all rows exist, and no other process has claimed any. Otherwise this claims none. */
 async function claimUnclaimed({ database }: Transaction, wanted: readonly Claim[], holder: string): Promise<boolean> {
   const ids = [...new Set(wanted.flatMap((claim) => claim.ids))];
-  const list = sql.join(padded(ids));
+  const list = sql.join(padToPowerOfTwo(ids));
   const until = Math.max(...wanted.map((claim) => claim.until));
   const { numAffectedRows } = await sql`
     UPDATE outbox SET claimed_by = ${holder}, claimed_until = ${until} WHERE id IN (${list}) AND ${ids.length} = (
@@ -58,7 +58,7 @@ async function claimRows(
   const rows = await transaction.database
     .selectFrom("outbox")
     .select(["claimed_by", "claimed_until"])
-    .where("id", "in", padded(ids))
+    .where("id", "in", padToPowerOfTwo(ids))
     .where("dropped", "is", null)
     .execute();
   const free = rows.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
@@ -66,7 +66,7 @@ async function claimRows(
   const update = transaction.database
     .updateTable("outbox")
     .set({ claimed_by: holder, claimed_until: until })
-    .where("id", "in", padded(ids));
+    .where("id", "in", padToPowerOfTwo(ids));
   transaction.later(toStatement(update.compile(), ids.length));
   return free.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
 }

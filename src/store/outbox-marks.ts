@@ -3,7 +3,7 @@
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { SentMessage } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import { type Database, padded, toStatement } from "./dialect.ts";
+import { type Database, padToPowerOfTwo, toStatement } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import type { Statement } from "./worker-messages.ts";
 
@@ -53,7 +53,7 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
   };
 }
 
-const formatIds = (ids: readonly number[]): string => padded(ids.map(() => "?")).join(", ");
+const formatIds = (ids: readonly number[]): string => padToPowerOfTwo(ids.map(() => "?")).join(", ");
 
 /** Batched lines share one Slack message, each under its own key, so that any of them can start a thread. */
 function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: SentMessage): Statement {
@@ -64,14 +64,18 @@ function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: Se
     sql: `INSERT INTO sent (key, channel, ts, sent_at)
       SELECT key, CAST(? AS TEXT), CAST(? AS TEXT), CAST(? AS BIGINT) FROM (SELECT CAST(? AS TEXT) AS key ${otherKeysSql}) sharing WHERE true
       ON CONFLICT (key) DO UPDATE SET channel = excluded.channel, ts = excluded.ts, sent_at = excluded.sent_at`,
-    params: [channelId, ts, sentAt, key, ...padded(others)],
+    params: [channelId, ts, sentAt, key, ...padToPowerOfTwo(others)],
     writes: "sent",
     reads: "outbox",
   };
 }
 
 function deleteSent(ids: readonly number[]): Statement {
-  return { sql: `DELETE FROM outbox WHERE id IN (${formatIds(ids)})`, params: padded(ids), writes: "outbox/sent" };
+  return {
+    sql: `DELETE FROM outbox WHERE id IN (${formatIds(ids)})`,
+    params: padToPowerOfTwo(ids),
+    writes: "outbox/sent",
+  };
 }
 
 /** Releases the claim that a newer version inherited from the row that it replaced. */

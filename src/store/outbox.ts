@@ -4,7 +4,7 @@ import { type RawBuilder, sql } from "kysely";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import { type Database, padded } from "./dialect.ts";
+import { type Database, padToPowerOfTwo } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { outboxBody, readOutboxBody } from "./outbox-body.ts";
 import { outboxClaims } from "./outbox-claims.ts";
@@ -69,14 +69,14 @@ export function dropEdits(transaction: Transaction): void {
 
 export function sentReader(database: Database, byKey: ReadByKey): OutboxReads["sent"] {
   return byKey(async (keys: readonly string[]) => {
-    const rows = await database.selectFrom("sent").selectAll().where("key", "in", padded(keys)).execute();
+    const rows = await database.selectFrom("sent").selectAll().where("key", "in", padToPowerOfTwo(keys)).execute();
     return new Map(
       rows.map(({ key, channel, ts, sent_at }) => [key, { key, channelId: channel, ts, sentAt: sent_at }]),
     );
   });
 }
 
-export function outboxOn(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
+export function createOutboxStore(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
   const { now } = options;
   return {
     async due(now, perChannel, skippedChannels = []) {
@@ -130,7 +130,9 @@ function firstOfEachChannel(
   skippedChannels: readonly string[],
 ): RawBuilder<OutboxTableRow> {
   const channelFilter =
-    skippedChannels.length === 0 ? sql`` : sql`AND channels.channel NOT IN (${sql.join(padded(skippedChannels))})`;
+    skippedChannels.length === 0
+      ? sql``
+      : sql`AND channels.channel NOT IN (${sql.join(padToPowerOfTwo(skippedChannels))})`;
   return sql<OutboxTableRow>`
     WITH RECURSIVE channels (channel) AS (
       SELECT MIN(channel) FROM outbox WHERE dropped IS NULL

@@ -5,7 +5,7 @@ import type { OldIncident } from "../core/ports/pruning.ts";
 import type { Incident } from "../core/records/incident.ts";
 import type { Report } from "../core/records/incident-report.ts";
 import type { Transaction } from "./backend.ts";
-import { bodies } from "./bodies.ts";
+import { parseBodies } from "./bodies.ts";
 import { type Database, toStatement } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";
 
@@ -25,7 +25,7 @@ export async function pruneIncidents(transaction: Transaction, before: number, l
     SELECT id, number, body FROM ${oldIncidents(before)} ORDER BY number LIMIT ${Math.min(limit, 5)}`.execute(database);
   if (rows.length === 0) return 0;
   const ids = rows.map(({ id }) => id);
-  for (const { id } of bodies<Incident>(rows).filter(({ isPrivate }) => isPrivate))
+  for (const { id } of parseBodies<Incident>(rows).filter(({ isPrivate }) => isPrivate))
     transaction.later({
       sql: `INSERT INTO pruned_private (key)
         SELECT CAST(? AS TEXT) UNION ALL SELECT channel FROM incident_channels WHERE incident = ?`,

@@ -5,7 +5,7 @@ import type { Transaction } from "./backend.ts";
 import { toStatement } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
-export function refreshTokensIn(transaction: Transaction, encryptor: Encryptor): RefreshTokens {
+export function refreshTokenOperations(transaction: Transaction, encryptor: Encryptor): RefreshTokens {
   return {
     async get(link) {
       const found = transaction.database.selectFrom("refresh_tokens").selectAll().where("link", "=", link.id);

@@ -15,7 +15,7 @@ export function rowReads<T>(input: { readonly database: Database }, table: Table
   };
 }
 
-export function rowsIn<T extends { readonly id: string }>(transaction: Transaction, table: Table): RowWrites<T> {
+export function rowOperations<T extends { readonly id: string }>(transaction: Transaction, table: Table): RowWrites<T> {
   return {
     ...rowReads<T>(transaction, table),
     put: async (row) =>

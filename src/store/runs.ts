@@ -4,28 +4,30 @@ import type { RunReads, ScheduleReads } from "../core/ports/runbooks.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { Run, Schedule } from "../core/records/run.ts";
 import type { Transaction } from "./backend.ts";
-import { bodies } from "./bodies.ts";
+import { parseBodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 
 export function runReads(database: Database): RunReads {
   return {
     async get(id) {
-      return bodies<Run>(await database.selectFrom("runs").select("body").where("id", "=", id).execute())[0] ?? null;
+      return (
+        parseBodies<Run>(await database.selectFrom("runs").select("body").where("id", "=", id).execute())[0] ?? null
+      );
     },
     async list({ states, request, limit }) {
       let query = database.selectFrom("runs").select("body");
       if (states !== undefined) query = query.where("state", "in", states);
       if (request !== undefined) query = query.where("request", "=", request);
-      return bodies(await query.orderBy("started_at", "desc").orderBy("id", "desc").limit(limit).execute());
+      return parseBodies(await query.orderBy("started_at", "desc").orderBy("id", "desc").limit(limit).execute());
     },
     async results(run, position) {
       const all = database.selectFrom("run_steps").select("body").where("run", "=", run).orderBy("step");
-      return bodies(await (position === undefined ? all : all.where("step", "=", position)).execute());
+      return parseBodies(await (position === undefined ? all : all.where("step", "=", position)).execute());
     },
   };
 }
 
-export function runsIn(transaction: Transaction): Tx["runs"] {
+export function runOperations(transaction: Transaction): Tx["runs"] {
   return {
     get: (id) => runReads(transaction.database).get(id),
     list: (filter) => runReads(transaction.database).list(filter),
@@ -47,8 +49,8 @@ export function scheduleReads(database: Database): ScheduleReads {
   const all = database.selectFrom("schedules");
   const active = all.where("next_at", "is not", null);
   return {
-    get: async (id) => bodies<Schedule>(await all.select("body").where("id", "=", id).execute())[0] ?? null,
-    active: async (limit) => bodies(await active.select("body").orderBy("next_at").limit(limit).execute()),
+    get: async (id) => parseBodies<Schedule>(await all.select("body").where("id", "=", id).execute())[0] ?? null,
+    active: async (limit) => parseBodies(await active.select("body").orderBy("next_at").limit(limit).execute()),
     async countActive() {
       const { count } = await active.select(({ fn }) => fn.countAll<number>().as("count")).executeTakeFirstOrThrow();
       return Number(count);
@@ -56,7 +58,7 @@ export function scheduleReads(database: Database): ScheduleReads {
   };
 }
 
-export function schedulesIn(transaction: Transaction): Tx["schedules"] {
+export function scheduleOperations(transaction: Transaction): Tx["schedules"] {
   return {
     get: (id) => scheduleReads(transaction.database).get(id),
     put: async (schedule) =>

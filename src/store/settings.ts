@@ -3,12 +3,16 @@ import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
-import { type Database, padded, toStatement } from "./dialect.ts";
+import { type Database, padToPowerOfTwo, toStatement } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 
 export function settingReader(database: Database, byKey: ReadByKey): (name: SettingName) => Promise<Json | null> {
   const read = byKey(async (names: readonly string[]) => {
-    const rows = await database.selectFrom("settings").selectAll().where("name", "in", padded(names)).execute();
+    const rows = await database
+      .selectFrom("settings")
+      .selectAll()
+      .where("name", "in", padToPowerOfTwo(names))
+      .execute();
     return new Map(rows.map((row) => [row.name, row.value]));
   });
   return async (name) => JSON.parse((await read(name)) ?? "null") as Json | null;

@@ -16,22 +16,22 @@ import type { Database } from "./dialect.ts";
 import { digestReads, putDigest, readDigestsIn } from "./digests.ts";
 import type { Encryptor } from "./encryption.ts";
 import { gatherReads, readEach } from "./gather-reads.ts";
-import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
+import { grantTokenOperations, grantTokenReads } from "./grant-tokens.ts";
 import { grantReads, insertGrant, replaceGrant } from "./grants.ts";
-import { incidentReads, incidentsIn } from "./incidents.ts";
+import { incidentOperations, incidentReads } from "./incidents.ts";
 import { claimJobs, dropJobs, endJobs, jobReads, postponeJob, putJob, releaseJobs, renewJobs } from "./jobs.ts";
 import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
-import { dropEdits, outboxOn, putMessages, sentReader } from "./outbox.ts";
+import { createOutboxStore, dropEdits, putMessages, sentReader } from "./outbox.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
-import { refreshTokensIn } from "./refresh-tokens.ts";
+import { refreshTokenOperations } from "./refresh-tokens.ts";
 import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSearches } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
-import { rowReads, rowsIn } from "./rows.ts";
-import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
+import { rowOperations, rowReads } from "./rows.ts";
+import { runOperations, runReads, scheduleOperations, scheduleReads } from "./runs.ts";
 import { markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
@@ -85,7 +85,7 @@ interface TxContext extends Encryptor {
   readonly messages: OutboxMessage[];
 }
 
-export function storeOn(backend: Backend, options: StoreOptions): Store {
+export function createStore(backend: Backend, options: StoreOptions): Store {
   const { writer, database, sealer, exclusive } = backend;
   const holder = Buffer.from(sealer.random(9)).toString("base64url");
   const delegations = cachedDelegations(database);
@@ -116,7 +116,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     prunings: pruningReads(database),
     leftovers: leftoverReads(database),
     overwrite: () => backend.overwrite(),
-    outbox: outboxOn(database, writer, { holder, exclusive, byKey, now: () => options.clock.now() }),
+    outbox: createOutboxStore(database, writer, { holder, exclusive, byKey, now: () => options.clock.now() }),
     jobs: jobReads(database),
     settings: { get: settingReader(database, byKey) },
     grants: grantReads(database),
@@ -201,29 +201,29 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       insert: async (grant) => insertGrant(transaction, grant),
       replace: (next, expectedRevision) => replaceGrant(transaction, { next, expectedRevision }),
     },
-    grantTokens: grantTokensIn(transaction, context),
+    grantTokens: grantTokenOperations(transaction, context),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),
       put: (history) => putQualityHistory(transaction, history),
     },
-    runs: runsIn(transaction),
+    runs: runOperations(transaction),
     get temporaryChanges() {
-      return rowsIn<TemporaryChange>(transaction, "timed_changes");
+      return rowOperations<TemporaryChange>(transaction, "timed_changes");
     },
     get watches() {
-      return rowsIn<Watch>(transaction, "watches");
+      return rowOperations<Watch>(transaction, "watches");
     },
     get watchNotices() {
-      return rowsIn<Notice>(transaction, "watch_notices");
+      return rowOperations<Notice>(transaction, "watch_notices");
     },
     get watchStates() {
-      return rowsIn<WatchState>(transaction, "watch_states");
+      return rowOperations<WatchState>(transaction, "watch_states");
     },
     get incidents() {
-      return incidentsIn(transaction);
+      return incidentOperations(transaction);
     },
-    schedules: schedulesIn(transaction),
+    schedules: scheduleOperations(transaction),
     reviews: {
       get: (id) => reviewReads(transaction.database).get(id),
       list: (filter) => reviewReads(transaction.database).list(filter),
@@ -236,7 +236,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       insert: (link) => insertLink(transaction, link),
       replace: (next, expectedRevision) => replaceLink(transaction, next, expectedRevision),
     },
-    refreshTokens: refreshTokensIn(transaction, context),
+    refreshTokens: refreshTokenOperations(transaction, context),
     signIns: {
       eraseExpired: async () => eraseExpiredSecrets(transaction, clock.now()),
       removeAll: async () => removeSignIns(transaction),

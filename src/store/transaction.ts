@@ -1,9 +1,9 @@
 // One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
-import { headQuery, moveHeadStatements } from "./audit.ts";
+import { moveHeadStatements, readAuditHead } from "./audit.ts";
 import type { AuditHead } from "./backend.ts";
-import type { Batches } from "./batches.ts";
-import { type Database, databaseOn } from "./dialect.ts";
+import type { CommitBatches } from "./batches.ts";
+import { createDatabase, type Database } from "./dialect.ts";
 import { type RowCache, TransactionRows } from "./row-cache.ts";
 import type { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
@@ -13,7 +13,7 @@ export class Transaction {
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
   readonly rows: TransactionRows;
   readonly #worker: WorkerClient;
-  readonly #batches: Batches;
+  readonly #batches: CommitBatches;
   readonly #epoch: number;
   readonly #generation: number;
   #buffered: Statement[] = [];
@@ -24,7 +24,7 @@ export class Transaction {
   #firstHead: AuditHead | null = null;
   #database: Database | null = null;
 
-  constructor(worker: WorkerClient, batches: Batches, head: AuditHead | null, cache: RowCache) {
+  constructor(worker: WorkerClient, batches: CommitBatches, head: AuditHead | null, cache: RowCache) {
     this.rows = new TransactionRows(cache);
     this.#worker = worker;
     this.#batches = batches;
@@ -44,7 +44,7 @@ export class Transaction {
 
   /** Queries whose answer is needed; they see everything that the transaction wrote before. */
   get database(): Database {
-    this.#database ??= databaseOn((statement) => this.ask(statement));
+    this.#database ??= createDatabase((statement) => this.ask(statement));
     return this.#database;
   }
 
@@ -56,7 +56,7 @@ export class Transaction {
 
   /** The log's head as this transaction sees it. */
   async readHead(): Promise<AuditHead> {
-    this.#head ??= await headQuery(this.database);
+    this.#head ??= await readAuditHead(this.database);
     return this.#head;
   }
 

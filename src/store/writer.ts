@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import type { AuditHead } from "./backend.ts";
-import { Batches } from "./batches.ts";
+import { CommitBatches } from "./batches.ts";
 import { RowCache } from "./row-cache.ts";
 import { Transaction } from "./transaction.ts";
 import type { WorkerClient } from "./worker-client.ts";
@@ -14,7 +14,7 @@ import type { WorkerClient } from "./worker-client.ts";
  */
 export class Writer {
   readonly #worker: WorkerClient;
-  readonly #batches: Batches;
+  readonly #batches: CommitBatches;
   readonly #currentTransaction = new AsyncLocalStorage<{ over: boolean }>();
   #last: Promise<void> = Promise.resolve();
   /** The log's head as the last transaction leaves it, once its batch is committed; null when it must be read. */
@@ -24,7 +24,7 @@ export class Writer {
 
   constructor(worker: WorkerClient) {
     this.#worker = worker;
-    this.#batches = new Batches(worker, () => this.#clearCaches());
+    this.#batches = new CommitBatches(worker, () => this.#clearCaches());
   }
 
   async transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
 // Tests that a clock jump is reported in its own message, so that a summary of events does not hide it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jumpRefusal, watchTheClock } from "../../src/app/clock-watch.ts";
+import { jumpRefusal, watchClock } from "../../src/app/clock-watch.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { OutboxMessage } from "../../src/core/records/outbox.ts";
 import { eventually, HandClock } from "../support/hand-clock.ts";
@@ -14,7 +14,7 @@ test("a jump and its end are told once each, apart from the lines of events", as
     transact: (work: (tx: unknown) => Promise<unknown>) => work({ outbox }),
   } as unknown as Pick<Store, "transact">;
   let skewMs = 0;
-  const watch = watchTheClock({
+  const watch = watchClock({
     clock,
     store,
     newestAt: 0,

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { headOfRightStore, type Stores } from "../../src/app/store-check.ts";
+import { readCheckedAuditHead, type Stores } from "../../src/app/store-check.ts";
 import type { AuditHead } from "../../src/store/backend.ts";
-import { markMoved, movedTo } from "../../src/store/moved.ts";
+import { findMoveTarget, markMoved } from "../../src/store/moved.ts";
 import { storedHead } from "../../src/store/offline.ts";
 import { sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
 
@@ -29,7 +29,7 @@ function databaseWith(head: AuditHead | null, holds: readonly AuditHead[] = []):
 
 function headOf(dataDirectory: string, database: Stores["database"]): Promise<AuditHead | null> {
   const config = { dataDirectory, database: { urlEnv: "DATABASE_URL" } as Stores["config"]["database"] };
-  return headOfRightStore({ config, database, log: silent });
+  return readCheckedAuditHead({ config, database, log: silent });
 }
 
 test("without the database that the store was moved to, the refusal names it and the variable", async (t) => {
@@ -60,7 +60,7 @@ test("what lay there before an earlier move stays, whatever has come beside it s
   await (await temporaryStore(t, { directory })).close();
   const there = { size: 9, hash: "sha256:there" };
   assert.deepEqual(await headOf(directory, databaseWith(there)), there);
-  assert.equal(movedTo(directory), where);
+  assert.equal(findMoveTarget(directory), where);
   await assert.rejects(headOf(directory, null), /rename store\.db\.moved there to store\.db/);
   aside("store.db.moved");
   assert.equal(storedHead(directory)?.size, 3);
@@ -102,7 +102,7 @@ test("a history that began in a database is looked for there from then on, and a
   const directory = temporaryDirectory(t);
   const head = { size: 9, hash: "sha256:there" };
   assert.equal(await headOf(directory, databaseWith(null)), null);
-  assert.equal(movedTo(directory), null, "nothing is there yet");
+  assert.equal(findMoveTarget(directory), null, "nothing is there yet");
   assert.deepEqual(await headOf(directory, databaseWith(head)), head);
   await assert.rejects(
     headOf(directory, null),
@@ -120,9 +120,9 @@ test("a move that was cut off before its mark is finished; a database with anoth
   assert.ok(head);
   const later = { size: 9, hash: "sha256:later" };
   assert.deepEqual(await headOf(moved, databaseWith(later, [head])), later);
-  assert.equal(movedTo(moved), where);
+  assert.equal(findMoveTarget(moved), where);
   assert.equal(existsSync(join(moved, "store.db")), false);
   assert.deepEqual(await headOf(other, databaseWith(later, [head])), later);
-  assert.equal(movedTo(other), null);
+  assert.equal(findMoveTarget(other), null);
   assert.equal(storedHead(other)?.size, 5);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { frozenBy } from "../../src/approvals/freezes/manual-freezes.ts";
+import { findBlockingFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -104,7 +104,7 @@ test("Guarantee (agents): An agent never has more permissions than its user, and
     (rules, asked, agent, worlds) => {
       const [person, its] = [decidePolicy(rules, asked), decidePolicy(rules, by(agent, asked))];
       assert.ok(rank[its.kind] >= rank[person.kind], `${person.kind} became ${its.kind}`);
-      if (frozenBy(rules, asked) !== null) assert.notEqual(frozenBy(rules, by(agent, asked)), null);
+      if (findBlockingFreeze(rules, asked) !== null) assert.notEqual(findBlockingFreeze(rules, by(agent, asked)), null);
       if (person.kind !== "approvals" || its.kind !== "approvals") return;
       assert.ok(its.requirement.expiresInMs <= person.requirement.expiresInMs);
       assert.ok(its.requirement.startWithinMs <= person.requirement.startWithinMs);

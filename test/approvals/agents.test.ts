@@ -6,11 +6,11 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
-import { ciNeeded } from "../../src/approvals/policy/match-ci.ts";
+import { neededCiConditions } from "../../src/approvals/policy/match-ci.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { withParentVotes } from "../../src/approvals/policy/steps.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { formatNeed } from "../../src/approvals/quorum/format-need.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
@@ -143,7 +143,7 @@ test("a denial of logs to agents is told although their person only lacks a rule
 test("the CI result that its person's rule needs is fetched for an agent", () => {
   const ci = { workflow: "acme/shop/ci.yml", is: "passed" } as const;
   assert.deepEqual(
-    ciNeeded(makePolicy([makeRule("green", { agent: false, ci }, { kind: "allow" })]), asked("cursor")),
+    neededCiConditions(makePolicy([makeRule("green", { agent: false, ci }, { kind: "allow" })]), asked("cursor")),
     [ci],
   );
 });
@@ -206,7 +206,7 @@ test("a second account of the agent's person is that person, and can't approve",
   const { request } = ok(openRequest(makeOpening(makeRequirement(votes(1, "leads")), [second, ben], { requester })));
   const candidates = [second, ben].map((one) => ({ person: toPersonRef(one), ...eligibilityOf(one) }));
   assert.deepEqual(
-    waitingFor(request, candidates).eligible.map(({ name }) => name),
+    findEligibleApprovers(request, candidates).eligible.map(({ name }) => name),
     ["ben"],
   );
 });

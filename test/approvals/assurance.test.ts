@@ -5,7 +5,7 @@ import type { Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { formatApprovalDemands } from "../../src/approvals/quorum/format-demands.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -96,7 +96,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
 
   test("who only has to sign in anew is counted apart, and is asked like everybody who can", () => {
     const old = { groups: [], lapsedGroups: [asGroupName("platform")] };
-    const waiting = waitingFor(pending(makeRequirement(votes(1, "platform"))), [
+    const waiting = findEligibleApprovers(pending(makeRequirement(votes(1, "platform"))), [
       { ...eligibilityOf(ann), ...old, person: toPersonRef(ann) },
       { ...eligibilityOf(stranger), ...old, lapsedGroups: [asGroupName("sales")], person: toPersonRef(stranger) },
     ]);
@@ -133,7 +133,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
       { ...eligibilityOf(ann), person: toPersonRef(ann) },
       { ...eligibilityOf(cleo), person: toPersonRef(cleo), assurance: "linked" as const },
     ];
-    const waiting = waitingFor(pending(linked), people);
+    const waiting = findEligibleApprovers(pending(linked), people);
     assert.equal(waiting.message, "1 approval from platform (1 person can approve, 1 more once they sign in)");
     assert.deepEqual(
       waiting.eligible.map(({ name }) => name),

@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { constantResult } from "../../src/approvals/cel/constant.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
-import { groupsAskedIn } from "../../src/approvals/cel/groups.ts";
+import { testedGroups } from "../../src/approvals/cel/groups.ts";
 import { typeCheck } from "../../src/approvals/cel/type-check.ts";
 import { ifConditions } from "../../src/approvals/policy/match-if.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -224,15 +224,15 @@ describe("what is not known is not made up", () => {
 });
 
 test("groups that a condition looks for are restricting, whatever its rule does; where it goes through all, all are", () => {
-  assert.deepEqual(groupsAskedIn("!('contractors' in who.groups) && verb == 'ops'"), ["contractors"]);
-  assert.deepEqual(groupsAskedIn("who.assurance == 'linked'"), []);
+  assert.deepEqual(testedGroups("!('contractors' in who.groups) && verb == 'ops'"), ["contractors"]);
+  assert.deepEqual(testedGroups("who.assurance == 'linked'"), []);
   for (const text of [
     "who.groups.exists(g, g.startsWith('ext'))",
     "[who].size() > 1",
     "size(who.groups) == 0",
     "verb ==",
   ])
-    assert.equal(groupsAskedIn(text), null, text);
+    assert.equal(testedGroups(text), null, text);
   const groups = ["ops", "contractors"].map((name) => ({
     name: asGroupName(name),
     members: ["U1"],

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demoConfig } from "../../demo/config.ts";
-import { ciNeeded } from "../../src/approvals/policy/match-ci.ts";
+import { neededCiConditions } from "../../src/approvals/policy/match-ci.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
-import { casesContext, questionFor } from "../../src/cli/policy-question.ts";
+import { buildSimulatedQuestion, casesContext } from "../../src/cli/policy-question.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";
 import { given } from "../../src/cli/policy-tests/schema.ts";
 import { readConfig } from "../../src/cli/settings.ts";
@@ -34,7 +34,7 @@ test("Guarantee (delivery): If a CI result is unknown, rules that restrict apply
 
 test("a halt neither waits for a CI result nor is denied by one", () => {
   const halt = makeQuestion({ verb: "halt", places: [] });
-  assert.deepEqual(ciNeeded(red, halt), []);
+  assert.deepEqual(neededCiConditions(red, halt), []);
   assert.equal(decidePolicy(red, halt).kind, "allow");
   const rules = red.rules.map((rule) =>
     rule.match.ci === undefined ? rule : { ...rule, match: { ...rule.match, verbs: ["*", "restart"] } },
@@ -44,7 +44,7 @@ test("a halt neither waits for a CI result nor is denied by one", () => {
 
 test("the steps of a runbook get the CI result too", () => {
   const whole = makeQuestion({ verb: "run runbook", places: [], steps: [{ ...asked(), step: "one" }] });
-  assert.equal(ciNeeded(red, whole).length, 1);
+  assert.equal(neededCiConditions(red, whole).length, 1);
   assert.equal(decidePolicy(red, whole).kind, "deny");
   assert.equal(decidePolicy(red, { ...whole, ci: { [workflow]: "passed" } }).kind, "allow");
 });
@@ -84,7 +84,8 @@ test("a case gives the CI result, and a configuration that can't work is refused
       places: ["production:shop/"],
       ci: { [workflow]: result },
     });
-    return decidePolicy(config.policy, questionFor(config, readGiven(one, [], casesContext(config)).given)).kind;
+    return decidePolicy(config.policy, buildSimulatedQuestion(config, readGiven(one, [], casesContext(config)).given))
+      .kind;
   });
   assert.deepEqual(kinds, ["approvals", "deny"]);
   assert.throws(() => load("logs"), /counts only for changes/);

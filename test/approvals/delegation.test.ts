@@ -5,8 +5,8 @@ import fc from "fast-check";
 import type { LifecycleContext } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
-import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
+import { solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import type { DelegatedRights } from "../../src/core/person.ts";
@@ -153,7 +153,7 @@ describe("a lent right", () => {
   test("is shown on the card while it could help, and not once its owner has voted", () => {
     const delegate = standsIn(emil, lending(dora, ["leads"]));
     const candidates = [dora, delegate].map((one) => ({ person: toPersonRef(one), ...eligibilityOf(one) }));
-    const names = (request: Request) => waitingFor(request, candidates).eligible.map(({ name }) => name);
+    const names = (request: Request) => findEligibleApprovers(request, candidates).eligible.map(({ name }) => name);
     assert.deepEqual(names(pending(two)), ["dora", "emil"]);
     assert.deepEqual(names(ok(cast(pending(two), dora, [])).request), []);
   });
@@ -204,8 +204,8 @@ test("with lent rights too the answer is exact, whatever the order of votes", ()
         const need: Need = { kind: "all", of: leaves.map((one) => ({ kind: "votes", ...one })) };
         const slots = leaves.flatMap((one) => Array.from({ length: one.count }, () => one.groups as readonly string[]));
         const wanted = canBeMet(slots, voters, new Set());
-        assert.equal(solve(need, voters).met, wanted);
-        assert.equal(solve(need, [...voters].reverse()).met, wanted);
+        assert.equal(solveNeed(need, voters).met, wanted);
+        assert.equal(solveNeed(need, [...voters].reverse()).met, wanted);
       },
     ),
     { numRuns: 1_000 },

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
+import { applyEvents } from "../../src/approvals/lifecycle/step-through.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
@@ -120,7 +120,7 @@ describe("the record of a write", () => {
       { kind: "step-recorded", ...held, step: written },
       { kind: "heartbeat", ...held, leaseMs: 30_000 },
     ] as const;
-    const { request, effects } = ok(stepThrough(executing(), events, context()));
+    const { request, effects } = ok(applyEvents(executing(), events, context()));
     assert.equal(request.execution?.leaseUntil, context().now + 30_000);
     assert.deepEqual(
       effects.filter(({ kind }) => kind === "schedule"),

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demoConfig } from "../../demo/config.ts";
-import { gatesNeeded } from "../../src/approvals/policy/match-gate.ts";
+import { neededGates } from "../../src/approvals/policy/match-gate.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { casesContext, questionFor } from "../../src/cli/policy-question.ts";
+import { buildSimulatedQuestion, casesContext } from "../../src/cli/policy-question.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";
 import { given } from "../../src/cli/policy-tests/schema.ts";
 import { readConfig } from "../../src/cli/settings.ts";
@@ -43,7 +43,7 @@ test("Guarantee (data quality): If a quality gate can't be read, rules that rest
 test("a closed gate blocks no halt, and not the verbs on datasets", () => {
   const own = ["validate", "quarantine", "unquarantine"].map((verb) => makeQuestion({ verb }));
   for (const question of [makeQuestion({ verb: "halt", places: [] }), ...own])
-    assert.deepEqual([gatesNeeded(closed, question), said(closed, question)], [[], "allow"]);
+    assert.deepEqual([neededGates(closed, question), said(closed, question)], [[], "allow"]);
   const quality = { dataset, is: "not-passed" } as const;
   const halts = [["*", "restart"], ["halt"]].map((verbs) => {
     const rule = makeRule("closed", { verbs, quality }, { kind: "deny", reason: "Bad data." });
@@ -54,7 +54,7 @@ test("a closed gate blocks no halt, and not the verbs on datasets", () => {
 
 test("steps are asked about the gate too, and nothing waits that another rule denies for good", () => {
   const whole = makeQuestion({ verb: "run runbook", places: [], steps: [{ ...asked(), step: "one" }] });
-  assert.equal(gatesNeeded(closed, whole).length, 1);
+  assert.equal(neededGates(closed, whole).length, 1);
   assert.deepEqual(
     [whole, { ...whole, gates: { [dataset]: "passed" as const } }].map((one) => said(closed, one)),
     ["gate-closed", "allow"],
@@ -79,7 +79,7 @@ test("a case gives the gate, and a configuration that can't work is refused", (t
       places,
       quality: { [dataset]: result },
     });
-    return said(config.policy, questionFor(config, readGiven(one, [], casesContext(config)).given));
+    return said(config.policy, buildSimulatedQuestion(config, readGiven(one, [], casesContext(config)).given));
   });
   assert.deepEqual(decisions, ["approvals", "gate-closed"]);
   assert.throws(() => load(gate.replace("restart", "logs")), /counts only for changes/);

@@ -15,7 +15,7 @@ import type { Incident } from "../../src/core/records/incident.ts";
 import { severities } from "../../src/core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { incidentGuard } from "../../src/dispatch/decide/incident-guard.ts";
-import { type RequestedIn, withIncidents } from "../../src/dispatch/decide/with-incidents.ts";
+import { type RequestOrigin, withIncidents } from "../../src/dispatch/decide/with-incidents.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { bindToIncident } from "../../src/features/incidents/record/bound.ts";
 import {
@@ -42,7 +42,7 @@ const by = (person: Person) => ({ severityBy: { kind: "person", person: toPerson
 
 interface Scene {
   readonly incident?: Partial<Incident>;
-  readonly origin?: Partial<RequestedIn>;
+  readonly origin?: Partial<RequestOrigin>;
   readonly question?: Partial<Question>;
   readonly rules?: readonly Rule[];
 }

@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
@@ -272,11 +272,11 @@ describe("who can countersign", () => {
 
   test("what is missing and how many can give it, without the asker and those who did", () => {
     assert.equal(
-      waitingFor(pending(), candidates).message,
+      findEligibleApprovers(pending(), candidates).message,
       "1 approval from platform and 1 approval from leads (3 people can approve)",
     );
     const request = ok(step(pending(), ballot(pending(), ben), context())).request;
-    const waiting = waitingFor(request, candidates);
+    const waiting = findEligibleApprovers(request, candidates);
     assert.equal(waiting.message, "1 approval from platform (2 people can approve)");
     assert.deepEqual(
       waiting.eligible.map((person) => person.name),
@@ -289,7 +289,7 @@ describe("who can countersign", () => {
     const all = [...candidates, { person: toPersonRef(dora), ...eligibilityOf(dora) }];
     const choice = (...of: Need[]) => pending(makeRequirement({ kind: "any", of }));
     const says = (request: Request) => {
-      const { message: words, easiest, eligible } = waitingFor(request, all);
+      const { message: words, easiest, eligible } = findEligibleApprovers(request, all);
       return [words, easiest.map(({ name }) => name), eligible.length];
     };
     assert.deepEqual(says(choice(votes(2, "platform"), votes(1, "security"))), [
@@ -307,7 +307,7 @@ describe("who can countersign", () => {
     const begun = choice(votes(2, "leads"), votes(2, "platform"));
     const request = ok(step(begun, ballot(begun, ann), context())).request;
     assert.match(
-      waitingFor(request, all).message,
+      findEligibleApprovers(request, all).message,
       /^1 approval from platform \(1 person can approve, 1 more could instead/,
     );
   });
@@ -315,24 +315,30 @@ describe("who can countersign", () => {
   test("somebody counts who helps by letting another voter move to another slot", () => {
     const request = ok(step(pending(), ballot(pending(), cleo), context())).request;
     assert.deepEqual(
-      waitingFor(request, candidates).eligible.map((person) => person.name),
+      findEligibleApprovers(request, candidates).eligible.map((person) => person.name),
       ["ann", "ben"],
     );
   });
 
   test("where anybody can, nobody is counted; the asker still can't", () => {
     const request = pending(makeRequirement(votes(2)));
-    assert.equal(waitingFor(request, []).message, "2 approvals from anybody (everybody but the requester can approve)");
+    assert.equal(
+      findEligibleApprovers(request, []).message,
+      "2 approvals from anybody (everybody but the requester can approve)",
+    );
     assert.equal(codeOf(step(request, ballot(request, asker), context())), "own-request");
     const once = ok(step(request, ballot(request, stranger), context())).request;
     const voted = candidates.filter(({ person }) => person.human === stranger.human);
-    assert.equal(waitingFor(once, voted).message, "1 approval from anybody (everybody but the requester can approve)");
+    assert.equal(
+      findEligibleApprovers(once, voted).message,
+      "1 approval from anybody (everybody but the requester can approve)",
+    );
     assert.equal(ok(step(once, ballot(once, ann), context())).request.state, "approved");
   });
 
   test("two accounts of one human are one person", () => {
     const twin = { ...eligibilityOf(ann), person: { ...toPersonRef(ann), userId: "ann2" } };
     const other = { ...eligibilityOf(ann), person: { human: asHumanId("x"), userId: "x", name: "x" }, active: false };
-    assert.equal(waitingFor(pending(), [...candidates, twin, other]).eligible.length, 3);
+    assert.equal(findEligibleApprovers(pending(), [...candidates, twin, other]).eligible.length, 3);
   });
 });

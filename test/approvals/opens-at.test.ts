@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { toTimestamp } from "../../src/approvals/freezes/local-time.ts";
-import { formatOpensAt, opensAt } from "../../src/approvals/policy/opens-at.ts";
+import { findAllowedTime, formatOpensAt } from "../../src/approvals/policy/opens-at.ts";
 import type { Freeze, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
@@ -23,7 +23,7 @@ function freeze(window: Freeze["window"]): Freeze {
 
 function says(at: string, rules: readonly Rule[], freezes: readonly Freeze[] = []): string | null {
   const question = makeQuestion({ now: Date.parse(at) });
-  const opens = opensAt(makePolicy(rules, freezes), question);
+  const opens = findAllowedTime(makePolicy(rules, freezes), question);
   return opens === null ? null : formatOpensAt(opens, question.now);
 }
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
-import { canFill, solve } from "../../src/approvals/quorum/quorum.ts";
+import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
+import { isNamedByNeed, solveNeed } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -121,8 +121,8 @@ const crowds = [0, 1, 2, 3].flatMap((a) =>
 
 function meetsBoth(strict: Requirement, loose: Requirement): void {
   for (const crowd of crowds)
-    if (solve(strict.need, crowd).met)
-      assert.ok(solve(loose.need, crowd).met, JSON.stringify([strict.need, loose.need]));
+    if (solveNeed(strict.need, crowd).met)
+      assert.ok(solveNeed(loose.need, crowd).met, JSON.stringify([strict.need, loose.need]));
   const min = (one: Requirement) => assurances.indexOf(one.assurance ?? "none");
   assert.ok(min(strict) >= min(loose));
   const ping = (one: Requirement) => (one.ping === undefined ? -1 : pings.indexOf(one.ping));
@@ -130,7 +130,7 @@ function meetsBoth(strict: Requirement, loose: Requirement): void {
   for (const ticket of loose.tickets ?? []) assert.ok(strict.tickets?.some((one) => one.pattern === ticket.pattern));
   for (const person of loose.tellPeople ?? []) assert.ok(strict.tellPeople?.includes(person));
   for (const group of loose.tellGroups ?? []) assert.ok(strict.tellGroups?.includes(group));
-  assert.ok(canFill(strict.need, [asGroupName("a")]) || canFill(strict.need, [asGroupName("b")]));
+  assert.ok(isNamedByNeed(strict.need, [asGroupName("a")]) || isNamedByNeed(strict.need, [asGroupName("b")]));
 }
 
 test("law: one more rule that restricts never makes a decision weaker, whatever the rule asks", () => {
@@ -190,13 +190,17 @@ function noIf(list: readonly Rule[]): readonly Rule[] {
 test("law: stricter means the same in any order and any grouping, and meets each", () => {
   fc.assert(
     fc.property(requirement, requirement, requirement, (a, b, c) => {
-      const one = stricter(stricter(a, b), c);
-      for (const other of [stricter(a, stricter(b, c)), stricter(c, stricter(b, a)), stricter(stricter(b, c), a)]) {
+      const one = stricterRequirement(stricterRequirement(a, b), c);
+      for (const other of [
+        stricterRequirement(a, stricterRequirement(b, c)),
+        stricterRequirement(c, stricterRequirement(b, a)),
+        stricterRequirement(stricterRequirement(b, c), a),
+      ]) {
         meetsBoth(one, other);
         meetsBoth(other, one);
       }
       for (const each of [a, b, c]) meetsBoth(one, each);
-      assert.deepEqual(stricter(a, a), a);
+      assert.deepEqual(stricterRequirement(a, a), a);
     }),
     { numRuns: runs(500) },
   );

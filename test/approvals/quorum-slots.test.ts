@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
-import { canHelp, solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { canHelp, solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { votes } from "./make.ts";
@@ -13,19 +13,19 @@ const voter = (name: string, ...groups: readonly string[]): Voter => ({
 });
 
 test("a vote from another group fills no slot", () => {
-  assert.deepEqual(solve(votes(1, "platform"), [voter("ann", "sales")]), {
+  assert.deepEqual(solveNeed(votes(1, "platform"), [voter("ann", "sales")]), {
     met: false,
     missing: [{ count: 1, groups: ["platform"] }],
   });
 });
 
 test("a need that names no group is met by anybody", () => {
-  assert.equal(solve(votes(1), [voter("ann")]).met, true);
+  assert.equal(solveNeed(votes(1), [voter("ann")]).met, true);
 });
 
 test("a number of distinct groups that makes no sense is never met", () => {
   const voters = [voter("ann", "a"), voter("ben", "b"), voter("cleo", "c")];
-  const isMet = (distinctGroups: number) => solve({ ...votes(2, "a", "b", "c"), distinctGroups }, voters).met;
+  const isMet = (distinctGroups: number) => solveNeed({ ...votes(2, "a", "b", "c"), distinctGroups }, voters).met;
   assert.deepEqual([0, 1.5, 2, 3].filter(isMet), [2]);
 });
 
@@ -41,7 +41,7 @@ test("where parts are counted separately, one more vote does not help a part tha
 });
 
 test("a need of a fraction of a vote is never met", () => {
-  assert.equal(solve(votes(1.5, "a"), [voter("ann", "a"), voter("ben", "a")]).met, false);
+  assert.equal(solveNeed(votes(1.5, "a"), [voter("ann", "a"), voter("ben", "a")]).met, false);
 });
 
 for (const [rule, parts, listed] of [
@@ -51,7 +51,7 @@ for (const [rule, parts, listed] of [
   ["votes of anybody do not imply a vote of a group", [votes(2), votes(1, "a")], ["2", "1 a"]],
 ] as const)
   test(`where parts are counted separately, ${rule}`, () => {
-    const { missing } = solve({ kind: "each", of: parts }, []);
+    const { missing } = solveNeed({ kind: "each", of: parts }, []);
     assert.deepEqual(
       missing.map(({ count, groups }) => [count, ...groups].join(" ")),
       listed,

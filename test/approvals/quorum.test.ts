@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
 import { couldEverMeet, countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
-import { canFill, solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { isNamedByNeed, solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { votes } from "./make.ts";
@@ -36,7 +36,7 @@ const voter = (name: string, ...of: string[]): Voter => ({ human: asHumanId(name
 describe("the quorum is solved exactly", () => {
   test("law: met exactly when some assignment of people to slots meets it", () => {
     fc.assert(
-      fc.property(needs, voters, (need, people) => solve(need, people).met === meets(need, people)),
+      fc.property(needs, voters, (need, people) => solveNeed(need, people).met === meets(need, people)),
       { numRuns: 2_000 },
     );
   });
@@ -46,11 +46,11 @@ describe("the quorum is solved exactly", () => {
       fc.property(needs, voters, fc.infiniteStream(fc.nat()), (need, people, dice) => {
         const shuffled = people.map((person) => ({ person, at: dice.next().value })).sort((x, y) => x.at - y.at);
         assert.deepEqual(
-          solve(
+          solveNeed(
             need,
             shuffled.map(({ person }) => person),
           ),
-          solve(need, people),
+          solveNeed(need, people),
         );
       }),
     );
@@ -62,7 +62,7 @@ describe("the quorum is solved exactly", () => {
         needs,
         voters,
         voters,
-        (need, some, more) => !solve(need, some).met || solve(need, [...some, ...more]).met,
+        (need, some, more) => !solveNeed(need, some).met || solveNeed(need, [...some, ...more]).met,
       ),
     );
   });
@@ -70,7 +70,8 @@ describe("the quorum is solved exactly", () => {
   test("law: what meets the strictest of two needs meets each of them", () => {
     fc.assert(
       fc.property(needs, needs, voters, (one, two, people) => {
-        if (solve(bothNeeds(one, two), people).met) assert.ok(solve(one, people).met && solve(two, people).met);
+        if (solveNeed(bothNeeds(one, two), people).met)
+          assert.ok(solveNeed(one, people).met && solveNeed(two, people).met);
       }),
       { numRuns: 1_000 },
     );
@@ -79,14 +80,14 @@ describe("the quorum is solved exactly", () => {
   test("the first voter is moved when only that lets the second one count", () => {
     const need: Need = { kind: "all", of: [votes(1, "a"), votes(1, "b")] };
     const [both, onlyA] = [voter("both", "a", "b"), voter("onlyA", "a")];
-    assert.ok(solve(need, [both, onlyA]).met);
-    assert.ok(solve(need, [onlyA, both]).met);
-    assert.deepEqual(solve(need, [onlyA]).missing, [{ count: 1, groups: ["b"] }]);
+    assert.ok(solveNeed(need, [both, onlyA]).met);
+    assert.ok(solveNeed(need, [onlyA, both]).met);
+    assert.deepEqual(solveNeed(need, [onlyA]).missing, [{ count: 1, groups: ["b"] }]);
   });
 
   test("two accounts of one human count once", () => {
-    assert.ok(!solve(votes(2, "a"), [voter("x", "a"), voter("x", "a", "b")]).met);
-    assert.ok(!solve({ kind: "all", of: [votes(1, "a"), votes(1, "b")] }, [voter("x", "a"), voter("x", "b")]).met);
+    assert.ok(!solveNeed(votes(2, "a"), [voter("x", "a"), voter("x", "a", "b")]).met);
+    assert.ok(!solveNeed({ kind: "all", of: [votes(1, "a"), votes(1, "b")] }, [voter("x", "a"), voter("x", "b")]).met);
   });
 
   test("needs of nothing are never met", () => {
@@ -109,7 +110,7 @@ describe("the quorum is solved exactly", () => {
   });
 
   test("without groups anybody fills it, and choices are counted", () => {
-    assert.ok(canFill(votes(1), []));
+    assert.ok(isNamedByNeed(votes(1), []));
     assert.equal(countAlternatives({ kind: "all", of: [{ kind: "any", of: [votes(1), votes(2)] }, votes(1)] }), 2);
   });
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { requireEach, stricter } from "../../src/approvals/policy/strictest.ts";
+import { requireEach, stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
@@ -14,7 +14,7 @@ import { type CastVote, groups, isMet, requirement, world } from "./requirements
 const seeded = { numRuns: runs(1_000), seed: 59 };
 const mode = fc.constantFrom({ onePersonMeets: "several-rules" } as const, {});
 const several = fc.array(requirement, { minLength: 1, maxLength: 3 });
-const together = (all: readonly Requirement[]): Requirement => all.reduce(stricter);
+const together = (all: readonly Requirement[]): Requirement => all.reduce(stricterRequirement);
 
 const relaxations: readonly ((one: Requirement) => Requirement)[] = [
   ({ stepUp: _, ...others }) => others,

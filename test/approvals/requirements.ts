@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { isAtLeast, meetsStepUp, minAssurance } from "../../src/approvals/quorum/assurance.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
-import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { listVoteModes } from "../../src/approvals/quorum/vote-conditions.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
@@ -115,7 +115,7 @@ export function isMet(asked: Requirement, voters: readonly CastVote[]): boolean 
     const its = ways.filter((way) => isCast(way.asked, one));
     return its.length === 0 ? [] : [{ human: one.human, groups: its.flatMap((way) => way.as(one.groups)) }];
   });
-  return solve(asked.need, counting).met;
+  return solveNeed(asked.need, counting).met;
 }
 
 /** One answer for each part, so that no part can hide behind another. */

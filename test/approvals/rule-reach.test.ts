@@ -1,7 +1,7 @@
 // Tests which rules and freezes have a say on a question, and on the questions that it implies.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { asGet, impliedBy } from "../../src/approvals/policy/implied.ts";
+import { getQuestions, impliedQuestions } from "../../src/approvals/policy/implied.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -66,7 +66,7 @@ describe("an implied question", () => {
 
   test("a read of one object counts as `get` of its name and as `describe`", () => {
     assert.deepEqual(
-      asGet(makePlace(), ["deployments.apps"]).map(({ verb, args }) => [verb, args]),
+      getQuestions(makePlace(), ["deployments.apps"]).map(({ verb, args }) => [verb, args]),
       [
         ["get", { cluster: "prod", namespace: "shop", kind: "deployments", name: "checkout" }],
         ["describe", { target: "prod:shop/deployments.apps/checkout" }],
@@ -77,7 +77,7 @@ describe("an implied question", () => {
   test("a read of an outside system alone counts as no read of a cluster", () => {
     const verbs = { search: { usableBy: [], stops: false, shows: ["logs"] } } as const;
     const shownAt = (...places: Question["places"]) =>
-      impliedBy({ verbs }, makeQuestion({ verb: "search", verbKind: "read", places })).map(({ verb }) => verb);
+      impliedQuestions({ verbs }, makeQuestion({ verb: "search", verbKind: "read", places })).map(({ verb }) => verb);
     assert.deepEqual(shownAt(makePlace({ system: "loki" })), []);
     assert.deepEqual(shownAt(makePlace({ system: "loki" }), makePlace()), ["logs"]);
   });

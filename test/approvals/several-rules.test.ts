@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { mapVotes } from "../../src/approvals/quorum/vote-conditions.ts";
 import type { GroupName } from "../../src/core/ids.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
@@ -13,7 +13,7 @@ import { answers, groups, isMet, requirement, world } from "./requirements.ts";
 const seeded = { numRuns: runs(2_000), seed: 58 };
 const rule: fc.Arbitrary<Requirement> = requirement.map((one) => ({ ...one, onePersonMeets: "several-rules" }));
 const rules = fc.array(rule, { minLength: 1, maxLength: 3 });
-const together = (all: readonly Requirement[]): Requirement => all.reduce(stricter);
+const together = (all: readonly Requirement[]): Requirement => all.reduce(stricterRequirement);
 
 /** One more group for every vote that names some; those for anybody are as wide as can be. */
 function wider(asked: Requirement, group: GroupName): Requirement {
@@ -71,7 +71,7 @@ describe("one person meets several rules", () => {
     const narrow = makeRequirement(votes(1, "platform"));
     const wide = makeRequirement(votes(1, "platform", "security"));
     const shared = { onePersonMeets: "several-rules" } as const;
-    assert.deepEqual(stricter({ ...narrow, ...shared }, { ...wide, ...shared }).need, votes(1, "platform"));
-    assert.deepEqual(stricter(narrow, wide).need, { kind: "all", of: [narrow.need, wide.need] });
+    assert.deepEqual(stricterRequirement({ ...narrow, ...shared }, { ...wide, ...shared }).need, votes(1, "platform"));
+    assert.deepEqual(stricterRequirement(narrow, wide).need, { kind: "all", of: [narrow.need, wide.need] });
   });
 });

@@ -4,10 +4,10 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
 import { formatNeed, formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
-import { canFill, openPart, solve, stagesMet, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { countMetStages, isNamedByNeed, openPart, solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { toPersonRef } from "../../src/core/person.ts";
@@ -37,7 +37,7 @@ describe("stages", () => {
     );
     assert.equal(ok(step(request, ballot(request, ben, "deny"), context())).request.state, "denied");
     assert.deepEqual(
-      waitingFor(request, candidates).eligible.map(({ name }) => name),
+      findEligibleApprovers(request, candidates).eligible.map(({ name }) => name),
       ["ann", "cleo"],
     );
   });
@@ -45,7 +45,7 @@ describe("stages", () => {
   test("once it is met the next one's people are told at once, and can", () => {
     const { request, effects } = ok(step(pending(staged), ballot(pending(staged), ann), context()));
     assert.deepEqual([request.state, request.says, jobs(effects)], ["pending", "1 approval from leads", [start]]);
-    const { eligible, message } = waitingFor(request, candidates);
+    const { eligible, message } = findEligibleApprovers(request, candidates);
     assert.equal(message, "1 approval from leads (2 people can approve)");
     const turn = { kind: "ring", version: 1, ring: "turn", mentioned: eligible, named: [], why: "can" } as const;
     const told = ok(step(request, turn, context())).effects;
@@ -126,10 +126,10 @@ describe("laws of stages and different groups", () => {
   test("stages are met exactly when all of them are, whatever the order of the votes", () => {
     fc.assert(
       fc.property(stagesOf, voters, (of, people) => {
-        const met = solve({ kind: "stages", of }, people).met;
+        const met = solveNeed({ kind: "stages", of }, people).met;
         assert.equal(met, meets({ kind: "all", of }, people));
-        assert.equal(met, solve({ kind: "stages", of }, people.toReversed()).met);
-        assert.equal(met, stagesMet(of, people) === of.length);
+        assert.equal(met, solveNeed({ kind: "stages", of }, people.toReversed()).met);
+        assert.equal(met, countMetStages(of, people) === of.length);
       }),
       { numRuns: runs(1_500) },
     );
@@ -140,10 +140,10 @@ describe("laws of stages and different groups", () => {
       fc.property(stagesOf, voters, fc.subarray(groups), (of, people, newcomer) => {
         const met = of.findIndex((_, index) => !meets({ kind: "all", of: of.slice(0, index + 1) }, people));
         const asked = met < 0 ? of : of.slice(0, met + 1);
-        const isOpen = canFill(openPart({ kind: "stages", of }, people), newcomer);
+        const isOpen = isNamedByNeed(openPart({ kind: "stages", of }, people), newcomer);
         assert.equal(
           isOpen,
-          asked.some((one) => canFill(one, newcomer)),
+          asked.some((one) => isNamedByNeed(one, newcomer)),
         );
       }),
       { numRuns: runs(1_500) },
@@ -157,8 +157,8 @@ describe("laws of stages and different groups", () => {
         const voted: Voter[] = [];
         for (let round = 0; round <= people.length; round += 1)
           for (const person of people)
-            if (!voted.includes(person) && canFill(openPart(need, voted), person.groups)) voted.push(person);
-        assert.equal(solve(need, voted).met, meets(need, people));
+            if (!voted.includes(person) && isNamedByNeed(openPart(need, voted), person.groups)) voted.push(person);
+        assert.equal(solveNeed(need, voted).met, meets(need, people));
       }),
       { numRuns: runs(1_500) },
     );
@@ -166,7 +166,7 @@ describe("laws of stages and different groups", () => {
 
   test("different groups are solved exactly", () => {
     fc.assert(
-      fc.property(leaf, voters, (need, people) => assert.equal(solve(need, people).met, meets(need, people))),
+      fc.property(leaf, voters, (need, people) => assert.equal(solveNeed(need, people).met, meets(need, people))),
       { numRuns: runs(1_500) },
     );
   });
@@ -181,16 +181,16 @@ describe("different groups", () => {
       { human: asHumanId("other"), groups: [asGroupName("platform")] },
       { human: asHumanId("both"), groups: ["platform", "leads"].map(asGroupName) },
     ];
-    assert.ok(!solve(two, [one, other]).met);
-    assert.ok(solve(two, [both, one]).met && solve(two, [one, both]).met);
-    assert.ok(!solve(two, [both]).met, "one human fills one slot");
+    assert.ok(!solveNeed(two, [one, other]).met);
+    assert.ok(solveNeed(two, [both, one]).met && solveNeed(two, [one, both]).met);
+    assert.ok(!solveNeed(two, [both]).met, "one human fills one slot");
   });
 
   test("only people of another group are asked for the second vote", () => {
     const requirement = makeRequirement(two);
     const request = ok(step(pending(requirement), ballot(pending(requirement), ann), context())).request;
     assert.deepEqual(
-      waitingFor(request, candidates).eligible.map(({ name }) => name),
+      findEligibleApprovers(request, candidates).eligible.map(({ name }) => name),
       ["ben", "cleo", "stranger"],
     );
   });
@@ -198,6 +198,6 @@ describe("different groups", () => {
   test("in words, and in how many ways", () => {
     assert.equal(formatNeed(two), "2 of platform or leads or sales, from at least 2 of these groups");
     assert.equal(countAlternatives(two), 3);
-    assert.ok(!solve({ ...votes(1, "a", "b"), distinctGroups: 2 }, [{ human: asHumanId("x"), groups }]).met);
+    assert.ok(!solveNeed({ ...votes(1, "a", "b"), distinctGroups: 2 }, [{ human: asHumanId("x"), groups }]).met);
   });
 });

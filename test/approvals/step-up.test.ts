@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
-import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
+import { requiredStepUp } from "../../src/approvals/quorum/step-up.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { StepUp } from "../../src/core/policy/policy.ts";
 import { checkStepUp } from "../../src/integrations/oidc/step-up.ts";
@@ -29,7 +29,7 @@ const cases = [
 
 for (const [what, one, other] of cases)
   describe(what, () => {
-    const request = { ...pending(), requirement: stricter(one, other) };
+    const request = { ...pending(), requirement: stricterRequirement(one, other) };
     const cast = (at: number | null) =>
       codeOf(
         step(
@@ -38,7 +38,7 @@ for (const [what, one, other] of cases)
           known,
         ),
       );
-    const asked = stepUpFor(request, { human: cleo.human, assurance: "linked", at: start }, known.eligibilities);
+    const asked = requiredStepUp(request, { human: cleo.human, assurance: "linked", at: start }, known.eligibilities);
 
     test("they are asked to sign in first, and what they can show then suffices", () => {
       assert.equal(cast(null), "step-up-required");
@@ -60,13 +60,13 @@ for (const [what, one, other] of cases)
   });
 
 test("rules whose sign-ins exclude each other can be asked for together: each has voters of its own", () => {
-  const requirement = stricter(cases[0][1], cases[0][2]);
+  const requirement = stricterRequirement(cases[0][1], cases[0][2]);
   assert.equal(codeOf(openRequest(makeOpening(requirement, everyone))), "not refused");
 });
 
 test("a rule that asks for a fresh sign-in beside one that does not leaves the request possible, if its people are there", () => {
   const opened = (group) =>
-    codeOf(openRequest(makeOpening(stricter(approvalRule("platform"), approvalRule(group, {})), everyone)));
+    codeOf(openRequest(makeOpening(stricterRequirement(approvalRule("platform"), approvalRule(group, {})), everyone)));
   assert.deepEqual([opened("leads"), opened("nobody")], ["not refused", "unreachable-quorum"]);
 });
 

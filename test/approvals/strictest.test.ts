@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
-import { solve } from "../../src/approvals/quorum/quorum.ts";
+import { solveNeed } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";
@@ -19,7 +19,7 @@ describe("the strictest of requirements", () => {
   test("law: what meets it meets each of the two", () => {
     fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) => {
-        const [joined, ofA, ofB] = [answers(stricter(a, b), given), answers(a, given), answers(b, given)];
+        const [joined, ofA, ofB] = [answers(stricterRequirement(a, b), given), answers(a, given), answers(b, given)];
         for (const [part, isMet] of joined.entries()) assert.ok(!isMet || (ofA[part] && ofB[part]), `part ${part}`);
       }),
       often,
@@ -29,7 +29,7 @@ describe("the strictest of requirements", () => {
   test("law: it asks for the same in whichever order two are joined", () => {
     fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) =>
-        assert.deepEqual(answers(stricter(a, b), given), answers(stricter(b, a), given)),
+        assert.deepEqual(answers(stricterRequirement(a, b), given), answers(stricterRequirement(b, a), given)),
       ),
       often,
     );
@@ -38,7 +38,10 @@ describe("the strictest of requirements", () => {
   test("law: and in whichever order three are", () => {
     fc.assert(
       fc.property(requirement, requirement, requirement, world, (a, b, c, given) =>
-        assert.deepEqual(answers(stricter(stricter(a, b), c), given), answers(stricter(a, stricter(b, c)), given)),
+        assert.deepEqual(
+          answers(stricterRequirement(stricterRequirement(a, b), c), given),
+          answers(stricterRequirement(a, stricterRequirement(b, c)), given),
+        ),
       ),
       often,
     );
@@ -63,8 +66,8 @@ describe("the strictest of requirements", () => {
       fc.property(same, same, people, (ours, theirs, all) => {
         const [one, turned] = [{ kind: "all", of: ours } as const, { kind: "all", of: ours.toReversed() } as const];
         const other: Need = { kind: "all", of: theirs };
-        assert.equal(solve(bothNeeds(one, other), all).met, solve(bothNeeds(turned, other), all).met);
-        assert.ok(!solve(bothNeeds(one, other), all).met || (solve(one, all).met && solve(other, all).met));
+        assert.equal(solveNeed(bothNeeds(one, other), all).met, solveNeed(bothNeeds(turned, other), all).met);
+        assert.ok(!solveNeed(bothNeeds(one, other), all).met || (solveNeed(one, all).met && solveNeed(other, all).met));
       }),
       often,
     );
@@ -73,9 +76,9 @@ describe("the strictest of requirements", () => {
   test("law: one joined with itself, or once more with what is already in it, asks for nothing more", () => {
     fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) => {
-        assert.deepEqual(answers(stricter(a, a), given), answers(a, given));
-        const joined = stricter(a, b);
-        assert.deepEqual(answers(stricter(joined, b), given), answers(joined, given));
+        assert.deepEqual(answers(stricterRequirement(a, a), given), answers(a, given));
+        const joined = stricterRequirement(a, b);
+        assert.deepEqual(answers(stricterRequirement(joined, b), given), answers(joined, given));
       }),
       often,
     );
@@ -84,7 +87,8 @@ describe("the strictest of requirements", () => {
 
 describe("in particular", () => {
   const one = makeRequirement(votes(1, "a"));
-  const joined = (a: Partial<Requirement>, b: Partial<Requirement>) => stricter({ ...one, ...a }, { ...one, ...b });
+  const joined = (a: Partial<Requirement>, b: Partial<Requirement>) =>
+    stricterRequirement({ ...one, ...a }, { ...one, ...b });
   const stepUpOf = (a: readonly string[], b: readonly string[]) =>
     joined({ stepUp: { maxAgeMs: 5, acr: a, amr: ["k"] } }, { stepUp: { maxAgeMs: 3, acr: b, amr: ["l"] } }).stepUp;
 
@@ -126,7 +130,7 @@ describe("in particular", () => {
   test("a need that nobody can meet stays one that nobody can meet", () => {
     for (const nobody of [{ kind: "all", of: [] }, { kind: "stages", of: [] }, votes(0, "a")] as Need[]) {
       const { need: both } = joined({ need: nobody }, {});
-      assert.ok(!solve(both, [{ human: asHumanId("x"), groups }]).met, JSON.stringify(nobody));
+      assert.ok(!solveNeed(both, [{ human: asHumanId("x"), groups }]).met, JSON.stringify(nobody));
     }
   });
 });

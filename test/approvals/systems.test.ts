@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { unreachableRuleProblems } from "../../src/approvals/lint/unreachable.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
-import { decidePolicy, freezes } from "../../src/approvals/policy/policy.ts";
+import { decidePolicy, freezeBlocks } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
@@ -36,7 +36,7 @@ test("a freeze of everything holds in systems, and one may name them", () => {
   const window = { kind: "between", from: 0, until: metrics.now + 1 } as const;
   const change = makeQuestion({ verb: "silence", verbKind: "change", places: [place] });
   const frozen = (match: Partial<Match>, question = change) =>
-    freezes({ name: "f", match: makeMatch(match), window, reason: "x" }, question);
+    freezeBlocks({ name: "f", match: makeMatch(match), window, reason: "x" }, question);
   assert.deepEqual([frozen({}), frozen(named), frozen({ system: ["grafana"] })], [true, true, false]);
   assert.equal(frozen(named, makeQuestion({ verbKind: "change" })), false);
 });

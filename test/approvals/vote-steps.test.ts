@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
+import { applyEvents } from "../../src/approvals/lifecycle/step-through.ts";
 import { countingVotes, invalidVoteReason, solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { DelegationId } from "../../src/core/ids.ts";
@@ -140,11 +140,11 @@ describe("counting again", () => {
 
 test("votes that are applied as one step update the direct messages once, and keep their other jobs", () => {
   const request: Request = { ...pending(), asked: { rung: 1, userIds: ["ann", "ben"] } };
-  assert.deepEqual(jobsOf(stepThrough(request, [ballot(request, ann), ballot(request, ben)], context())), [
+  assert.deepEqual(jobsOf(applyEvents(request, [ballot(request, ann), ballot(request, ben)], context())), [
     "execute",
     "expire",
     "digest",
   ]);
   const events = [ballot(request, ann), ballot(request, ben), claim(request)] as const;
-  assert.deepEqual(jobsOf(stepThrough(request, events, context())), ["execute", "expire", "digest", "recover"]);
+  assert.deepEqual(jobsOf(applyEvents(request, events, context())), ["execute", "expire", "digest", "recover"]);
 });

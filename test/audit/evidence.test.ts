@@ -1,7 +1,7 @@
 // Tests that an evidence bundle shows who changed what, and that the public key alone verifies it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { byPerson } from "../../src/audit/events/event-kind.ts";
+import { personRequestEvent } from "../../src/audit/events/event-kind.ts";
 import { checkBundle } from "../../src/audit/evidence/check.ts";
 import {
   type BundleTerms,
@@ -22,7 +22,7 @@ import { detailsFor, pruned, prunedLineAt } from "./pruned-logs.ts";
 
 const signer = newSigner("countersign.dev/log/evidence");
 const event = (id: string, code: AuditCode, details: JsonObject = {}): AuditEvent =>
-  byPerson({ code, request: id as RequestId, details });
+  personRequestEvent({ code, request: id as RequestId, details });
 const change = (id: string, details: JsonObject, code: AuditCode = "request.approved") => [
   event(id, "request.created", { title: `Title of ${id}` }),
   event(id, code, details),

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { checkTlogProof, tlogProof } from "../../src/audit/proof.ts";
 import { proveRequest } from "../../src/audit/prove.ts";
-import { numbersIn, parseSpans, type Span, spanText, toSpans, without } from "../../src/audit/pruning/spans.ts";
+import { parseSpans, type Span, spanNumbers, spanText, subtractSpans, toSpans } from "../../src/audit/pruning/spans.ts";
 import { leafHash, MerkleTree } from "../../src/audit/tree.ts";
 import { verifyConsistency } from "../../src/audit/tree-verify.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
@@ -149,10 +149,10 @@ test("spans are written and read without loss, and taking some from others leave
     fc.property(spanLists, spanLists, spanLists, (spans, one, other) => {
       assert.deepEqual(parseSpans(spans.map(spanText)), spans);
       const others: readonly Span[] = [...other, ...one];
-      const taken = new Set(numbersIn(others));
+      const taken = new Set(spanNumbers(others));
       assert.deepEqual(
-        [...numbersIn(without(spans, others))],
-        [...numbersIn(spans)].filter((number) => !taken.has(number)),
+        [...spanNumbers(subtractSpans(spans, others))],
+        [...spanNumbers(spans)].filter((number) => !taken.has(number)),
       );
     }),
   );

@@ -1,6 +1,6 @@
 // Types a command on a phone-sized page, and measures and photographs the answer.
 import { join } from "node:path";
-import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { verdictOf } from "../support/read-examples.ts";
 import type { SlackPage } from "./slack-page.ts";
 
@@ -17,7 +17,10 @@ export interface Measured {
 
 export async function measureAnswer(slackPage: SlackPage, command: string, folder: string): Promise<Measured> {
   const { page } = slackPage;
-  const answers = page.getByTestId("messages").locator('[data-ephemeral="true"]').filter({ hasNotText: stillWaiting });
+  const answers = page
+    .getByTestId("messages")
+    .locator('[data-ephemeral="true"]')
+    .filter({ hasNotText: stillWaitingPrefix });
   const before = await answers.count();
   await page.getByTestId("compose").fill(`/ops ${command} `);
   await page.getByTestId("send").click();

@@ -10,7 +10,7 @@ import { json } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { createServer as createTlsServer } from "node:tls";
 import { hashRecord } from "../../src/audit/chain.ts";
-import { exportTo } from "../../src/cli/audit-export-to.ts";
+import { exportToSink } from "../../src/cli/audit-export-to.ts";
 import { plainEvent } from "../../src/dispatch/audit-events.ts";
 import { prunedLineAt } from "../audit/pruned-logs.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
@@ -35,7 +35,7 @@ function bed(t: TestContext) {
   const ca = join(directory, "ca.pem");
   const state = join(directory, "state.json");
   const send = (to: string, lines: readonly string[], env: NodeJS.ProcessEnv = {}) =>
-    exportTo(["--to", to, "--state", state, "--ca", ca], () => lines, env);
+    exportToSink(["--to", to, "--state", state, "--ca", ca], () => lines, env);
   return { ca, state, send };
 }
 

@@ -1,7 +1,7 @@
 // Tests that logging never blocks when its output is full, closed or hanging.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { boundedLines, type WriteChunk } from "../../src/cli/log-lines.ts";
+import { createLineBuffer, type WriteChunk } from "../../src/cli/log-lines.ts";
 
 /** A disk with so much room; null: it never answers. */
 function disk(room: number | null) {
@@ -19,7 +19,7 @@ function disk(room: number | null) {
 test("a full disk loses lines, counts them, and says so once it takes lines again", async () => {
   const { has, put } = disk(10);
   const told: number[] = [];
-  const lines = boundedLines({ put, recovered: (lost) => told.push(lost) });
+  const lines = createLineBuffer({ put, recovered: (lost) => told.push(lost) });
   for (const line of ["first\n", "second\n", "third\n"]) lines.write(line);
   assert.equal(await lines.flush(1_000), true);
   assert.deepEqual([lines.lost(), told], [2, []]);
@@ -32,7 +32,7 @@ test("a full disk loses lines, counts them, and says so once it takes lines agai
 });
 
 test("of a reader that hangs no more is kept than the bound, and the end does not wait for it", async () => {
-  const lines = boundedLines({ put: disk(null).put, recovered: () => undefined, maxWaitingBytes: 100 });
+  const lines = createLineBuffer({ put: disk(null).put, recovered: () => undefined, maxWaitingBytes: 100 });
   for (let count = 0; count < 50; count += 1) lines.write("123456789\n");
   // One is under way, ten wait.
   assert.equal(lines.lost(), 39);
@@ -41,7 +41,7 @@ test("of a reader that hangs no more is kept than the bound, and the end does no
 
 test("lines leave whole and in order, however many wait", async () => {
   const { has, put } = disk(10_000_000);
-  const lines = boundedLines({ put, recovered: () => undefined });
+  const lines = createLineBuffer({ put, recovered: () => undefined });
   const sent = Array.from({ length: 5_000 }, (_, count) => `${count} ${"ü".repeat(count % 90)}\n`);
   for (const line of sent) lines.write(line);
   await lines.flush(5_000);

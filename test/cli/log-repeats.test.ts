@@ -1,7 +1,7 @@
 // Tests that a repeated fault is logged once, with its count once a minute.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Later, withoutRepeats } from "../../src/cli/log-repeats.ts";
+import { type ScheduleTimer, withoutRepeats } from "../../src/cli/log-repeats.ts";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 
@@ -9,7 +9,7 @@ function watched() {
   const lines: (readonly [string, LogFields])[] = [];
   let due: (() => void)[] = [];
   const keep = (message: string, fields: LogFields = {}): void => void lines.push([message, fields]);
-  const later: Later = (_, work) => void due.push(work);
+  const later: ScheduleTimer = (_, work) => void due.push(work);
   const log: Log = withoutRepeats({ debug: keep, info: keep, warn: keep, error: keep }, later);
   const minute = (): void => {
     const now = due;

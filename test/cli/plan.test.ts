@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { findBot } from "../../src/app/server/control-client.ts";
-import { linesIn } from "../../src/audit/files.ts";
+import { splitLines } from "../../src/audit/files.ts";
 import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";
@@ -188,7 +188,7 @@ test("the digest is the one that the bot computes for the same words", async (t)
   const bot = await findBot(join(testEnv.directory, "data"));
   assert.ok(bot !== null);
   const digests: string[] = [];
-  for await (const line of linesIn(bot.auditLog())) {
+  for await (const line of splitLines(bot.auditLog())) {
     const record = JSON.parse(line);
     if (record.code === "request.dry-run") digests.push(record.digest);
   }

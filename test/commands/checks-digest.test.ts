@@ -5,7 +5,7 @@ import { buildDigest, maxRememberedFindings } from "../../src/commands/checks/fi
 import { render } from "../../src/commands/checks/findings/render.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Verdict } from "../../src/core/verbs/check.ts";
-import { comparable, driftedFields } from "../../src/kubernetes/drifted.ts";
+import { driftedFields, toComparable } from "../../src/kubernetes/drifted.ts";
 
 const fix = { label: "Look", command: "status" };
 const wrong = (key: string, how = "", isFailing = false): Verdict => ({
@@ -56,7 +56,7 @@ test("what fails comes first, and further findings are a button away", () => {
 });
 
 test("allocated addresses and hidden values of an approved result are no drift", () => {
-  const result = comparable({ spec: { clusterIP: "a", args: ["-p *** (4f1c09ab27de)"], type: "a" } });
+  const result = toComparable({ spec: { clusterIP: "a", args: ["-p *** (4f1c09ab27de)"], type: "a" } });
   assert.deepEqual(driftedFields(result, { spec: { clusterIP: "b", args: ["-p b"], type: "b" } }), ["spec.type"]);
 });
 

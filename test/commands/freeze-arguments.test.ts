@@ -1,14 +1,14 @@
 // Tests that freeze arguments are normalized to one spelling before rules match them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
+import { normalizeFreezeArgs } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { wholeNumber } from "../../src/core/verbs/params.ts";
 
 const said = { now: Date.UTC(2026, 10, 21, 10), zone: "UTC", cluster: null, namespace: null };
 
 function scopeOf(scope: string, more: Readonly<Record<string, string>> = {}): string | undefined {
-  const settled = settleFreeze({ scope, ...more }, said);
+  const settled = normalizeFreezeArgs({ scope, ...more }, said);
   assert.ok(!isRefusal(settled));
   return settled.scope;
 }

@@ -18,14 +18,14 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { inspectRelease } from "../../src/dispatch/execute/apply-release.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
 import { buildQuestion } from "../../src/dispatch/plan/question.ts";
-import { sameAs } from "../../src/features/helm/model/same-as.ts";
+import { equivalentHelmCommands } from "../../src/features/helm/model/same-as.ts";
 import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { approvedWrites } from "../../src/integrations/kubernetes/helm/approved-writes.ts";
 import { chartFiles } from "../../src/integrations/kubernetes/helm/chart.ts";
 import { errorReply, type HelmWrite, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
 import { changedTemplates } from "../../src/integrations/kubernetes/helm/same-render.ts";
-import { secretsAmong } from "../../src/integrations/kubernetes/helm/value-secrets.ts";
+import { findSecretValues } from "../../src/integrations/kubernetes/helm/value-secrets.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { helmReleaseJudge } from "../../src/kubernetes/judges/helm-release.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
@@ -215,7 +215,7 @@ test("a Helm change locks the objects of its release", async () => {
 
 test("a rule on the images of `set image` sees those of an upgrade", async () => {
   const touched = (await planned("blog")).change.objects.map((change) => ({ change, liveLabels: null }));
-  assert.deepEqual(sameAs("upgrade", touched, "").find(({ verb }) => verb === "set image")?.args, {
+  assert.deepEqual(equivalentHelmCommands("upgrade", touched, "").find(({ verb }) => verb === "set image")?.args, {
     target: "production:web/deployments.apps/blog",
     images: "blog=registry.example/blog:v1",
   });
@@ -248,8 +248,8 @@ test("a chart's plain default is not taken for a secret, unless its name promise
     env: [{ name: "DB_PASSWORD", value: "battery-staple" }],
   };
   const named = ["Zk3p9Qw7Lm2x", "change-me-please", "correct-horse", "battery-staple"];
-  assert.deepEqual(secretsAmong({}, defaults), named);
-  assert.deepEqual(new Set(secretsAmong({ token: "storefront" }, defaults)), new Set(["storefront", ...named]));
+  assert.deepEqual(findSecretValues({}, defaults), named);
+  assert.deepEqual(new Set(findSecretValues({ token: "storefront" }, defaults)), new Set(["storefront", ...named]));
 });
 
 test("replicas that a chart stops setting fall to one, unless server-side apply leaves them to another manager", async () => {

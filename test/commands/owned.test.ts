@@ -1,7 +1,7 @@
 // Tests which events belong to a workload: its own, and those of pods named after it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ownedBy } from "../../src/commands/cluster/workloads/events.ts";
+import { ownershipTest } from "../../src/commands/cluster/workloads/events.ts";
 import { kind } from "../dispatch/clusters.ts";
 import { refTo } from "./make.ts";
 
@@ -24,7 +24,7 @@ const others = [
 
 for (const [workload, names] of cases)
   test(`a ${workload.kind.kind} owns what is named after it, and nothing of its neighbours`, () => {
-    const isMeant = ownedBy(workload);
+    const isMeant = ownershipTest(workload);
     const meant = (name: string, uid = "u1") =>
       isMeant?.({ kind: name.split("/")[0] ?? "", name: name.split("/")[1] ?? "", uid });
     assert.deepEqual(
@@ -39,5 +39,5 @@ for (const [workload, names] of cases)
   });
 
 test("what owns nothing is asked about by itself", () => {
-  assert.equal(ownedBy({ ...job, kind: kind("configmaps", "", { kind: "ConfigMap", shortNames: [] }) }), null);
+  assert.equal(ownershipTest({ ...job, kind: kind("configmaps", "", { kind: "ConfigMap", shortNames: [] }) }), null);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keptSince } from "../../src/audit/kept-since.ts";
-import { firstTenth } from "../../src/commands/cluster/logs/period-start.ts";
+import { retentionProbeRange } from "../../src/commands/cluster/logs/period-start.ts";
 import { logGaps } from "../../src/commands/cluster/logs.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { formatCovered } from "../../src/core/messages/partial-period.ts";
@@ -34,8 +34,8 @@ test("a log covers less if its container is younger, or if lines were left out",
 });
 
 test("only a long search looks at the start of its period", () => {
-  assert.equal(firstTenth({ fromMs: now - 6 * hourMs, untilMs: now }), null);
-  assert.deepEqual(firstTenth({ fromMs: 0, untilMs: 10 * dayMs }), { fromMs: 0, untilMs: dayMs });
+  assert.equal(retentionProbeRange({ fromMs: now - 6 * hourMs, untilMs: now }), null);
+  assert.deepEqual(retentionProbeRange({ fromMs: 0, untilMs: 10 * dayMs }), { fromMs: 0, untilMs: dayMs });
 });
 
 test("the records reach back to the last pruning of their kind, or to the first entry", async () => {

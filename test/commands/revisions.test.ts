@@ -8,7 +8,7 @@ import { after, test } from "node:test";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { extend } from "../../src/commands/access/extend.ts";
-import { checkSyncedSince, withBadRevision } from "../../src/commands/gitops/apps/argo-revisions.ts";
+import { checkSyncedSince, withBadRevisionRisk } from "../../src/commands/gitops/apps/argo-revisions.ts";
 import { releaseIn } from "../../src/core/records/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
@@ -99,7 +99,7 @@ test("a sync to a commit that was rolled back is a high risk, and one that happe
     return { ref: refTo("Deployment"), object: { kind: "Application", metadata: { name: "site" }, status } };
   };
   const risks = (to: string | undefined, ...history: string[]) =>
-    badIn(withBadRevision({ risks: [] }, app(...history), to));
+    badIn(withBadRevisionRisk({ risks: [] }, app(...history), to));
   assert.deepEqual(risks(good, good, bad), []);
   for (const to of [bad, "bbbbbbb", undefined])
     assert.deepEqual(risks(to, good, bad, good), ["high Revision bbbbbbb was rolled back."]);

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { after, beforeEach, describe, test } from "node:test";
 import { asObject, clone, type JsonObject } from "../../demo/cluster/json.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
-import { checkAsApproved } from "../../src/changes/drafts/argo-rollout.ts";
+import { checkRolloutUnchanged } from "../../src/changes/drafts/argo-rollout.ts";
 import { objectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { mayBeOverwritten, sameChange, showsDone, writeChange } from "../../src/dispatch/execute/write-change.ts";
+import { hasSameMeaning, mayBeOverwritten, showsDone, writeChange } from "../../src/dispatch/execute/write-change.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
 import { openVerbHarness } from "./harness.ts";
 import { commandContext, plainTextOf } from "./make.ts";
@@ -66,7 +66,7 @@ describe("the verbs on Rollouts", () => {
   test("Guarantee (delivery): An approval to promote a Rollout covers only one step of one revision", async () => {
     const { plan, change } = await planned("promote");
     const refusalText = () =>
-      checkAsApproved({ ref: change.object, object: now() }, { ...commandContext, approved: [change] });
+      checkRolloutUnchanged({ ref: change.object, object: now() }, { ...commandContext, approved: [change] });
     set({ availableReplicas: 3 });
     assert.equal((await planned("promote")).plan.digest, plan.digest);
     assert.equal(refusalText(), null);
@@ -76,7 +76,7 @@ describe("the verbs on Rollouts", () => {
       set({ ...paused, ...moved });
       const next = await planned("promote");
       assert.notEqual(next.plan.digest, plan.digest);
-      assert.ok(!sameChange(next.change, change));
+      assert.ok(!hasSameMeaning(next.change, change));
       assert.equal(refusalText()?.code, "plan-drifted");
       const writing = { requestId: "r-1", deadlineMs: 10_000, unstablePaths: [], checkBeforeSend: async () => null };
       assert.equal((await writeChange({ cluster, change, ...writing })).kind, "stale");

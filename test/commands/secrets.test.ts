@@ -16,7 +16,7 @@ import { type Json, type JsonObject, listAt, mapAt } from "../../src/core/json/j
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { credentialKinds } from "../../src/core/secrets/credentials.ts";
-import { credentialInCommand } from "../../src/dispatch/credentials.ts";
+import { checkNoCredential } from "../../src/dispatch/credentials.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { addNote } from "../../src/features/incidents/notes.ts";
 import { chatMessage } from "../../src/integrations/slack/receive/chat-message.ts";
@@ -252,7 +252,7 @@ test("a file beside any command is searched, and so is a message for an incident
   const text = `ghp_${"aB3".repeat(12)}`;
   const input = { origin: { surface: "mention" } as never, text: "status", document: { text, authorUserIds: [] } };
   assert.equal(
-    credentialInCommand(input, parse("status", verbs))?.message,
+    checkNoCredential(input, parse("status", verbs))?.message,
     "The attachment seems to contain a credential: GitHub token.",
   );
   const said = await addNote({} as never, {} as never, { ts: "1.1" }, {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { galleryRoute, galleryService, meshDefinitions, storefront } from "../../demo/cluster/seed/storefront.ts";
-import { mutualTls } from "../../src/commands/traffic/routing/mutual-tls.ts";
+import { formatMutualTls } from "../../src/commands/traffic/routing/mutual-tls.ts";
 import { emptyView } from "../../src/core/config/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
@@ -49,10 +49,10 @@ test("mutual TLS is inherited from the mesh, names exceptions, and is unknown wh
   ];
   const plain = one("a", { host: "db", trafficPolicy: { tls: { mode: "DISABLE" } } });
   assert.match(
-    mutualTls("a", listed(policies), listed([plain])),
+    formatMutualTls("a", listed(policies), listed([plain])),
     /STRICT, set by istio-system.*app=old: DISABLE on port 80.*off for calls to db/,
   );
-  assert.match(mutualTls("a", listed([], ["a"]), listed([])), /unknown/);
+  assert.match(formatMutualTls("a", listed([], ["a"]), listed([])), /unknown/);
 });
 
 test("Guarantee (delivery): The bot refuses a traffic switch to a version without ready pods", async () => {

@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { couldEverMeet } from "../../src/approvals/quorum/feasibility.ts";
 import { simulatedRequester } from "../../src/approvals/simulate/simulated-person.ts";
-import { questionFor } from "../../src/cli/policy-question.ts";
+import { buildSimulatedQuestion } from "../../src/cli/policy-question.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import { sections } from "../../src/integrations/index.ts";
@@ -63,7 +63,7 @@ for (const name of examples) {
     }));
     const asked = { verb: "policy apply", args: {}, places: [], risks: [], dryRun: false, now: 0, reason: "needed" };
     const isPossible = people.some((who) => {
-      const decision = decidePolicy(config.policy, questionFor(config, { ...asked, who }));
+      const decision = decidePolicy(config.policy, buildSimulatedQuestion(config, { ...asked, who }));
       const others = voters.filter(({ human }) => human !== who.userId);
       return decision.kind === "approvals" && couldEverMeet(decision.requirement.need, others);
     });

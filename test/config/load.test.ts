@@ -8,7 +8,7 @@ import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import { configSchema } from "../../src/config/schema.ts";
-import { suggestion } from "../../src/config/suggestion.ts";
+import { formatSuggestion } from "../../src/config/suggestion.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { makePlace, makeQuestion } from "../approvals/make.ts";
@@ -349,9 +349,9 @@ test("durations, defaults and single names are typed", () => {
 });
 
 test("the nearest name is one that could be meant", () => {
-  assert.equal(suggestion("rolback", verbs), "did you mean “rollback”?");
-  assert.equal(suggestion("SCALE", verbs), "did you mean “scale”?");
-  assert.match(suggestion("entirely different", verbs), /^there is /);
+  assert.equal(formatSuggestion("rolback", verbs), "did you mean “rollback”?");
+  assert.equal(formatSuggestion("SCALE", verbs), "did you mean “scale”?");
+  assert.match(formatSuggestion("entirely different", verbs), /^there is /);
 });
 
 test("the schema is one of the 2020-12 dialect", () => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { appRights, website } from "../../demo/gitops/seed.ts";
 import type { Message } from "../../demo/slack/records.ts";
-import { rolloutWithinMs } from "../../src/changes/drafts/change.ts";
+import { rolloutTimeoutMs } from "../../src/changes/drafts/change.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { blockedWithinMs } from "../../src/kubernetes/judges/gitops.ts";
 import { until } from "../cluster/until.ts";
@@ -253,7 +253,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
     await editApp({ spec: { syncPolicy: { retry: { limit: -1, backoff: { duration: "2s", factor: 1 } } } } });
     const card = await startSync(`sync website --to ${"0".repeat(40)}`);
     await appWhere("a retry", (_, { retryCount }) => Number(retryCount) > 0);
-    clock.expire(rolloutWithinMs);
+    clock.expire(rolloutTimeoutMs);
     await waitForCardText(place, card, /not confirmed/);
     await idle();
     await stopped(card);

@@ -4,7 +4,7 @@ import type { TestContext } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { releaseOf, rollout } from "../../demo/cluster/seed/rollouts.ts";
 import { selectorOf, service } from "../../demo/cluster/seed/workload.ts";
-import { rolloutWithinMs } from "../../src/changes/drafts/change.ts";
+import { rolloutTimeoutMs } from "../../src/changes/drafts/change.ts";
 import { at, type Json, textAt } from "../../src/core/json/json.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
@@ -58,7 +58,7 @@ export function expiringClock(): { readonly clock: Clock; readonly expire: () =>
   const wait: Clock["wait"] = (ms, signal) =>
     systemClock.wait(
       ms,
-      ms === rolloutWithinMs && signal !== undefined ? AbortSignal.any([signal, over.signal]) : signal,
+      ms === rolloutTimeoutMs && signal !== undefined ? AbortSignal.any([signal, over.signal]) : signal,
     );
   return { clock: { ...systemClock, wait }, expire: () => over.abort() };
 }

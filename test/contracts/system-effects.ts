@@ -5,7 +5,7 @@ import { type TestContext, test } from "node:test";
 import { parseRequestId } from "../../src/core/ids.ts";
 import type { Effect, EffectState, SendOutcome } from "../../src/core/ports/effects.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
-import { isOnlyAnswered } from "../../src/core/records/http-call.ts";
+import { isHttpCall } from "../../src/core/records/http-call.ts";
 import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
@@ -42,7 +42,7 @@ export function effectContract(system: AnySystem): void {
       const { api, instance } = await openedOn(t, system);
       const { effect, change } = await effectOf(verb, instance);
       // What cannot be found again must never be sent again.
-      const isReadBack = !isOnlyAnswered(change);
+      const isReadBack = !isHttpCall(change);
       assert.ok(isReadBack || effect.retry === "never");
       assert.equal(await looked(effect), "undone");
       const writes = () => api.calls.filter(({ method }) => method !== "GET");

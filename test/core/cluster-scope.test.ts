@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clusterOfLabels, narrowToCluster } from "../../src/core/config/cluster-scope.ts";
 import { buildClusterScope, type ClusterSettings, webhookSenders } from "../../src/core/config/covered-clusters.ts";
-import { narrowMatchers, silencesElsewhere, widenMatchers } from "../../src/integrations/alertmanager/clusters.ts";
+import { narrowMatchers, targetsOtherClusters, widenMatchers } from "../../src/integrations/alertmanager/clusters.ts";
 import type { Matcher } from "../../src/integrations/alertmanager/matchers.ts";
 import { matchersText } from "../../src/integrations/alertmanager/silence-data.ts";
 
@@ -62,7 +62,7 @@ test("a silence gets a cluster matcher where a label is configured, unless it ha
   assert.equal(matchersText(narrowMatchers(labelled, widenMatchers(labelled, typed))), 'app="a", k8s=~".*"');
   const alone = view({ ...production, ...alias("production") });
   assert.equal(matchersText(narrowMatchers(alone, typed)), 'app="a", cluster=~"eu|production|"');
-  const isElsewhere = (matchers: readonly Matcher[]) => silencesElsewhere(labelled.scope, matchers, "staging");
+  const isElsewhere = (matchers: readonly Matcher[]) => targetsOtherClusters(labelled.scope, matchers, "staging");
   assert.deepEqual([typed, narrowMatchers(labelled, typed), widenMatchers(labelled, typed)].map(isElsewhere), [
     false,
     true,

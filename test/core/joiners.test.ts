@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { visible, visibleLines } from "../../src/core/text/visible.ts";
-import { visible as inSlack } from "../../src/integrations/slack/render/visible.ts";
+import { escapeInvisible as inSlack } from "../../src/integrations/slack/render/visible.ts";
 
 const needed = [
   "👩\u200D🚀 👨🏽\u200D🔧 👩\u200D❤️\u200D👨 🏳️\u200D🌈 ❤️\u200D🔥",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
-import { copiedLine, decodeText } from "../../src/core/text/decode-text.ts";
+import { decodeText, readCopiedLine } from "../../src/core/text/decode-text.ts";
 
 const text = "name: café\nwho: 渡辺 👍\n\nlast: 1\n";
 const utf16be = (given: string) => Buffer.from(given, "utf16le").swap16();
@@ -74,5 +74,5 @@ describe("refused", () => {
 
 test("a line that a message asks for is the same with the message's quotation marks around it", () => {
   for (const copied of ["accept 0123", " accept 0123\r\n", '"accept 0123"\n', "“accept 0123”", "'accept 0123'"])
-    assert.equal(copiedLine(Buffer.from(copied), "accept-log"), "accept 0123", copied);
+    assert.equal(readCopiedLine(Buffer.from(copied), "accept-log"), "accept 0123", copied);
 });

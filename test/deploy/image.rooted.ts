@@ -8,7 +8,7 @@ import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
-import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
+import { loadVerifier, readCheckpoints } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { storedLines } from "../../src/store/offline.ts";
 import { ana } from "../support/test-env.ts";
@@ -119,7 +119,7 @@ for (const [how, started] of [
     run.signal("SIGTERM");
     assert.equal(await run.ended, 0, run.output());
     assert.doesNotMatch(run.output(), /EROFS|EACCES|EPERM/);
-    const verifier = await verifierFrom(join(state, "data/keys/audit.vkey"));
+    const verifier = await loadVerifier(join(state, "data/keys/audit.vkey"));
     assert.ok(verifier !== null);
     const lines = [...storedLines(join(state, "data"))];
     const verdict = await verifyLog({

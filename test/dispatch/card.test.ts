@@ -1,7 +1,7 @@
 // Tests that the card and the vote form show the change and its new risks, and fold the rest away.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type IsMatched, matchedRisks } from "../../src/approvals/policy/matched-risks.ts";
+import { type IsMatched, matchedRiskFilter } from "../../src/approvals/policy/matched-risks.ts";
 import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Message } from "../../src/core/messages/message.ts";
@@ -54,7 +54,7 @@ test("Guarantee (approvals): A risk that a rule matched is never folded away, on
   const rule = (name: string, match: object, kind = "approvals") =>
     ({ name, match: { risks: [], ...match }, effect: { kind } }) as unknown as Rule;
   const openUnder = (rules: readonly Rule[], digest = policyDigest) => {
-    const isMatched = matchedRisks({ rules, digest } as Policy, { rules: ["asks"], policyDigest });
+    const isMatched = matchedRiskFilter({ rules, digest } as Policy, { rules: ["asks"], policyDigest });
     const { card, form } = shown(daemonSet("v2", {}, asRoot), daemonSet("v1", {}, asRoot), isMatched);
     const kinds = (text: string) => ["pod-baseline", "mutable-tag"].filter((kind) => text.includes(kind));
     assert.deepEqual(kinds(form), kinds(card));

@@ -1,7 +1,7 @@
 // Tests that the requester is never listed as an eligible approver, under any of their ids.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import type { Member, People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
@@ -23,7 +23,7 @@ test("whoever signed in after asking is not among those who can approve it", asy
   const candidates = await listCandidates(peopleOf([signedIn, other]), request, requirement);
   assert.ok("length" in candidates);
   assert.deepEqual(
-    waitingFor(request, candidates).eligible.map(({ name }) => name),
+    findEligibleApprovers(request, candidates).eligible.map(({ name }) => name),
     ["other"],
   );
 });

@@ -5,7 +5,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { handle } from "../../src/dispatch/handle.ts";
 import type { CommandDeps } from "../../src/dispatch/handling.ts";
-import { thanks } from "../../src/dispatch/vote/vote.ts";
+import { voteRecordedMessage } from "../../src/dispatch/vote/vote.ts";
 import { makePerson, makePolicy, makeRule } from "../approvals/make.ts";
 import { sampleRequest } from "../store/samples.ts";
 import { startTestEnv } from "../support/test-env.ts";
@@ -31,9 +31,9 @@ test("a guest's refused commands and clicks are counted before they are recorded
 
 test("a denial that does not stop an approved request is not thanked for as the last approval", () => {
   const approved = sampleRequest({ state: "approved", says: "" });
-  assert.doesNotMatch(JSON.stringify(thanks(approved, "deny")), /has all approvals/);
-  assert.match(JSON.stringify(thanks(approved, "deny")), /The request goes on all the same/);
-  assert.match(JSON.stringify(thanks(approved, "approve")), /has all approvals/);
+  assert.doesNotMatch(JSON.stringify(voteRecordedMessage(approved, "deny")), /has all approvals/);
+  assert.match(JSON.stringify(voteRecordedMessage(approved, "deny")), /The request goes on all the same/);
+  assert.match(JSON.stringify(voteRecordedMessage(approved, "approve")), /has all approvals/);
 });
 
 test("while the log can't go on, the refusal is its own, with what the operator must do", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { features } from "../../src/app/features.ts";
 import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
-import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
+import { normalizeFreezeArgs } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { StoredFreeze } from "../../src/core/records/freezes.ts";
 import { readStoredFreezes } from "../../src/core/records/stored-freezes.ts";
@@ -88,13 +88,17 @@ test("the end of a freeze is a moment, by the clock of whoever says it", () => {
     [{ scope: "production", until: "2026-11-26" }, "2026-11-25T23:00:00.000Z"],
   ];
   for (const [typed, until] of table) {
-    const settled = settleFreeze(typed, said);
+    const settled = normalizeFreezeArgs(typed, said);
     assert.ok(!isRefusal(settled), JSON.stringify(settled));
     assert.equal(settled.until, until, JSON.stringify(typed));
     assert.equal(settled.scope, "production");
-    assert.deepEqual(settleFreeze({ ...settled }, { ...said, zone: "UTC" }), settled, "the same again, anywhere");
+    assert.deepEqual(
+      normalizeFreezeArgs({ ...settled }, { ...said, zone: "UTC" }),
+      settled,
+      "the same again, anywhere",
+    );
   }
-  const skipped = settleFreeze(
+  const skipped = normalizeFreezeArgs(
     { scope: "x", until: "2027-03-28T02:30" },
     { ...said, now: Date.parse("2027-03-27T10:00Z") },
   );

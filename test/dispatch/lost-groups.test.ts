@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { endWithoutGroups } from "../../src/dispatch/request/lost-groups.ts";
+import { watchForLostGroups } from "../../src/dispatch/request/lost-groups.ts";
 import { makePolicy } from "../approvals/make.ts";
 
 test("under one policy they are looked for at the start, and once a minute from then on", async () => {
@@ -31,6 +31,6 @@ test("under one policy they are looked for at the start, and once a minute from 
     },
     features,
   } as unknown as Deps;
-  await endWithoutGroups(deps, ending.signal);
+  await watchForLostGroups(deps, ending.signal);
   assert.deepEqual(looks, [0, 60_000, 120_000]);
 });

@@ -10,7 +10,7 @@ import { verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { flagName } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
-import { stepCommand } from "../../src/dispatch/parse/step-command.ts";
+import { parseStepCommand } from "../../src/dispatch/parse/step-command.ts";
 
 const understood: readonly (readonly [string, string, Partial<Omit<Parsed, "action">>])[] = [
   ["", "help", {}],
@@ -271,7 +271,7 @@ test("a repeated flag is merged, or refused with the command for each value", ()
   assert.match(read("restart cart -n shop --namespace web"), /restart cart -n shop` or `\/ops restart cart -n web`/);
   assert.equal(read("restart staging:cart --cluster production"), "For staging, type `/ops restart staging:cart`");
   assert.equal(read("restart shop/deploy/cart -n web"), "For shop, type `/ops restart shop/deploy/cart`");
-  assert.ok(isRefusal(stepCommand("rollback cart --to 3 --to 2", verbs)));
+  assert.ok(isRefusal(parseStepCommand("rollback cart --to 3 --to 2", verbs)));
 });
 
 test("the command line merges a repeated list, refuses a second file, and takes the last of any other option", () => {

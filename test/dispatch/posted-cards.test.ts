@@ -14,7 +14,7 @@ import type { Request } from "../../src/core/records/request.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { messages } from "../../src/dispatch/messages.ts";
 import { cardKey } from "../../src/dispatch/request/card-key.ts";
-import { adoptPosted } from "../../src/dispatch/request/posted-cards.ts";
+import { recoverPostedCards } from "../../src/dispatch/request/posted-cards.ts";
 import { everyone, pending } from "../approvals/fixtures.ts";
 import { opened } from "../approvals/make.ts";
 import {
@@ -86,7 +86,7 @@ function depsOn(store: Store, more: Partial<Deps> = {}): Deps {
 
 test("all that are open are looked at, by their places and not by their documents, fifty at a time", async (t) => {
   const { store, pages } = await filled(t);
-  await adoptPosted(depsOn(store), neverAborted);
+  await recoverPostedCards(depsOn(store), neverAborted);
   assert.deepEqual(
     pages,
     [50, 50, 21],
@@ -96,7 +96,7 @@ test("all that are open are looked at, by their places and not by their document
     assert.equal((await store.requests.get(idAt(index)))?.card.ts, `new.${idAt(index)}`);
   assert.equal((await store.requests.get(idAt(121)))?.card.ts, "121.1");
   assert.equal((await store.audit.list({ code: "request.posted", limit: 999 })).length, 120);
-  await adoptPosted(depsOn(store), neverAborted);
+  await recoverPostedCards(depsOn(store), neverAborted);
   assert.equal((await store.audit.list({ code: "request.posted", limit: 999 })).length, 120, "twice does no more");
 });
 
@@ -105,7 +105,7 @@ test("a card that was posted for the first time begins its votes", async (t) => 
   const request: Request = opened(pending().requirement, everyone);
   await store.transact((tx) => tx.requests.insert(request));
   await store.outbox.markSent([0], { key: cardKey(request), channelId: "C2", ts: "7.1", sentAt: 1 }, isCard);
-  await adoptPosted(depsOn(store), neverAborted);
+  await recoverPostedCards(depsOn(store), neverAborted);
   const found = await store.requests.get(request.id);
   assert.deepEqual([found?.state, found?.card.ts], ["pending", "7.1"]);
 });
@@ -124,7 +124,7 @@ test("a store that is away is asked again; a request that cannot be recorded kee
     return store.outbox.sent(key);
   };
   const broken = { ...store, requests: { ...store.requests, unplaced }, outbox: { ...store.outbox, sent } };
-  const done = adoptPosted(depsOn(broken, { clock }), neverAborted);
+  const done = recoverPostedCards(depsOn(broken, { clock }), neverAborted);
   while (asked < 1) await new Promise((resolve) => setImmediate(resolve));
   await new Promise((resolve) => setImmediate(resolve));
   clock.set(clock.now() + 5_000);

@@ -11,7 +11,7 @@ import type { JobHandlers } from "../../src/core/ports/jobs.ts";
 import { allJobKinds } from "../../src/core/ports/stored-jobs.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { heldAfterRestore } from "../../src/dispatch/restore/jobs.ts";
+import { withRestoreHold } from "../../src/dispatch/restore/jobs.ts";
 import { mayAskAgain } from "../../src/dispatch/restore/requests.ts";
 import { resetAfterRestore } from "../../src/dispatch/restore/reset.ts";
 import { both } from "../approvals/fixtures.ts";
@@ -249,7 +249,7 @@ test("Guarantee (audit): No job runs before a restore is reset, and none that ch
     const ran: string[] = [];
     const all = Object.fromEntries([...allJobKinds, "new"].map((kind) => [kind, async () => void ran.push(kind)]));
     const restores = { needsReset: () => state.needsReset, waiting: () => (state.isWaiting ? {} : null) };
-    for (const run of Object.values(heldAfterRestore(all as unknown as JobHandlers, restores, manualClock())))
+    for (const run of Object.values(withRestoreHold(all as unknown as JobHandlers, restores, manualClock())))
       await run({} as never, new AbortController().signal);
     return ran;
   };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { People } from "../../src/core/ports/people.ts";
 import { type Refusal, refuse } from "../../src/core/refusal.ts";
-import { signInFirst } from "../../src/dispatch/decide/sign-in-first.ts";
+import { withSignInHint } from "../../src/dispatch/decide/sign-in-first.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { toRefusal } from "../../src/integrations/kubernetes/refusals.ts";
 import { makePerson } from "../approvals/make.ts";
@@ -12,7 +12,7 @@ const people: Partial<People> = { person: async () => ({ ...makePerson("ana"), s
 
 async function said(identity: object | null, refusal: Refusal): Promise<Refusal> {
   const config = { command: "/ops", identity, clusters: [{ impersonation: {} }] };
-  const reply = await signInFirst({ config, people } as unknown as Deps, "U1", { kind: "refusal", refusal });
+  const reply = await withSignInHint({ config, people } as unknown as Deps, "U1", { kind: "refusal", refusal });
   assert.ok(reply.kind === "refusal");
   return reply.refusal;
 }

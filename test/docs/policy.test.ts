@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { declared } from "../../src/approvals/cel/types.ts";
+import { variableTypes } from "../../src/approvals/cel/types.ts";
 import { ruleCondition } from "../../src/config/sections/conditions.ts";
 import { ruleLimits as limits } from "../../src/config/sections/policy.ts";
 
@@ -30,8 +30,8 @@ test("every limit stands in its table", () => {
 });
 
 test("every name of an expression stands in its table, with its fields", () => {
-  assert.deepEqual([...column("CEL expressions", 1)].sort(), Object.keys(declared).sort());
-  for (const [name, type] of Object.entries(declared)) {
+  assert.deepEqual([...column("CEL expressions", 1)].sort(), Object.keys(variableTypes).sort());
+  for (const [name, type] of Object.entries(variableTypes)) {
     if (type.kind !== "object") continue;
     const row =
       section("CEL expressions")

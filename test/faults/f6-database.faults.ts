@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
+import { loadVerifier, readCheckpoints } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { sql } from "../postgres/fresh.ts";
 import { demandStandby } from "../postgres/standby.ts";
@@ -186,7 +186,7 @@ test("F6: a standby without the last records takes over: nothing is changed unti
   const writes = (name: string): number => history.cluster.filter(({ path }) => path.endsWith(`/${name}`)).length;
   assert.deepEqual(["kept", "lost", "after"].map(writes), [1, 1, 1]);
   const checkpoints = await readCheckpoints(join(directory, "checkpoints"));
-  const verifier = await verifierFrom(history.key);
+  const verifier = await loadVerifier(history.key);
   assert.ok(verifier !== null);
   const verdict = await verifyLog({ lines: history.log, checkpoints, verifier });
   assert.ok(verdict.ok, verdict.message);

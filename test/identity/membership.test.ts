@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName } from "../../src/core/ids.ts";
-import { findGroupCycles, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
+import { findGroupCycles, withNestedGroups, withParentGroups } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import {
   describeMembership,
@@ -97,8 +97,8 @@ test("assurance: the directory alone, a link, and a step-up while it is fresh", 
 });
 
 test("groups within groups are resolved over any depth, and circles are named with their way", () => {
-  assert.deepEqual(groupsAbove(groups, [g("slack")]), [g("slack"), g("outer"), g("outermost")]);
-  assert.deepEqual([...groupsBelow(groups, g("outermost"))].sort(), ["listed", "outer", "outermost", "slack"]);
+  assert.deepEqual(withParentGroups(groups, [g("slack")]), [g("slack"), g("outer"), g("outermost")]);
+  assert.deepEqual([...withNestedGroups(groups, g("outermost"))].sort(), ["listed", "outer", "outermost", "slack"]);
   const ring = [
     group("a", { groups: [g("b")] }),
     group("b", { groups: [g("x"), g("c")] }),
@@ -111,5 +111,5 @@ test("groups within groups are resolved over any depth, and circles are named wi
     ["self", "self"],
   ]);
   assert.deepEqual(findGroupCycles(groups), []);
-  assert.deepEqual([...groupsBelow(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
+  assert.deepEqual([...withNestedGroups(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { SignIn } from "../../src/core/records/sign-in.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { beginSignIn, checkAccount, type SignInEvent, step } from "../../src/identity/session.ts";
+import { advanceSignIn, beginSignIn, checkAccount, type SignInEvent } from "../../src/identity/session.ts";
 import { account, proven, secrets, start } from "./make.ts";
 
 const fresh = (): SignIn =>
@@ -30,7 +30,7 @@ test("law: finished is reached once, by one browser, in the one order, within te
       let taken: string[] = [];
       for (const [each, later] of events) {
         now += later;
-        const next = step(signIn, each, now);
+        const next = advanceSignIn(signIn, each, now);
         if (isRefusal(next)) continue;
         assert.equal(next.revision, signIn.revision + 1);
         if (signIn.browserHash !== null) assert.equal(next.browserHash, signIn.browserHash);

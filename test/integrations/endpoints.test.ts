@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { fakeEndpoint } from "../../demo/fakes/endpoints/fake.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { effects } from "../../src/integrations/endpoints/effects.ts";
-import { belowUrl, readPath } from "../../src/integrations/endpoints/read-call.ts";
+import { readPath, toRelativePath } from "../../src/integrations/endpoints/read-call.ts";
 import { system } from "../../src/integrations/endpoints/system.ts";
 import { runs } from "../support/property-runs.ts";
 import { goodToken, portOf, serveFake } from "../support/serve-fake.ts";
@@ -36,7 +36,8 @@ test("a path that could leave the configured URL is never sent", async () => {
 test("any path that is taken stays below the URL, also when it is decoded first", () => {
   const unit = fc.constantFrom(..."/.a?#@\\\t", "..", "%2e", "%2f", "%20");
   const stays = (path: string): boolean =>
-    isRefusal(readPath(path)) || `${new URL(url + decodeURIComponent(belowUrl(path))).pathname}/`.startsWith("/admin/");
+    isRefusal(readPath(path)) ||
+    `${new URL(url + decodeURIComponent(toRelativePath(path))).pathname}/`.startsWith("/admin/");
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 5 }), (rest) => stays(`/${rest}`)),
     { numRuns: runs(2_000) },

@@ -8,9 +8,9 @@ import type { Call, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { aboutPlan } from "../../src/dispatch/plan/question.ts";
+import { planScope } from "../../src/dispatch/plan/question.ts";
 import { suspension } from "../../src/kubernetes/gitops/app.ts";
-import { parentUndoes, setIgnores, withoutAutomated } from "../../src/kubernetes/gitops/argo-owners.ts";
+import { appSetIgnores, parentUndoes, withoutAutomated } from "../../src/kubernetes/gitops/argo-owners.ts";
 import { ownerClaims } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { formatOperation, withoutLastOperation } from "../../src/kubernetes/gitops/operation.ts";
 import { argoTermination } from "../../src/kubernetes/judges/argo-termination.ts";
@@ -64,7 +64,7 @@ test("with a custom label key the owner is the app that lists the object, whatev
 
 test("a rule of an ApplicationSet counts only if it covers the automatic sync of this app", () => {
   const ignores = (rule: JsonObject, field = suspension(website).field) =>
-    setIgnores({ spec: { ignoreApplicationDifferences: [rule] } }, "site", field);
+    appSetIgnores({ spec: { ignoreApplicationDifferences: [rule] } }, "site", field);
   const onlyEnabled = { jsonPointers: ["/spec/syncPolicy/automated/enabled"] };
   for (const rule of [
     { jsonPointers: ["/spec/syncPolicy"] },
@@ -146,7 +146,7 @@ test("a suspension shows no new risk, but rules on runs-code still match it", ()
       before: website,
       after,
     } as unknown as PreviewedChange);
-    const question = aboutPlan({ changes: [], risks }, { environmentOf: () => "", clustersOf: () => [] });
+    const question = planScope({ changes: [], risks }, { environmentOf: () => "", clustersOf: () => [] });
     return [risks[0]?.isKnown, question.newRisks ?? question.risks];
   };
   const syncPolicy = { ...website.spec.syncPolicy, automated: { selfHeal: true, enabled: false } };

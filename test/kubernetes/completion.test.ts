@@ -1,7 +1,7 @@
 // Tests when a backup, a restore or a new database counts as finished.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { completionStatus, hasEnd } from "../../src/kubernetes/completion.ts";
+import { canComplete, completionStatus } from "../../src/kubernetes/completion.ts";
 import { cnpg, velero } from "../support/backup-tools.ts";
 
 test("only a completed backup or restore has succeeded, and a phase that is not known is no end", () => {
@@ -38,7 +38,7 @@ test("a kind of the same name in another group has no end", () => {
     verbs: [],
     subresources: [],
   };
-  const has = (group: string, kind: string) => hasEnd({ ...rest, group, kind });
+  const has = (group: string, kind: string) => canComplete({ ...rest, group, kind });
   assert.deepEqual(
     [has("batch", "Job"), has(cnpg, "Cluster"), has("cluster.x-k8s.io", "Cluster")],
     [true, true, false],

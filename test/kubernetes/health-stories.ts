@@ -3,7 +3,7 @@
 import type { Facts } from "../../src/commands/diagnose/facts.ts";
 import { type JsonObject, mapAt } from "../../src/core/json/json.ts";
 import type { KubeObject } from "../../src/core/kube/kube.ts";
-import type { PodPast } from "../../src/core/kube/pod-past.ts";
+import type { PodHistory } from "../../src/core/kube/pod-past.ts";
 import type { Health } from "../../src/kubernetes/health/symptom.ts";
 import {
   ago,
@@ -27,7 +27,7 @@ export interface Story {
   readonly workload: KubeObject;
   readonly pods: readonly KubeObject[];
   readonly events: readonly KubeObject[];
-  readonly watched: readonly PodPast[];
+  readonly watched: readonly PodHistory[];
 }
 
 function labelled(whole: KubeObject): KubeObject {
@@ -67,7 +67,7 @@ const probeFailed = (count: number, first: number, last: number): KubeObject => 
   count,
   lastTimestamp: ago(last),
 });
-const lost = (...minutes: readonly number[]): PodPast => ({
+const lost = (...minutes: readonly number[]): PodHistory => ({
   namespace: "shop",
   pod: "checkout-1-a",
   workload: "Deployment/checkout",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { assigned } from "../../src/kubernetes/locate/assignments.ts";
+import { applyAssignments } from "../../src/kubernetes/locate/assignments.ts";
 import type { WantedField } from "../../src/kubernetes/locate/fields.ts";
 import { locateValues } from "../../src/kubernetes/locate/release.ts";
 import { mergedValues } from "../../src/kubernetes/merge-patch.ts";
@@ -37,9 +37,9 @@ async function valuesFor(values: JsonObject, ...fields: WantedField[]): Promise<
     values,
     templates: ["{{ toYaml .Values.moreEnv }}"],
     objects: render(values),
-    render: async (changes) => render(assigned(values, changes)),
+    render: async (changes) => render(applyAssignments(values, changes)),
   });
-  return isRefusal(found) ? `${found.code}: ${found.message}` : assigned(values, found.changes);
+  return isRefusal(found) ? `${found.code}: ${found.message}` : applyAssignments(values, found.changes);
 }
 
 test("the values of a release get an image, a variable and resources, and lose the last two again", async () => {

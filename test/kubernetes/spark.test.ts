@@ -1,7 +1,7 @@
 // Tests parsing of Spark's units and settings, the advice given, and the verification of results.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatRunCost, hourlyCost } from "../../src/commands/spark/applications/cost.ts";
+import { formatHourlyCost, formatRunCost } from "../../src/commands/spark/applications/cost.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { sparkJudge } from "../../src/kubernetes/judges/spark.ts";
 import { adviceFor, memoryFormula } from "../../src/kubernetes/spark/advice.ts";
@@ -91,10 +91,10 @@ test("the cost is of what pods request, and a range under dynamic allocation", (
     "at least 4.00 EUR",
   );
   assert.equal(
-    hourlyCost(runSize({ driver: pod, executor: pod }), prices),
+    formatHourlyCost(runSize({ driver: pod, executor: pod }), prices),
     "An hour costs 4.00 EUR: 2 cores × 1 + 4 GiB × 0.5.",
   );
-  assert.match(hourlyCost(runSize({}), null), /no section prices/);
+  assert.match(formatHourlyCost(runSize({}), null), /no section prices/);
 });
 
 test("the judge believes only the status of a new submission, and never repeats the operator's error", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LogFields } from "../../src/core/ports/log.ts";
-import { fits, inspectPostgresQueue } from "../../src/jobs/bullmq/inspect-postgres.ts";
+import { compareSchemaVersion, inspectPostgresQueue } from "../../src/jobs/bullmq/inspect-postgres.ts";
 import { defaultLimits } from "../contracts/jobs.ts";
 import { silent } from "../store/samples.ts";
 import { given, postgresSource, redisSource, sql } from "./harness.ts";
@@ -17,10 +17,10 @@ test("the schema in the database: not there, made by the queue, made by a newer 
   const queue = await source.open({ ...needs, log: silent });
   await queue.close();
   const made = await inspectPostgresQueue({ pool });
-  assert.ok(made.kind === "there" && made.mayUse && fits(made) === "yes", JSON.stringify(made));
+  assert.ok(made.kind === "there" && made.mayUse && compareSchemaVersion(made) === "yes", JSON.stringify(made));
   await sql(url, "UPDATE bullmq.migration SET min_client_version = 99");
   const newer = await inspectPostgresQueue({ pool });
-  assert.ok(newer.kind === "there" && fits(newer) === "newer");
+  assert.ok(newer.kind === "there" && compareSchemaVersion(newer) === "newer");
 });
 
 test("a Redis that throws keys away is told to the log, once, and nothing is printed", async (t) => {

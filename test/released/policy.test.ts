@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { votesIn } from "../../src/approvals/quorum/vote-conditions.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -57,7 +57,7 @@ function checkNotWeaker(then: Word, now: Word): string | null {
   const fewer = bitsOf(now.enough) & ~bitsOf(then.enough);
   if (fewer !== 0n) return "fewer approvals are enough now";
   // Joined with what was asked then, what is asked now stays as it is: it asks for all of that already.
-  const joined = stricter(whole(now), whole(then));
+  const joined = stricterRequirement(whole(now), whole(then));
   const { need: _, tell: __, ...asked } = joined;
   const { need: ___, tell: ____, ...asks } = whole(now);
   return isSame(asked, asks) ? null : `less is asked of approvals now: ${JSON.stringify(asks)}`;
@@ -79,7 +79,7 @@ test("what docs/operate/upgrade.md says of an upgrade: two things ask for less, 
   const asks = (group: string, more: Partial<Requirement>): Requirement =>
     makeRequirement({ kind: "votes", count: 1, groups: [asGroupName(group)] }, { said: [], ...more });
   const both = (platform: Partial<Requirement>) =>
-    stricter(
+    stricterRequirement(
       asks("platform", platform),
       asks("security", { stepUp: fresh, denyThreshold: 2, said: ["denyThreshold"] }),
     );

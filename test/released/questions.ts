@@ -1,7 +1,7 @@
 // Fixed questions to the example policy, and its answers in a stable form: allowed, refused, or who must approve.
 import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Place, Question, Requirement } from "../../src/core/policy/policy.ts";
@@ -85,7 +85,7 @@ function asksOf(requirement: Requirement): Asks {
 
 function enoughFor({ need }: Requirement): string {
   const among = (bits: number) => voters.filter((_, index) => (bits & (1 << index)) !== 0);
-  const bits = Array.from({ length: 2 ** voters.length }, (_, each) => solve(need, among(each)).met);
+  const bits = Array.from({ length: 2 ** voters.length }, (_, each) => solveNeed(need, among(each)).met);
   return (
     bits
       .map((met) => (met ? "1" : "0"))

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadFake } from "../../demo/fakes/index.ts";
 import { buildClusterScope } from "../../src/core/config/covered-clusters.ts";
-import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
+import { hasAlertEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/system.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
@@ -29,7 +29,7 @@ test("alerts are checked against Alertmanager", async (t) => {
 test("Guarantee (incidents): The bot never treats an alert as resolved because Alertmanager has just restarted or is unreachable", () => {
   const known = { key: "f1@5", incident: "inc-1", isFiring: true, name: "Slow", heardAt: 0, listedBy: "am 1000" };
   const empty = (askedAt: number, startedAt: [string, number][]) =>
-    hasEnded(known, { askedAt, firing: new Map(), startedAt: new Map(startedAt), isComplete: true });
+    hasAlertEnded(known, { askedAt, firing: new Map(), startedAt: new Map(startedAt), isComplete: true });
   assert.equal(empty(2_000, [["am", 1_000]]), true);
   assert.equal(empty(60_000, [["am", 50_000]]), false);
   assert.equal(empty(350_000, [["am", 50_000]]), true);

@@ -7,11 +7,11 @@ import { delimiter, dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { parse as parseYaml } from "yaml";
 import { sparkApplication } from "../../demo/spark/seed.ts";
-import { frozenBy } from "../../src/approvals/freezes/manual-freezes.ts";
+import { findBlockingFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { covers } from "../../src/approvals/policy/steps.ts";
-import { questionFrom } from "../../src/approvals/simulate/recorded-question.ts";
-import { questionFor } from "../../src/cli/policy-question.ts";
+import { requirementCovers } from "../../src/approvals/policy/steps.ts";
+import { parseRecordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
+import { buildSimulatedQuestion } from "../../src/cli/policy-question.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { singularOf } from "../../src/core/kube/kube.ts";
@@ -204,7 +204,7 @@ for (const verb of [...changing.filter((one) => !later.includes(one)), ...later]
 const asked = [];
 test("the audit log has the question of each", async () => {
   await testEnv.stopBot();
-  const questions = (await testEnv.records()).flatMap(({ details }) => questionFrom(details) ?? []);
+  const questions = (await testEnv.records()).flatMap(({ details }) => parseRecordedQuestion(details) ?? []);
   for (const [reason, one] of tried) {
     const question = questions.find((each) => each.reason === reason);
     assert.ok(question !== undefined, reason);
@@ -284,7 +284,7 @@ test("Guarantee (policy): A rule on a command, name, label, kind or namespace ap
       const holds =
         decidePolicy(denying(match), one.question).rule === "it" &&
         approvals.rules?.includes("it") &&
-        (!mayFreeze || frozenBy({ ...allowing, freezes: [freeze] }, one.question) !== null);
+        (!mayFreeze || findBlockingFreeze({ ...allowing, freezes: [freeze] }, one.question) !== null);
       return holds ? [] : [`${one.command}, by ${one.way}: ${JSON.stringify(match)}`];
     });
   });
@@ -322,7 +322,7 @@ test("Guarantee (policy): Under each release's example policy, no newer command 
             older.kind === "allow" ||
             (older.kind === "approvals" &&
               decision.kind === "approvals" &&
-              covers(decision.requirement, older.requirement));
+              requirementCovers(decision.requirement, older.requirement));
           assert.ok(isEnough, `${release.name}: ${one.command}, by ${one.way}, against ${verb} of ${kind}`);
         }
   }
@@ -337,7 +337,10 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       // These have no target, or one that a plan of several steps leaves alone.
       if ((places.length === 0 && verb.system === undefined) || verb.name === "rotate") return [];
       const given = { verb: verb.name, args: question.args, places, risks: [], dryRun: false, now: question.now };
-      const simulated = questionFor(loaded, { ...given, who: { groups: ["engineers"], assurance: "linked" } });
+      const simulated = buildSimulatedQuestion(loaded, {
+        ...given,
+        who: { groups: ["engineers"], assurance: "linked" },
+      });
       // Only a plan tells which further verbs it needs, and what an app deploys.
       const declared = question.steps?.filter((step) => verb.alsoDecidedAs?.includes(step.verb)) ?? [];
       const known = { ...question, steps: declared };

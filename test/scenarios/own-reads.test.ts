@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { basicReads, verbRightsIn } from "../../src/cli/rbac/verbs.ts";
+import { basicReads, clusterVerbRights } from "../../src/cli/rbac/verbs.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { sendCommand } from "../support/chat.ts";
@@ -59,7 +59,7 @@ test("Guarantee (kubernetes): The rights printed for a bot without impersonation
             { group: "batch", resource: "jobs" },
           ]
         : [];
-    const own = verbRightsIn({ ...config, policy }, cluster, { listed, allVerbs: true }).find(
+    const own = clusterVerbRights({ ...config, policy }, cluster, { listed, allVerbs: true }).find(
       (one) => one.name === name,
     );
     const given = [...basicReads, ...(own?.reads ?? [])].map(({ apiGroups, resources }) => `${apiGroups} ${resources}`);

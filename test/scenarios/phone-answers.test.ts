@@ -5,7 +5,7 @@ import { formatMessage } from "../../demo/say/text.ts";
 import { elementsOf, pressablesOf } from "../../demo/slack/block-ids.ts";
 import { listOf, objsOf, textOf } from "../../demo/slack/read.ts";
 import type { Message, Obj } from "../../demo/slack/records.ts";
-import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { messageText, openText } from "../support/chat.ts";
 import { readExamples, verdictOf } from "../support/read-examples.ts";
 import { startSignedInDemo } from "../support/signed-in-demo.ts";
@@ -16,7 +16,7 @@ after(() => demo.stop());
 const { slack } = demo;
 
 async function answerTo(act: () => Promise<unknown>): Promise<Message> {
-  const answers = () => slack.ephemerals(ana).filter(({ text }) => !text.startsWith(stillWaiting));
+  const answers = () => slack.ephemerals(ana).filter(({ text }) => !text.startsWith(stillWaitingPrefix));
   const before = answers().length;
   await act();
   return slack.waitUntil(() => answers()[before], "an answer", 60_000);

@@ -1,7 +1,7 @@
 // Tests whole bots on PostgreSQL: one alone, two at once with shared state, and one taking over from another.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
+import { loadVerifier, readCheckpoints } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { freshDatabase, serverUrl, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
@@ -20,7 +20,7 @@ async function done(testEnv: TestEnv, ts: string): Promise<void> {
 /** The log of the database, by the public key and the checkpoints alone. */
 async function verified(testEnv: TestEnv, url: string) {
   const lines = (await sql(url, "SELECT line FROM audit ORDER BY seq")).map(({ line }) => String(line));
-  const verifier = await verifierFrom(`${testEnv.directory}/data/keys/audit.vkey`);
+  const verifier = await loadVerifier(`${testEnv.directory}/data/keys/audit.vkey`);
   assert.ok(verifier !== null);
   const checkpoints = await readCheckpoints(`${testEnv.directory}/checkpoints`);
   return { verdict: await verifyLog({ lines, checkpoints, verifier }), lines };

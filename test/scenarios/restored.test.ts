@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Message } from "../../demo/slack/records.ts";
-import { readCheckpoints, verifierFrom } from "../../src/audit/files.ts";
+import { loadVerifier, readCheckpoints } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { storedLines } from "../../src/store/offline.ts";
 import { waitUntilAccepted, writeAcceptFile } from "../support/accept-audit-log.ts";
@@ -98,7 +98,7 @@ test("a new signing key signs the whole log once a person has accepted it; the o
   const checkpoints = join(testEnv.directory, "checkpoints");
   const aside = readdirSync(checkpoints).find((name) => name.startsWith("abandoned-")) ?? "";
   const verdictBy = async (vkey: string, directory: string) => {
-    const verifier = await verifierFrom(vkey);
+    const verifier = await loadVerifier(vkey);
     assert.ok(verifier);
     const lines = storedLines(join(testEnv.directory, "data"));
     return verifyLog({ lines, checkpoints: await readCheckpoints(directory), verifier });

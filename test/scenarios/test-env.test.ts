@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { readCalendar } from "../../src/integrations/ical/read.ts";
-import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -90,6 +90,8 @@ for (const [name, options, isCalledSlow] of [
     faultOnce(testEnv.cluster, ({ path }) => path.endsWith("/resourcequotas"), {}, stall);
     await sendCommand(testEnv, ana, "checks daily shop");
     await testEnv.idle();
-    const line = await testEnv.slack.waitForMessage(({ text }) => text.startsWith(stillWaiting), 0).catch(() => null);
+    const line = await testEnv.slack
+      .waitForMessage(({ text }) => text.startsWith(stillWaitingPrefix), 0)
+      .catch(() => null);
     assert.equal(line !== null, isCalledSlow);
   });

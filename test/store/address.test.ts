@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 import { clockRefusal } from "../../src/app/database.ts";
 import { parseAddress } from "../../src/store/postgres/address.ts";
-import { numberPlaceholders, tablesIn, typeParser } from "../../src/store/postgres/dialect.ts";
+import { numberPlaceholders, toPostgresDdl, typeParser } from "../../src/store/postgres/dialect.ts";
 import { isUnavailable, toFault } from "../../src/store/postgres/faults.ts";
 import { explainRefusal } from "../../src/store/postgres/refusals.ts";
 import { temporaryDirectory } from "./samples.ts";
@@ -104,7 +104,7 @@ test("a fault of the way or the operator means unavailable, and a statement that
 
 test("what both databases know is written for PostgreSQL: bytes decide, numbers are large, parameters have numbers", () => {
   assert.equal(
-    tablesIn("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL, quiet INTEGER)"),
+    toPostgresDdl("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL, quiet INTEGER)"),
     'CREATE TABLE t (id BIGINT NOT NULL PRIMARY KEY, name TEXT COLLATE "C" NOT NULL, quiet INTEGER)',
   );
   assert.equal(numberPlaceholders("SET a = ?, b = ? WHERE c = ?"), "SET a = $1, b = $2 WHERE c = $3");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bot } from "../../src/app/bot.ts";
-import type { Stopped } from "../../src/app/operations/ready.ts";
+import type { StopReason } from "../../src/app/operations/ready.ts";
 import { findBot } from "../../src/app/server/control-client.ts";
 import { checkChanges } from "../../src/cli/doctor/changes.ts";
 import type { CheckContext } from "../../src/cli/doctor/finding.ts";
@@ -30,9 +30,9 @@ interface Here {
   readonly lines: readonly Line[];
 }
 
-async function stoppedNow({ bot }: Pick<Here, "bot">): Promise<readonly Stopped[]> {
+async function stoppedNow({ bot }: Pick<Here, "bot">): Promise<readonly StopReason[]> {
   const answer = await fetch(`http://127.0.0.1:${bot.operationsPort}/readyz`);
-  return ((await answer.json()) as { readonly changesStopped: readonly Stopped[] }).changesStopped;
+  return ((await answer.json()) as { readonly changesStopped: readonly StopReason[] }).changesStopped;
 }
 
 async function metricOf({ bot }: Pick<Here, "bot">, cause: string): Promise<string | undefined> {

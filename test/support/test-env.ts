@@ -23,7 +23,7 @@ import type { Log } from "../../src/core/ports/log.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
 import { type RunningBot, untilIdle } from "./idle.ts";
@@ -240,7 +240,7 @@ export function actionIdOf(message: Message, route: string): string {
 function answersOnly(slack: LocalSlack): LocalSlack {
   return {
     ...slack,
-    ephemerals: (user) => slack.ephemerals(user).filter(({ text }) => !text.startsWith(stillWaiting)),
+    ephemerals: (user) => slack.ephemerals(user).filter(({ text }) => !text.startsWith(stillWaitingPrefix)),
   };
 }
 

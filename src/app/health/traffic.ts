@@ -16,12 +16,12 @@ const earlyEventMs = 10_000;
 
 export const initialTraffic = (now: number): Traffic => ({ postedAt: null, heardAt: now, unheardSince: null });
 
-export function afterPost({ heardAt, unheardSince }: Traffic, now: number): Traffic {
+export function trafficAfterPost({ heardAt, unheardSince }: Traffic, now: number): Traffic {
   const isAnswered = now >= heardAt && now - heardAt <= earlyEventMs;
   return { heardAt, postedAt: now, unheardSince: unheardSince ?? (isAnswered ? null : now) };
 }
 
-export function afterInbound({ postedAt }: Traffic, now: number): Traffic {
+export function trafficAfterInbound({ postedAt }: Traffic, now: number): Traffic {
   return { postedAt, heardAt: now, unheardSince: null };
 }
 

@@ -6,7 +6,7 @@ import { startHeartbeat } from "./heartbeat.ts";
 import type { FromListener, ListenerOptions, ToListener } from "./messages.ts";
 
 /** Handlers by path. The query is the text after the `?`. A thrown error is logged and answered with 500. */
-export type Answers = Readonly<Record<string, (query: URLSearchParams) => Promise<WebResponse> | WebResponse>>;
+export type PathHandlers = Readonly<Record<string, (query: URLSearchParams) => Promise<WebResponse> | WebResponse>>;
 
 export interface OperationsListener {
   /** null if the port was in use. */
@@ -18,7 +18,7 @@ export interface OperationsListener {
 export interface ListenOptions {
   readonly host: string;
   readonly port: number;
-  readonly answers: Answers;
+  readonly answers: PathHandlers;
   readonly log: Log;
   /** Where Node keeps compiled modules. The thread gets nothing else from the environment. */
   readonly compileCache?: string | undefined;
@@ -72,7 +72,7 @@ export async function listenForOperations(options: ListenOptions): Promise<Opera
 }
 
 async function answerRequest(
-  answers: Answers,
+  answers: PathHandlers,
   { path, query }: { readonly path: string; readonly query: string },
   log: Log,
 ): Promise<WebResponse> {

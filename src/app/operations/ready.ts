@@ -16,7 +16,7 @@ export interface ReadinessState {
  * block changes. `exclude=messages` also covers a rejected Slack token, since people must still be told about it.
  * The process's own state can't be excluded. `changesStopped` always lists every reason why changes are refused.
  */
-export function readiness({ notServing, parts }: ReadinessState, query: URLSearchParams): WebResponse {
+export function readinessResponse({ notServing, parts }: ReadinessState, query: URLSearchParams): WebResponse {
   const excluded = new Set(query.getAll("exclude"));
   const isLeftOut = (part: ComponentHealth): boolean =>
     excluded.has(part.kind) ||
@@ -32,11 +32,11 @@ export function readiness({ notServing, parts }: ReadinessState, query: URLSearc
   return {
     status: notReady.length === 0 ? 200 : 503,
     headers: { "content-type": "application/json" },
-    body: `${JSON.stringify({ notReady, changesStopped: stoppedBy(parts) })}\n`,
+    body: `${JSON.stringify({ notReady, changesStopped: listStopReasons(parts) })}\n`,
   };
 }
 
-export interface Stopped {
+export interface StopReason {
   readonly cause: string;
   readonly since: string;
   readonly says: string;
@@ -44,7 +44,7 @@ export interface Stopped {
 }
 
 /** Lists each reason why changes are refused now. */
-export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[] {
+export function listStopReasons(parts: readonly ComponentHealth[]): readonly StopReason[] {
   return parts
     .filter((part) => part.stops)
     .map((part) => ({

@@ -9,7 +9,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { LogMismatch } from "../../audit/continuity.ts";
 import type { Log } from "../../core/ports/log.ts";
-import type { Stopped } from "../operations/ready.ts";
+import type { StopReason } from "../operations/ready.ts";
 
 export interface ControlStatus {
   readonly version: string;
@@ -24,7 +24,7 @@ export interface ControlStatus {
   /** The mismatch that locks the log, for `countersign accept`. A bot of an earlier version leaves it out. */
   readonly mismatch?: LogMismatch | null;
   /** Each reason why changes are refused at the moment, as in `/readyz`. */
-  readonly changesStopped: readonly Stopped[];
+  readonly changesStopped: readonly StopReason[];
 }
 
 /** The newest signed checkpoint: what `audit prove` proves against. */

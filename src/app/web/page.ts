@@ -58,12 +58,12 @@ export function page(
 }
 
 /** Replaces `/ops` in the page with the configured slash command. */
-export function withCommandsAs(command: string, response: WebResponse): WebResponse {
+export function withSlashCommand(command: string, response: WebResponse): WebResponse {
   return { ...response, body: response.body.replaceAll("<code>/ops ", `<code>${escapeHtml(command)} `) };
 }
 
 /** See Other: whatever the method was, the browser asks for the next page with GET. */
-export function sendTo(url: string, headers: WebResponse["headers"] = {}): WebResponse {
+export function redirectTo(url: string, headers: WebResponse["headers"] = {}): WebResponse {
   return { status: 303, headers: { ...pageHeaders, ...headers, location: url }, body: "" };
 }
 

@@ -3,7 +3,7 @@
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type SignInFlow, signInPaths } from "../../dispatch/sign-in/flow.ts";
-import { page, sendTo, withCommandsAs } from "./page.ts";
+import { page, redirectTo, withSlashCommand } from "./page.ts";
 
 export interface SignInPages {
   readonly flow: SignInFlow;
@@ -19,7 +19,7 @@ export function signInRoutes(pages: SignInPages): readonly Route[] {
     ...route,
     answer: async (request) => {
       try {
-        return withCommandsAs(pages.command, await route.answer(request));
+        return withSlashCommand(pages.command, await route.answer(request));
       } catch (error) {
         return faultPage(pages.faultId(error));
       }
@@ -45,7 +45,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       async answer(request) {
         const redirect = await flow.toSlack(request.query.get("s") ?? "", browserSecret(request));
         if (isRefusal(redirect)) return refusalPage(redirect);
-        return sendTo(redirect.to.href, { "set-cookie": cookie.set(redirect.cookie) });
+        return redirectTo(redirect.to.href, { "set-cookie": cookie.set(redirect.cookie) });
       },
     },
     {
@@ -53,7 +53,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
       path: signInPaths.slackCallback,
       async answer(request) {
         const nextUrl = await flow.backFromSlack(browserSecret(request), returnUrl(signInPaths.slackCallback, request));
-        return isRefusal(nextUrl) ? refusalPage(nextUrl) : sendTo(nextUrl.href);
+        return isRefusal(nextUrl) ? refusalPage(nextUrl) : redirectTo(nextUrl.href);
       },
     },
     {
@@ -64,7 +64,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
           browserSecret(request),
           returnUrl(signInPaths.companyCallback, request),
         );
-        return isRefusal(result) ? refusalPage(result) : sendTo(`${baseUrl}${signInPaths.agree}`);
+        return isRefusal(result) ? refusalPage(result) : redirectTo(`${baseUrl}${signInPaths.agree}`);
       },
     },
     {

@@ -1,10 +1,10 @@
 // Detects CEL expressions that are always true or always false.
-import { type Expr, evaluateAlone, referencedNames } from "./expression.ts";
+import { type Expr, evaluateConstant, referencedNames } from "./expression.ts";
 
 /** Returns null if the result depends on the question, or is not easy to determine. */
 export function constantResult(expr: Expr): boolean | null {
   if (referencedNames(expr).size === 0) {
-    const value = evaluateAlone(expr);
+    const value = evaluateConstant(expr);
     return typeof value === "boolean" ? value : null;
   }
   if (expr.exprKind.case !== "callExpr") return null;

@@ -97,7 +97,7 @@ function isMap(operand: Expr | undefined): boolean {
 }
 
 /** Evaluates an expression that reads no variables. */
-export function evaluateAlone(expr: Expr): Outcome {
+export function evaluateConstant(expr: Expr): Outcome {
   return tryEvaluate(() => plan(environment(), expr)({}));
 }
 

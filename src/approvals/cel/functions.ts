@@ -2,7 +2,7 @@
 import type { Expr } from "./expression.ts";
 import { constantTexts } from "./expression.ts";
 import { checkPattern, type TypeCheckContext, valueType } from "./type-context.ts";
-import { areComparable, bool, type CelType, formatCelType, int, listOf, open, text } from "./types.ts";
+import { anyType, areComparable, bool, type CelType, formatCelType, int, listOf, text } from "./types.ts";
 
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
 type Kind = CelType["kind"];
@@ -74,7 +74,7 @@ export function callType(
   if (signature === undefined) return checking.problem(`it calls “${name}”, which does not exist`, name, names);
   if (name === "matches") checkPattern(exprs[1], checking);
   const hasOverload = signature.takes.some(
-    (kinds) => kinds.length === types.length && kinds.every((kind, index) => isKind(types[index] ?? open, kind)),
+    (kinds) => kinds.length === types.length && kinds.every((kind, index) => isKind(types[index] ?? anyType, kind)),
   );
   if (hasOverload) return signature.gives;
   const argumentTypes = types.map(formatCelType).join(" and ");
@@ -91,7 +91,7 @@ function formatName(name: string): string {
   return `“${name.replace(/^_|_$/g, "").replace("@", "")}”`;
 }
 
-function comparisonType({ types: [a = open, b = open], exprs, checking }: CallArgs): CelType {
+function comparisonType({ types: [a = anyType, b = anyType], exprs, checking }: CallArgs): CelType {
   if (!areComparable(a, b))
     checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
   recordLiterals(a, exprs[1], checking);
@@ -99,7 +99,7 @@ function comparisonType({ types: [a = open, b = open], exprs, checking }: CallAr
   return bool;
 }
 
-function containsType({ types: [item = open, list = open], exprs, checking }: CallArgs): CelType {
+function containsType({ types: [item = anyType, list = anyType], exprs, checking }: CallArgs): CelType {
   if (list.kind === "list") {
     if (!areComparable(item, list.of))
       checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
@@ -116,8 +116,8 @@ function recordLiterals(type: CelType, constants: Expr | undefined, { ask }: Typ
   for (const word of constantTexts(constants)) ask({ domain, word, isTyped });
 }
 
-function indexType({ types: [container = open, index = open], exprs: [map, key], checking }: CallArgs): CelType {
-  if (container.kind === "open") return open;
+function indexType({ types: [container = anyType, index = anyType], exprs: [map, key], checking }: CallArgs): CelType {
+  if (container.kind === "open") return anyType;
   if (container.kind === "list" && isKind(index, "int")) return container.of;
   if (container.kind === "map" && isKind(index, "text")) {
     const [word] = key === undefined ? [] : constantTexts(key);
@@ -126,15 +126,15 @@ function indexType({ types: [container = open, index = open], exprs: [map, key],
   return checking.problem(`“[]” cannot pick by ${formatCelType(index)} from ${formatCelType(container)}`);
 }
 
-function additionType({ types: [a = open, b = open], checking }: CallArgs): CelType {
+function additionType({ types: [a = anyType, b = anyType], checking }: CallArgs): CelType {
   if (a.kind === "list" && b.kind === "list" && areComparable(a, b)) return listOf(a.of.kind === "open" ? b.of : a.of);
   if (isKind(a, "int") && isKind(b, "int")) return a.kind === "open" ? b : int;
   if (isKind(a, "text") && isKind(b, "text")) return text;
-  if (a.kind === "open" || b.kind === "open") return open;
+  if (a.kind === "open" || b.kind === "open") return anyType;
   return checking.problem(`“+” cannot take ${formatCelType(a)} and ${formatCelType(b)}`);
 }
 
-function conditionalType({ types: [test = open, a = open, b = open], checking }: CallArgs): CelType {
+function conditionalType({ types: [test = anyType, a = anyType, b = anyType], checking }: CallArgs): CelType {
   if (!isKind(test, "bool")) checking.problem(`“?” asks ${formatCelType(test)}, but true or false is needed`);
   if (!areComparable(a, b)) checking.problem(`“?” gives either ${formatCelType(a)} or ${formatCelType(b)}`);
   return a.kind === "open" || (a.kind === "list" && a.of.kind === "open") ? b : a;

@@ -6,12 +6,12 @@ export const personVariables = ["who", "beneficiary"] as const;
 export type PersonName = (typeof personVariables)[number];
 
 /** Returns null if it may test any group: it iterates over the list, counts it, or cannot be parsed. */
-export function groupsAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
+export function testedGroups(text: string, whose: PersonName = "who"): readonly string[] | null {
   return parseTestedLiterals({ whose, field: "groups" }, text);
 }
 
 /** Like `testedGroups`, for on-call schedules. */
-export function schedulesAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
+export function testedSchedules(text: string, whose: PersonName = "who"): readonly string[] | null {
   return parseTestedLiterals({ whose, field: "onCall" }, text);
 }
 

@@ -4,26 +4,36 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
 import { type ComparedLiteral, type TypeCheckContext, type TypeProblem, valueType } from "./type-context.ts";
-import { areComparable, bool, type CelType, declared, formatCelType, int, listOf, open, text } from "./types.ts";
+import {
+  anyType,
+  areComparable,
+  bool,
+  type CelType,
+  formatCelType,
+  int,
+  listOf,
+  text,
+  variableTypes,
+} from "./types.ts";
 
-export interface TypeChecked {
+export interface TypeCheckResult {
   readonly problems: readonly TypeProblem[];
   readonly asked: readonly ComparedLiteral[];
 }
 
 /** The CEL library checks no types. This rejects at load what would otherwise fail during a request. */
-export function typeCheck(root: Expr): TypeChecked {
+export function typeCheck(root: Expr): TypeCheckResult {
   const problems: TypeProblem[] = [];
   const asked: ComparedLiteral[] = [];
   const checking: TypeCheckContext = {
-    scope: declared,
+    scope: variableTypes,
     problem(message, actual, known) {
       problems.push({
         message,
         ...(actual === undefined ? {} : { actual }),
         ...(known === undefined ? {} : { known }),
       });
-      return open;
+      return anyType;
     },
     ask: (word) => asked.push(word),
   };
@@ -69,8 +79,8 @@ function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
 type Select = Extract<Expr["exprKind"], { case: "selectExpr" }>["value"];
 
 function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckContext): CelType {
-  const type = operand === undefined ? open : inferType(operand, checking);
-  if (type.kind === "open") return testOnly ? bool : open;
+  const type = operand === undefined ? anyType : inferType(operand, checking);
+  if (type.kind === "open") return testOnly ? bool : anyType;
   if (type.kind === "map") {
     const value = operand === undefined ? text : valueType(operand, field, checking);
     return testOnly ? bool : value;
@@ -84,7 +94,7 @@ function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckCont
 
 function listType(elements: readonly Expr[], checking: TypeCheckContext): CelType {
   const [first, ...others] = elements.map((element) => inferType(element, checking));
-  if (first === undefined) return listOf(open);
+  if (first === undefined) return listOf(anyType);
   const mismatch = others.find((other) => !areComparable(first, other));
   if (mismatch !== undefined)
     checking.problem(`its list holds both ${formatCelType(first)} and ${formatCelType(mismatch)}`);
@@ -103,7 +113,7 @@ function loopType(
   const range = inferType(iterRange, checking);
   if (range.kind !== "list" && range.kind !== "map" && range.kind !== "open")
     return checking.problem(`it goes through ${formatCelType(range)} as if it were a list`);
-  const element = range.kind === "list" ? range.of : range.kind === "map" ? text : open;
+  const element = range.kind === "list" ? range.of : range.kind === "map" ? text : anyType;
   const loopContext = (accumulated: CelType) => ({
     ...checking,
     scope: { ...checking.scope, [iterVar]: element, [accuVar]: accumulated },

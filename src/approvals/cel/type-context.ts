@@ -3,7 +3,7 @@
 import { compilePattern } from "../policy/reason.ts";
 import type { Expr } from "./expression.ts";
 import { constantTexts } from "./expression.ts";
-import { argumentDomains, type CelType, type Domain, text, typed } from "./types.ts";
+import { argumentDomains, argumentType, type CelType, type Domain, text } from "./types.ts";
 
 export interface TypeProblem {
   readonly message: string;
@@ -29,7 +29,7 @@ export function valueType({ exprKind }: Expr, key: string, { ask }: TypeCheckCon
   if (exprKind.case !== "identExpr" || exprKind.value.name !== "args") return text;
   ask({ domain: "argument", word: key, isTyped: true });
   const domain = argumentDomains[key];
-  return domain === undefined ? text : typed(domain);
+  return domain === undefined ? text : argumentType(domain);
 }
 
 /** A pattern must be a literal, so that it is compiled at load and not during a request. */

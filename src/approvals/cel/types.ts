@@ -41,10 +41,10 @@ export const bool: CelType = { kind: "bool" };
 export const int: CelType = { kind: "int" };
 export const text: CelType = { kind: "text" };
 const map: CelType = { kind: "map" };
-export const open: CelType = { kind: "open" };
+export const anyType: CelType = { kind: "open" };
 export const listOf = (element: CelType): CelType => ({ kind: "list", of: element });
 const enumOf = (domain: Domain): CelType => ({ kind: "text", domain });
-export const typed = (domain: Domain): CelType => ({ kind: "text", domain, isTyped: true });
+export const argumentType = (domain: Domain): CelType => ({ kind: "text", domain, isTyped: true });
 const objectType = (fieldTypes: Readonly<Record<string, CelType>>): CelType => ({
   kind: "object",
   fields: Object.assign(Object.create(null) as Record<string, CelType>, fieldTypes),
@@ -71,7 +71,7 @@ const person = {
 };
 
 /** Everything that an expression may name; `environment.ts` gives the values, docs/policy/policy.md the meanings. */
-export const declared: Readonly<Record<string, CelType>> = Object.assign(
+export const variableTypes: Readonly<Record<string, CelType>> = Object.assign(
   Object.create(null) as Record<string, CelType>,
   {
     verb: enumOf("verb"),

@@ -15,7 +15,7 @@ export function hoursBoundaries(hours: WeeklyWindow, span: Span): readonly numbe
 }
 
 /** Each midnight of a span at which a day of a calendar begins, or the day after it. */
-export function midnights(calendar: Calendar, span: Span): readonly number[] {
+export function calendarBoundaries(calendar: Calendar, span: Span): readonly number[] {
   const last = span.from + span.days * dayMs;
   return calendar.days
     .flatMap(({ from, until }) => [toTimestamp(from, 0, calendar.zone), toTimestamp(until, 24 * 60, calendar.zone)])

@@ -7,7 +7,7 @@ import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { expandQuestion } from "../policy/implied.ts";
-import { freezes } from "../policy/policy.ts";
+import { freezeBlocks } from "../policy/policy.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
   const match: Match = {
@@ -35,9 +35,9 @@ export function withFreezes(policy: Policy, stored: readonly StoredFreeze[]): Po
 }
 
 /** The first freeze that blocks this question now. A dry run is treated as a real change. */
-export function frozenBy(policy: Policy, question: Question): Freeze | null {
+export function findBlockingFreeze(policy: Policy, question: Question): Freeze | null {
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
   const questions = expandQuestion(policy, { ...question, steps, dryRun: false });
-  return policy.freezes.find((freeze) => questions.some((part) => freezes(freeze, part))) ?? null;
+  return policy.freezes.find((freeze) => questions.some((part) => freezeBlocks(freeze, part))) ?? null;
 }

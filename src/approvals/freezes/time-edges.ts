@@ -4,7 +4,7 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
 import { conditionChangeTimes } from "../cel/change-times.ts";
-import { hoursBoundaries, midnights, type Span } from "./local-time.ts";
+import { calendarBoundaries, hoursBoundaries, type Span } from "./local-time.ts";
 
 export interface Edge {
   readonly at: number;
@@ -17,7 +17,7 @@ export function timeEdges(match: Match, span: Span): readonly Edge[] {
   return [
     ...[...hours, ...outside].flatMap((each) => hoursBoundaries(each, span).map((at) => ({ at, zone: each.zone }))),
     ...[...calendars, ...outsideCalendars].flatMap((each) =>
-      midnights(each, span).map((at) => ({ at, zone: each.zone })),
+      calendarBoundaries(each, span).map((at) => ({ at, zone: each.zone })),
     ),
     ...(condition === undefined
       ? []
@@ -32,7 +32,7 @@ export function edgesOfWindow(window: Freeze["window"], span: Span): readonly Ed
     case "weekly":
       return hoursBoundaries(window, span).map((at) => ({ at, zone: window.zone }));
     case "calendars":
-      return window.calendars.flatMap((each) => midnights(each, span).map((at) => ({ at, zone: each.zone })));
+      return window.calendars.flatMap((each) => calendarBoundaries(each, span).map((at) => ({ at, zone: each.zone })));
     default:
       return window satisfies never;
   }

@@ -5,9 +5,9 @@ import type { PersonRef } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { approvingVoters } from "../quorum/counting-votes.ts";
-import { type Candidate, waitingFor } from "../quorum/eligible.ts";
-import { canHelp, needGroups, openPart, solve, type Voter } from "../quorum/quorum.ts";
-import { approvingGroups, bestSlotsOn, canonicalHumanId, rightsOn } from "../quorum/voting-rights.ts";
+import { type Candidate, findEligibleApprovers } from "../quorum/eligible.ts";
+import { canHelp, needGroups, openPart, solveNeed, type Voter } from "../quorum/quorum.ts";
+import { approvingGroups, canonicalHumanId, potentialSlots, votingRights } from "../quorum/voting-rights.ts";
 import type { OnCallByGroup } from "./approvers-to-notify.ts";
 
 export interface CallFacts {
@@ -27,12 +27,14 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
   const { requirement } = request;
   if (requirement === null || requirement.ping === "none") return [];
   const { candidates, shifts, notified, isUrgent } = facts;
-  const eligibleIds = new Set(waitingFor(request, candidates).eligible.map(({ userId }) => userId));
+  const eligibleIds = new Set(findEligibleApprovers(request, candidates).eligible.map(({ userId }) => userId));
   const unscheduled = needGroups(requirement.need).filter((group) => !shifts.has(group));
   const mayBeCalled = (candidate: Candidate): boolean =>
     isUrgent ||
     notified.has(candidate.person.userId) ||
-    approvingGroups(rightsOn(request, candidate.person.human, candidate)).some((group) => unscheduled.includes(group));
+    approvingGroups(votingRights(request, candidate.person.human, candidate)).some((group) =>
+      unscheduled.includes(group),
+    );
   const away = new Set(candidates.flatMap(({ delegated = [] }) => delegated.map(({ by }) => by.userId)));
   const pool = sortByPriority(
     candidates.filter((candidate) => eligibleIds.has(candidate.person.userId) && mayBeCalled(candidate)),
@@ -48,11 +50,11 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
     const voters: Voter[] = [...approvers];
     const chosen: Candidate[] = [];
     for (const person of people) {
-      const slots = bestSlotsOn({ ...request, requirement }, person.person.human, person);
+      const slots = potentialSlots({ ...request, requirement }, person.person.human, person);
       if (!canHelp(openNeed, voters, slots)) continue;
       chosen.push(person);
       voters.push({ human: canonicalHumanId(person.person.human, person.alsoKnownAs), ...slots });
-      if (solve(openNeed, voters).met) break;
+      if (solveNeed(openNeed, voters).met) break;
     }
     return chosen;
   };

@@ -12,7 +12,7 @@ interface AuditFields {
   readonly details?: JsonObject;
 }
 
-export function audit(code: AuditCode, request: Request, fields: AuditFields = {}): Effect {
+export function auditEffect(code: AuditCode, request: Request, fields: AuditFields = {}): Effect {
   const event: AuditEvent = {
     code,
     outcome: fields.outcome ?? "ok",
@@ -27,7 +27,7 @@ export function audit(code: AuditCode, request: Request, fields: AuditFields = {
 }
 
 /** Audit details of an approval that an incident relaxed. Auditors count it as an exception. */
-export function relaxedIn({ powers }: Request): JsonObject {
+export function relaxedAuditDetails({ powers }: Request): JsonObject {
   return powers?.isUsed === true ? { relaxedIn: powers.incident } : {};
 }
 

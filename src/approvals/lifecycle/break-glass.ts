@@ -5,10 +5,10 @@ import type { BreakGlassUse } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noBreakGlassForAgents } from "../policy/break-glass.ts";
-import { countingVotes, stillNeeded } from "../quorum/counting-votes.ts";
-import { audit } from "./audit-events.ts";
+import { countingVotes, formatStillNeeded } from "../quorum/counting-votes.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
-import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
+import { executeJob, expireJob, noApprovalStartWithinMs } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt } from "./planned-start.ts";
 
@@ -24,7 +24,7 @@ export function breakGlass(
   if (refusal !== null) return refusal;
   const { now, eligibilities } = context;
   const { by, reason, throughFreezes } = event;
-  const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? freeStartWithinMs);
+  const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? noApprovalStartWithinMs);
   const startsAt = startAt(request.plan, now);
   const startBy = startsAt + startWithinMs;
   const breakGlassUse: BreakGlassUse = {
@@ -35,7 +35,7 @@ export function breakGlass(
     voidedAt: null,
     version: request.version,
     digest: request.plan.digest,
-    skipped: stillNeeded(request, eligibilities),
+    skipped: formatStillNeeded(request, eligibilities),
   };
   const next: Request = {
     ...request,
@@ -47,7 +47,7 @@ export function breakGlass(
     says: `${by.name} used break-glass; it starts without ${breakGlassUse.skipped}`,
   };
   const details = { reason, skipped: breakGlassUse.skipped, title: request.plan.title, startBy, throughFreezes };
-  const auditEvent = audit("breakglass.used", next, { by, details });
+  const auditEvent = auditEffect("breakglass.used", next, { by, details });
   return {
     request: next,
     effects: [auditEvent, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }],

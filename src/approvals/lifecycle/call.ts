@@ -4,7 +4,7 @@ import { isHuman, type Person, type PersonRef } from "../../core/person.ts";
 import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { formatNextOpening, isOpenAt } from "../quorum/hours.ts";
-import { audit } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
@@ -24,7 +24,7 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
     ...request,
     asked: { rung: 0, ...request.asked, userIds: [...new Set([...notifiedIds, ...userIds])] },
     called: {
-      ...withPeople(request.called, people),
+      ...addNotifiedPeople(request.called, people),
       ...(severity === undefined ? {} : { severity }),
       ...(isRepeat ? { alerted: { at: now, userIds } } : {}),
     },
@@ -34,11 +34,14 @@ export function call(request: Request, event: CallEvent, { now }: LifecycleConte
   const details = { ring: 1, asked: userIds, why };
   return {
     request: next,
-    effects: [audit("approvers.asked", next, { ...(by === undefined ? {} : { by }), details }), { kind: "card" }],
+    effects: [auditEffect("approvers.asked", next, { ...(by === undefined ? {} : { by }), details }), { kind: "card" }],
   };
 }
 
-export function withPeople(called: NotifiedApprovers | undefined, more: readonly PersonRef[]): NotifiedApprovers {
+export function addNotifiedPeople(
+  called: NotifiedApprovers | undefined,
+  more: readonly PersonRef[],
+): NotifiedApprovers {
   const { skipReason: _, people, ...rest } = called ?? { people: [] };
   return { ...rest, people: [...new Map([...people, ...more].map((person) => [person.userId, person])).values()] };
 }

@@ -45,7 +45,7 @@ export const escalationJobId = ({ id, version }: Request, suffix: string): strin
   `remind:${id}:${version}:${suffix}`;
 
 /** Whether the job was stored because the request's incident became a P0 or P1. */
-export const isRaisedJob = (id: string): boolean => jobIdParts(id)[2]?.startsWith("raised-") === true;
+export const isSeverityRaisedJob = (id: string): boolean => jobIdParts(id)[2]?.startsWith("raised-") === true;
 
 /** Parses a job id into version and level (`turn` for a newly opened stage); null for any other id. */
 export function parseEscalationJob(

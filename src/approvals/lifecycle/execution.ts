@@ -12,10 +12,16 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
-import { groupsExpired, invalidVoteReason, isDenied, solveQuorum, stillNeeded } from "../quorum/counting-votes.ts";
-import { audit } from "./audit-events.ts";
+import {
+  formatStillNeeded,
+  groupsExpiredReason,
+  invalidVoteReason,
+  isDenied,
+  solveQuorum,
+} from "../quorum/counting-votes.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect, Holder, LifecycleContext, LifecycleEvent } from "./events.ts";
-import { powersAfter, underBothPolicies } from "./incident-powers.ts";
+import { changedPowers, requireBothPolicies } from "./incident-powers.ts";
 import { autoUndoJob, expireJob, recoverJob } from "./jobs.ts";
 import { haltedRefusal, requestDetailsHint } from "./messages.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
@@ -27,13 +33,13 @@ type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { k
 export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
-  const current = underBothPolicies(request, event.decision);
-  const powers = powersAfter(request, event.decision);
+  const current = requireBothPolicies(request, event.decision);
+  const powers = changedPowers(request, event.decision);
   if (isDenied(current, context.eligibilities)) return tallyVotes(current, [], context);
   if (!solveQuorum(current, context.eligibilities).met && !isCoveredByBreakGlass(current, event))
     return (
       checkNoRenewalDue(current, context) ??
-      backToPending(current, { missing: stillNeeded(current, context.eligibilities), event, powers }, context)
+      backToPending(current, { missing: formatStillNeeded(current, context.eligibilities), event, powers }, context)
     );
   const { now } = context;
   const execution: Execution = {
@@ -55,7 +61,7 @@ export function claim(request: Request, event: EventOfKind<"claim">, context: Li
   };
   const details = { runner: event.runner, fence: execution.fence, drift: event.drift, policy: event.decision.policy };
   const effects: Effect[] = [
-    audit("execution.claimed", next, { details }),
+    auditEffect("execution.claimed", next, { details }),
     recoverJob(next, execution.fence, execution.leaseUntil),
     ...(event.left === undefined ? [] : [autoUndoJob(next, now)]),
     { kind: "card" },
@@ -105,7 +111,7 @@ function checkNoRenewalDue(request: Request, { eligibilities }: LifecycleContext
   const renewingVote = activeVotes(request).find(
     (vote) =>
       eligibilities.get(vote.human)?.isRenewing === true &&
-      invalidVoteReason(request, vote, eligibilities) === groupsExpired,
+      invalidVoteReason(request, vote, eligibilities) === groupsExpiredReason,
   );
   if (renewingVote === undefined) return null;
   return refuse(
@@ -152,7 +158,7 @@ function backToPending(
   const message = `It needs ${missing} again: ${cause}.${powers === null ? "" : ` ${powers.says}`}`;
   const details = { refusal: "not-eligible", says: message };
   const effects: Effect[] = [
-    audit("execution.refused", next, { outcome: "refused", details }),
+    auditEffect("execution.refused", next, { outcome: "refused", details }),
     ...voidedEffects(next, invalidVotes, why),
     {
       kind: "tell",
@@ -183,7 +189,7 @@ export function onAbandoned(
     return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, requestDetailsHint(request));
   const next: Request = { ...request, state: "failed", endedAt: now, startBy: null, says: event.message };
   const effects: Effect[] = [
-    audit("execution.ended", next, {
+    auditEffect("execution.ended", next, {
       outcome: "refused",
       details: { state: "failed", written: 0, says: event.message },
     }),
@@ -194,7 +200,7 @@ export function onAbandoned(
 }
 
 /** Ends a request whose goal is already reached. It needs no votes, since nothing is written. */
-export function alreadyDone(
+export function onAlreadyDone(
   request: Request,
   { by, digest }: EventOfKind<"already-done">,
   { now }: LifecycleContext,
@@ -208,7 +214,7 @@ export function alreadyDone(
   const details = { state: "done", written: 0, alreadyDoneBy: by, says: message };
   return {
     request: next,
-    effects: [audit("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
+    effects: [auditEffect("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
   };
 }
 
@@ -227,7 +233,7 @@ export function onHeartbeat(
 }
 
 /** An intent needs a live lease and no halt. A finished write is recorded as long as nobody took over. */
-export function stepRecorded(
+export function onStepRecorded(
   request: Request,
   event: EventOfKind<"step-recorded">,
   { now, halted, halt = "halted" }: LifecycleContext,
@@ -260,14 +266,14 @@ export function stepRecorded(
 function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
   const details = { index, object, state, says, resourceVersion, auditId, fence: request.execution?.fence ?? 0 };
-  if (state === "intended") return audit("write.intended", request, { details });
+  if (state === "intended") return auditEffect("write.intended", request, { details });
   if (state === "written" || state === "changed" || state === "found-done")
-    return audit("write.done", request, { details });
-  return audit("write.failed", request, { outcome: state === "refused" ? "refused" : "failed", details });
+    return auditEffect("write.done", request, { details });
+  return auditEffect("write.failed", request, { outcome: state === "refused" ? "refused" : "failed", details });
 }
 
 /** Every change of the plan was written, found done, or proposed in a pull request. */
-export function writtenAll(
+export function onWrittenAll(
   request: Request,
   event: EventOfKind<"written-all">,
   _context: LifecycleContext,
@@ -305,12 +311,14 @@ export function onEnded(request: Request, event: EventOfKind<"ended">, { now }: 
   const details = { state: event.outcome, written, says: event.message };
   const auditOutcome = event.outcome === "done" ? "ok" : "failed";
   const effects: Effect[] = [
-    audit("execution.ended", next, { outcome: auditOutcome, details }),
+    auditEffect("execution.ended", next, { outcome: auditOutcome, details }),
     { kind: "free-locks" },
     { kind: "card" },
   ];
   if (event.outcome === "done")
-    effects.unshift(audit("execution.verified", next, { details: { goal: formatGoals(next), says: event.message } }));
+    effects.unshift(
+      auditEffect("execution.verified", next, { details: { goal: formatGoals(next), says: event.message } }),
+    );
   return { request: next, effects };
 }
 
@@ -361,7 +369,7 @@ export function onRecovered(
   const evidence = `the lease of ${execution.runner} expired`;
   const details = { state: next.state, evidence, runner: event.runner, fence: execution.fence + 1 };
   const effects: Effect[] = [
-    audit("execution.recovered", next, { details }),
+    auditEffect("execution.recovered", next, { details }),
     recoverJob(next, execution.fence + 1, now + event.leaseMs),
     { kind: "card" },
   ];

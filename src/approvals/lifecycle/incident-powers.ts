@@ -4,9 +4,9 @@ import type { Decision } from "../../core/policy/policy.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { covers } from "../policy/steps.ts";
+import { requirementCovers } from "../policy/steps.ts";
 import { requireEach } from "../policy/strictest.ts";
-import { audit } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
 import type { Applied, Effect, LifecycleContext } from "./events.ts";
 import { expireJob } from "./jobs.ts";
@@ -14,11 +14,11 @@ import { requestDetailsHint } from "./messages.ts";
 import { tallyVotes } from "./votes.ts";
 
 /** An open request must satisfy both the policy under which it was made and the one in force now. */
-export function underBothPolicies(request: Request, decision: Decision): Request {
+export function requireBothPolicies(request: Request, decision: Decision): Request {
   if (decision.kind !== "approvals") return request;
   const requirement =
     request.requirement === null ? decision.requirement : requireEach(request.requirement, decision.requirement);
-  const powers = powersAfter(request, decision);
+  const powers = changedPowers(request, decision);
   return {
     ...request,
     requirement,
@@ -28,11 +28,11 @@ export function underBothPolicies(request: Request, decision: Decision): Request
 }
 
 /** Returns the request's new incident powers, or null if unchanged. After a downgrade another incident rule may take over. */
-export function powersAfter({ powers, requirement }: Request, decision: Decision): IncidentPowers | null {
+export function changedPowers({ powers, requirement }: Request, decision: Decision): IncidentPowers | null {
   if (powers?.isUsed !== true || decision.kind !== "approvals") return null;
   const current = decision.powers;
   if (current?.isUsed === true)
-    return current.says === powers.says && covers(requirement, decision.requirement) ? null : current;
+    return current.says === powers.says && requirementCovers(requirement, decision.requirement) ? null : current;
   return {
     incident: powers.incident,
     isUsed: false,
@@ -41,16 +41,19 @@ export function powersAfter({ powers, requirement }: Request, decision: Decision
 }
 
 export function onDecidedAgain(request: Request, decision: Decision, context: LifecycleContext): Applied | Refusal {
-  const powers = powersAfter(request, decision);
+  const powers = changedPowers(request, decision);
   if (powers === null || (request.state !== "pending" && request.state !== "approved"))
     return refuse("already-so", `${request.id} needs the same approvals as before.`, requestDetailsHint(request));
-  const stepped = tallyVotes(underBothPolicies(request, decision), [], context);
+  const stepped = tallyVotes(requireBothPolicies(request, decision), [], context);
   const next = stepped.request;
-  if (next.state !== "pending" || (decision.kind === "approvals" && covers(request.requirement, decision.requirement)))
+  if (
+    next.state !== "pending" ||
+    (decision.kind === "approvals" && requirementCovers(request.requirement, decision.requirement))
+  )
     return stepped;
   const message = `${powers.says} ${request.id} now needs ${next.says}.`;
   const effects: readonly Effect[] = [
-    audit("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says: message } }),
+    auditEffect("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says: message } }),
     { kind: "tell", recipients: [request.requester], message },
     expireJob(next, next.expiresAt),
     nextStageJob(next, context.now),

@@ -22,8 +22,8 @@ export function recoverJob(request: Request, fence: number, dueAt: number): Effe
 }
 
 /** A request that needs no approval must start within this time, and expires after it. */
-export const freeStartWithinMs = 15 * minuteMs;
-export const freeExpiresInMs = 2 * hourMs;
+export const noApprovalStartWithinMs = 15 * minuteMs;
+export const noApprovalExpiresInMs = 2 * hourMs;
 
 /** Updates the direct messages of everybody who was asked to approve. */
 export function digestJob(request: Request, now: number): Effect {

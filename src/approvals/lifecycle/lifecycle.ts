@@ -6,24 +6,24 @@ import { breakGlass } from "./break-glass.ts";
 import { call } from "./call.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import {
-  alreadyDone,
   claim,
   onAbandoned,
+  onAlreadyDone,
   onEnded,
   onHandedOver,
   onHeartbeat,
   onOrphaned,
   onRecovered,
+  onStepRecorded,
   onWaits,
-  stepRecorded,
-  writtenAll,
+  onWrittenAll,
 } from "./execution.ts";
 import { onDecidedAgain } from "./incident-powers.ts";
 import { digestJob } from "./jobs.ts";
 import { expireLooking, pruneLooking, startLooking, stopLooking } from "./looking.ts";
 import { formatRequestEnd, requestDetailsHint } from "./messages.ts";
 import { notifyLevel } from "./notify-approvers.ts";
-import { cancel, groupsLost, onCalledOff, onPosted, onReplanned, onReposted, onTick, supersede } from "./progress.ts";
+import { cancel, onCalledOff, onGroupsLost, onPosted, onReplanned, onReposted, onTick, supersede } from "./progress.ts";
 import { checkReadable } from "./unreadable.ts";
 import { recount, vote, withdraw } from "./votes.ts";
 
@@ -76,7 +76,7 @@ function applyEvent(request: Request, event: LifecycleEvent, context: LifecycleC
     case "tick":
       return onTick(request, context);
     case "groups-lost":
-      return groupsLost(request, event, context);
+      return onGroupsLost(request, event, context);
     case "ring":
       return notifyLevel(request, event, context);
     case "call":
@@ -98,13 +98,13 @@ function applyEvent(request: Request, event: LifecycleEvent, context: LifecycleC
     case "abandoned":
       return onAbandoned(request, event, context);
     case "already-done":
-      return alreadyDone(request, event, context);
+      return onAlreadyDone(request, event, context);
     case "heartbeat":
       return onHeartbeat(request, event, context);
     case "step-recorded":
-      return stepRecorded(request, event, context);
+      return onStepRecorded(request, event, context);
     case "written-all":
-      return writtenAll(request, event, context);
+      return onWrittenAll(request, event, context);
     case "ended":
       return onEnded(request, event, context);
     case "cancel":

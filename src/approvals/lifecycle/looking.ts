@@ -4,7 +4,7 @@ import { activeVotes, isOver, type Request, type ReviewClaim } from "../../core/
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { checkVote } from "../quorum/may-vote.ts";
-import { audit } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
@@ -47,7 +47,7 @@ export function startLooking(
   return {
     request: next,
     effects: [
-      audit("look.started", next, { by, details: { until } }),
+      auditEffect("look.started", next, { by, details: { until } }),
       { kind: "schedule", job: "look-over", id, dueAt: until },
       { kind: "card" },
     ],
@@ -102,7 +102,7 @@ function withoutMarks(request: Request, removed: readonly ReviewClaim[]): Reques
 }
 
 function auditEnd(request: Request, { by }: ReviewClaim, why: string, actor?: Person): Effect {
-  return audit("look.ended", request, {
+  return auditEffect("look.ended", request, {
     ...(actor === undefined ? {} : { by: actor }),
     details: { userId: by.userId, why },
   });

@@ -3,8 +3,8 @@
 
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { audit } from "./audit-events.ts";
-import { withPeople } from "./call.ts";
+import { auditEffect } from "./audit-events.ts";
+import { addNotifiedPeople } from "./call.ts";
 import { escalationJob, postponeMs } from "./escalation.ts";
 import type { Applied, EscalationLevel, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { isLooking } from "./looking.ts";
@@ -42,13 +42,13 @@ export function notifyLevel(request: Request, event: EscalationEvent, { now }: L
   const next: Request = {
     ...request,
     asked: { ...request.asked, rung: lastLevel, userIds: [...userIds] },
-    ...(isCall ? { called: withPeople(request.called, people) } : {}),
+    ...(isCall ? { called: addNotifiedPeople(request.called, people) } : {}),
   };
   const details = { ring: level === "turn" ? 1 : level, asked: people.map((person) => person.userId), why };
   return {
     request: next,
     effects: [
-      audit("approvers.asked", next, { details }),
+      auditEffect("approvers.asked", next, { details }),
       { kind: "ask", ring: level, mentioned, named, why },
       { kind: "card" },
     ],

@@ -15,17 +15,17 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReasonToAsk } from "../policy/reason.ts";
 import { checkTickets, findTickets } from "../policy/ticket.ts";
 import { describeDemands } from "../quorum/demands.ts";
-import { couldEverMeet, withAnybody } from "../quorum/feasibility.ts";
+import { couldEverMeet, withPlaceholderVoters } from "../quorum/feasibility.ts";
 import { formatMissingApprovals, formatNeed, formatRemainingNeed } from "../quorum/format-need.ts";
 import { formatApproverHours, nextOpening } from "../quorum/hours.ts";
-import { isOwn } from "../quorum/own-request.ts";
-import { solve, type Voter } from "../quorum/quorum.ts";
+import { isOwnRequest } from "../quorum/own-request.ts";
+import { solveNeed, type Voter } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
-import { audit, relaxedIn } from "./audit-events.ts";
+import { auditEffect, relaxedAuditDetails } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
-import { expiresAt, startAt, startBefore } from "./planned-start.ts";
+import { expiresAt, startAt, startDeadline } from "./planned-start.ts";
 
 export interface OpenRequestInput {
   readonly id: RequestId;
@@ -76,7 +76,7 @@ export function openRequest(input: OpenRequestInput): Applied | Refusal {
     state: needsNoApproval ? "approved" : "planned",
     expiresAt: input.undoes?.until ?? expiresAt(input, now),
     quorumAt: needsNoApproval ? now : null,
-    startBy: needsNoApproval ? (input.undoes?.until ?? startBefore(input, now)) : null,
+    startBy: needsNoApproval ? (input.undoes?.until ?? startDeadline(input, now)) : null,
     says: needsNoApproval ? "needs no approval" : formatRemainingNeed(requirement.need, []),
   };
   return { request, effects: openingEffects(request, input) };
@@ -143,15 +143,15 @@ function checkReachable(input: OpenRequestInput, requirement: Requirement): Refu
   const { access } = input.plan;
   const beneficiaryField = access === undefined ? {} : { beneficiary: access.beneficiary };
   const request = { requester: toPersonRef(input.requester), authors: input.authors, ...beneficiaryField };
-  const others = input.people.filter((person) => !isOwn(request, person.human));
+  const others = input.people.filter((person) => !isOwnRequest(request, person.human));
   // Everybody could cast their vote in any of the ways that the rules ask for.
   const modes = listVoteModes(requirement);
-  const eligible = withAnybody(requirement.need, others).map((voter) => ({
+  const eligible = withPlaceholderVoters(requirement.need, others).map((voter) => ({
     ...voter,
     groups: modes.flatMap(({ as }) => as(voter.groups)),
   }));
   if (couldEverMeet(requirement.need, eligible)) return null;
-  const missing = formatMissingApprovals(solve(requirement.need, eligible).missing);
+  const missing = formatMissingApprovals(solveNeed(requirement.need, eligible).missing);
   return refuse(
     "unreachable-quorum",
     `This can't get its approvals: besides you, too few people are left for ${missing}.`,
@@ -182,17 +182,17 @@ function openingEffects(request: Request, { requester: by, question }: OpenReque
     ...(request.plan.undoIfWorse && { undoIfWorse: request.plan.undoIfWorse.title }),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),
   };
-  const created = audit("request.created", request, { by, details });
+  const created = auditEffect("request.created", request, { by, details });
   if (request.requirement !== null) return [created, expireJob(request, request.expiresAt), { kind: "card" }];
   const approvedIn = (request.under ?? request.undoes)?.request;
-  const approved = audit("request.approved", request, {
+  const approved = auditEffect("request.approved", request, {
     details: {
       approvers: [],
       rules: request.rules,
       ...(approvedIn && { approvedIn }),
       ...(request.undoes && { isUndo: true }),
       ...(request.undoes?.isByBreakGlass && { isByBreakGlass: true }),
-      ...relaxedIn(request),
+      ...relaxedAuditDetails(request),
     },
   });
   return [created, approved, executeJob(request, startAt(request.plan, request.createdAt)), { kind: "card" }];

@@ -2,7 +2,7 @@
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { nextOpening } from "../quorum/hours.ts";
-import { freeExpiresInMs, freeStartWithinMs } from "./jobs.ts";
+import { noApprovalExpiresInMs, noApprovalStartWithinMs } from "./jobs.ts";
 
 /** The later of the approvals and the planned start. */
 export function startAt(plan: Pick<Plan, "notBefore">, approvedAt: number): number {
@@ -10,8 +10,11 @@ export function startAt(plan: Pick<Plan, "notBefore">, approvedAt: number): numb
 }
 
 /** The start deadline. If the request has not started by then, it needs its approvals again. */
-export function startBefore({ plan, requirement }: Pick<Request, "plan" | "requirement">, approvedAt: number): number {
-  return startAt(plan, approvedAt) + (requirement?.startWithinMs ?? freeStartWithinMs);
+export function startDeadline(
+  { plan, requirement }: Pick<Request, "plan" | "requirement">,
+  approvedAt: number,
+): number {
+  return startAt(plan, approvedAt) + (requirement?.startWithinMs ?? noApprovalStartWithinMs);
 }
 
 /**
@@ -20,6 +23,6 @@ export function startBefore({ plan, requirement }: Pick<Request, "plan" | "requi
  */
 export function expiresAt({ plan, requirement }: Pick<Request, "plan" | "requirement">, now: number): number {
   const opensAt = nextOpening(requirement?.hours ?? [], now) ?? now;
-  const until = opensAt + (requirement?.expiresInMs ?? freeExpiresInMs);
-  return plan.notBefore === undefined ? until : Math.max(until, startBefore({ plan, requirement }, plan.notBefore));
+  const until = opensAt + (requirement?.expiresInMs ?? noApprovalExpiresInMs);
+  return plan.notBefore === undefined ? until : Math.max(until, startDeadline({ plan, requirement }, plan.notBefore));
 }

@@ -12,9 +12,9 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { requireEach } from "../policy/strictest.ts";
-import { mayStop } from "../quorum/counting-votes.ts";
+import { mayDeny } from "../quorum/counting-votes.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
-import { audit } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import { escalationJobs } from "./escalation.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
@@ -34,7 +34,7 @@ export function onPosted(
     return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
   const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
   const called = request.asked === undefined ? {} : { called: request.asked.userIds };
-  const effect = audit("request.posted", next, { details: { ts: cardTs, ...called } });
+  const effect = auditEffect("request.posted", next, { details: { ts: cardTs, ...called } });
   if (request.state !== "planned") return { request: next, effects: [effect] };
   const stepped = tallyVotes({ ...next, state: "pending" }, [effect], context);
   if (stepped.request.state !== "pending") return stepped;
@@ -48,7 +48,7 @@ export function onReposted(request: Request, { cardTs }: EventOfKind<"reposted">
   if (request.card.ts === cardTs)
     return refuse("already-so", `${request.id} is already posted there.`, requestDetailsHint(request));
   const next: Request = { ...request, card: { ...request.card, ts: cardTs } };
-  return { request: next, effects: [audit("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
+  return { request: next, effects: [auditEffect("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
 }
 
 /** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
@@ -99,7 +99,7 @@ export function onReplanned(
     says: formatRemainingNeed(requirement.need, []),
   };
   const effects: Effect[] = [
-    audit("request.replanned", next, {
+    auditEffect("request.replanned", next, {
       ...(narrowed === undefined ? {} : { by: narrowed.by }),
       details: { before: request.plan.digest, lines: event.changed },
     }),
@@ -113,16 +113,16 @@ export function onReplanned(
   return { request: next, effects };
 }
 
-export const changedBeforeStart = "the objects changed before it started; ask again";
+export const changedBeforeStartMessage = "the objects changed before it started; ask again";
 
 /** A request without approvals has nobody to review the change, so the requester must ask again. */
 function cancelChangedPlan(request: Request, event: EventOfKind<"replanned">, now: number): Applied {
-  const message = changedBeforeStart;
+  const message = changedBeforeStartMessage;
   const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says: message };
   const details = { before: request.plan.digest, after: event.plan.digest, lines: event.changed };
   const effects: Effect[] = [
-    audit("request.replanned", next, { details }),
-    audit("request.cancelled", next, { details: { reason: message } }),
+    auditEffect("request.replanned", next, { details }),
+    auditEffect("request.cancelled", next, { details: { reason: message } }),
     { kind: "tell", recipients: [request.requester], message: `${request.id}: ${message}` },
     { kind: "free-locks" },
     { kind: "card" },
@@ -169,7 +169,7 @@ function onStartDeadlineMissed(request: Request, now: number): Applied {
   };
 }
 
-export function groupsLost(
+export function onGroupsLost(
   request: Request,
   { message }: EventOfKind<"groups-lost">,
   { now }: LifecycleContext,
@@ -183,7 +183,7 @@ function expire(request: Request, now: number, why: string): Applied {
   return {
     request: next,
     effects: [
-      audit("request.expired", next, { details: { waited: request.says, why } }),
+      auditEffect("request.expired", next, { details: { waited: request.says, why } }),
       { kind: "free-locks" },
       { kind: "card" },
     ],
@@ -201,7 +201,7 @@ export function cancel(
   { now }: LifecycleContext,
 ): Applied | Refusal {
   const requirement = request.undoes?.met ?? request.requirement;
-  const isApprover = requirement !== null && mayStop(requirement, by.groups);
+  const isApprover = requirement !== null && mayDeny(requirement, by.groups);
   if (!isHuman(by, request.requester.human) && !isApprover)
     return refuse(
       "not-yours",
@@ -231,7 +231,7 @@ export function cancel(
     return {
       request: next,
       effects: [
-        audit("execution.ended", next, { by, details: { ...details, state: "superseded" } }),
+        auditEffect("execution.ended", next, { by, details: { ...details, state: "superseded" } }),
         { kind: "free-locks" },
         { kind: "card" },
       ],
@@ -248,7 +248,7 @@ export function cancel(
   };
   return {
     request: next,
-    effects: [audit("request.cancelled", next, { by, details }), { kind: "free-locks" }, { kind: "card" }],
+    effects: [auditEffect("request.cancelled", next, { by, details }), { kind: "free-locks" }, { kind: "card" }],
   };
 }
 
@@ -264,8 +264,8 @@ export function onCalledOff(
   const next: Request = { ...request, state, endedAt: now, startBy: null, says: message };
   const event =
     state === "cancelled"
-      ? audit("request.cancelled", next, { details: { reason: message } })
-      : audit("execution.ended", next, { outcome: "failed", details: { state, says: message } });
+      ? auditEffect("request.cancelled", next, { details: { reason: message } })
+      : auditEffect("execution.ended", next, { outcome: "failed", details: { state, says: message } });
   return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
 }
 
@@ -291,7 +291,7 @@ export function supersede(
   const details = { state: "superseded", by: event.request, verb: event.verb };
   return {
     request: next,
-    effects: [audit("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
+    effects: [auditEffect("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
   };
 }
 
@@ -301,7 +301,7 @@ export function voidVotes(request: Request, voided: readonly Vote[], now: number
 
 export function voidedEffects(request: Request, voided: readonly Vote[], why: string): readonly Effect[] {
   if (voided.length === 0) return [];
-  return [audit("vote.voided", request, { details: { votes: voided.map((vote) => vote.voter.userId), why } })];
+  return [auditEffect("vote.voided", request, { details: { votes: voided.map((vote) => vote.voter.userId), why } })];
 }
 
 /** Notifies the requester and the beneficiary, in addition to the voters. */

@@ -3,7 +3,7 @@
 import type { Nonce } from "../../core/ids.ts";
 import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
-import { audit } from "./audit-events.ts";
+import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
 import { digestJob, expireJob } from "./jobs.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
@@ -33,7 +33,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
     [request.requester, ...voided.map(({ voter }) => voter)].map((person) => [person.userId, person]),
   );
   const effects: Effect[] = [
-    audit("request.replanned", next, { details: { before: request.plan.digest, lines: [], says: why } }),
+    auditEffect("request.replanned", next, { details: { before: request.plan.digest, lines: [], says: why } }),
     ...voidedEffects(next, voided, why),
     expireJob(next, next.expiresAt),
     { kind: "free-locks" },
@@ -49,7 +49,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
 }
 
 /** Ends the request on a new card, since the old one may show what happened after the backup. */
-export function endedByRestore(request: Request, now: number): Applied {
+export function endAfterRestore(request: Request, now: number): Applied {
   const state = request.state === "verifying" && !isUnmerged(request) ? "unconfirmed" : "unknown";
   const message =
     state === "unconfirmed"
@@ -65,7 +65,7 @@ export function endedByRestore(request: Request, now: number): Applied {
     startBy: null,
     says: message,
   };
-  const ended = audit("execution.ended", next, { outcome: "failed", details: { state, says: message } });
+  const ended = auditEffect("execution.ended", next, { outcome: "failed", details: { state, says: message } });
   return {
     request: next,
     effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestEffects(request, next, now)],

@@ -6,7 +6,7 @@ import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events
 import { step } from "./lifecycle.ts";
 
 /** Only the first event can refuse. A later one that is refused is left out, with all that follow it. */
-export function stepThrough(
+export function applyEvents(
   request: Request,
   [first, ...later]: readonly [LifecycleEvent, ...LifecycleEvent[]],
   context: LifecycleContext,

@@ -7,7 +7,7 @@ import type { LifecycleEvent } from "./events.ts";
 /** These events would let a person approve, or the bot do, something that nobody can read. */
 const unsafeEvents: ReadonlySet<LifecycleEvent["kind"]> = new Set(["claim", "replanned", "break-glass", "ring"]);
 
-export function unreadable({ id }: Pick<Request, "id">): Refusal {
+export function unreadableRequestRefusal({ id }: Pick<Request, "id">): Refusal {
   return refuse(
     "request-unreadable",
     `The secret values of ${id} can't be decrypted: the encryption key changed, or the database row is damaged.`,
@@ -19,5 +19,5 @@ export function unreadable({ id }: Pick<Request, "id">): Refusal {
 export function checkReadable(request: Request, event: LifecycleEvent): Refusal | null {
   if (request.isUnreadable !== true) return null;
   const isApproval = event.kind === "vote" && event.choice === "approve";
-  return isApproval || unsafeEvents.has(event.kind) ? unreadable(request) : null;
+  return isApproval || unsafeEvents.has(event.kind) ? unreadableRequestRefusal(request) : null;
 }

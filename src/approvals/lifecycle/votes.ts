@@ -11,16 +11,16 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
-import { approvingVoters, countingVotes, isDenied, solveQuorum, stillNeeded } from "../quorum/counting-votes.ts";
+import { approvingVoters, countingVotes, formatStillNeeded, isDenied, solveQuorum } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
-import { countOpen } from "../quorum/quorum.ts";
+import { countOpenStages } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
-import { audit, relaxedIn } from "./audit-events.ts";
+import { auditEffect, relaxedAuditDetails } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent, VoteCast } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
-import { startAt, startBefore } from "./planned-start.ts";
+import { startAt, startDeadline } from "./planned-start.ts";
 
 type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
@@ -37,9 +37,9 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
     added,
   ];
   const effects: Effect[] = earlier.map((prior) =>
-    audit("vote.withdrawn", request, { by, details: { choice: prior.choice } }),
+    auditEffect("vote.withdrawn", request, { by, details: { choice: prior.choice } }),
   );
-  effects.push(audit("vote.cast", request, { by, details: castDetails(added) }));
+  effects.push(auditEffect("vote.cast", request, { by, details: castDetails(added) }));
   const stepped = tallyVotes({ ...request, votes }, effects, context);
   const isNextStage = openStageCount(stepped.request, context) > openStageCount(request, context);
   if (!isNextStage || stepped.request.state !== "pending") return stepped;
@@ -74,7 +74,7 @@ function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): Json
 
 function openStageCount(request: Request, { eligibilities }: LifecycleContext): number {
   if (request.requirement === null) return 0;
-  return countOpen(request.requirement.need, approvingVoters(request, eligibilities));
+  return countOpenStages(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** A vote can be withdrawn until execution starts. */
@@ -93,7 +93,7 @@ export function withdraw(
       requestDetailsHint(request),
     );
   const votes = request.votes.map((prior) => (prior === ownVote ? markWithdrawn(prior, context) : prior));
-  const withdrawal = audit("vote.withdrawn", request, { by, details: { choice: ownVote.choice } });
+  const withdrawal = auditEffect("vote.withdrawn", request, { by, details: { choice: ownVote.choice } });
   return tallyVotes({ ...request, votes }, [withdrawal], context);
 }
 
@@ -119,7 +119,7 @@ export function tallyVotes(request: Request, priorEffects: readonly Effect[], co
     };
     const deniers = denials.map((denial) => denial.voter.userId);
     const details = { deniers, reason: denials.at(-1)?.reason ?? null, says: denied.says };
-    const event = audit("request.denied", denied, { outcome: "refused", details });
+    const event = auditEffect("request.denied", denied, { outcome: "refused", details });
     return { request: denied, effects: [...priorEffects, event, { kind: "free-locks" }, { kind: "card" }] };
   }
   if (!solveQuorum(request, eligibilities).met) {
@@ -132,7 +132,7 @@ export function tallyVotes(request: Request, priorEffects: readonly Effect[], co
       state: "pending",
       quorumAt: null,
       startBy: null,
-      says: stillNeeded(request, eligibilities),
+      says: formatStillNeeded(request, eligibilities),
     };
     return { request: waiting, effects: [...priorEffects, { kind: "free-locks" }, { kind: "card" }] };
   }
@@ -142,12 +142,12 @@ export function tallyVotes(request: Request, priorEffects: readonly Effect[], co
 
 /** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
 function approve(request: Request, priorEffects: readonly Effect[], { now, eligibilities }: LifecycleContext): Applied {
-  const [startsAt, startBy] = [startAt(request.plan, now), startBefore(request, now)];
+  const [startsAt, startBy] = [startAt(request.plan, now), startDeadline(request, now)];
   const message = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
   const approved: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says: message };
   const votes = countingVotes(request, "approve", eligibilities).map(({ voter }) => voter.userId);
-  const event = audit("request.approved", approved, {
-    details: { approvers: votes, rules: request.rules, ...relaxedIn(request) },
+  const event = auditEffect("request.approved", approved, {
+    details: { approvers: votes, rules: request.rules, ...relaxedAuditDetails(request) },
   });
   return {
     request: approved,

@@ -14,7 +14,7 @@ import { limitProblems } from "./limits.ts";
 import { matchProblems } from "./match.ts";
 import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
-import { assuranceProblems, notifyGroupProblems, slackGroupProblems, tierProblems } from "./people.ts";
+import { assuranceProblems, notifyGroupProblems, slackGroupProblems, verifiedApproverProblems } from "./people.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
 import { signInProblems } from "./sign-in.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
@@ -69,7 +69,10 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...needProblems(requirement, approvalsPath, { groups: facts.policy.groups, requesters: rule.match.groups }),
     ...reasonProblems(requirement.reasonToAsk, [...approvalsPath, "reasonToAsk"]),
     ...reasonProblems(requirement.reasonToApprove, [...approvalsPath, "reasonToApprove"]),
-    ...tierProblems(requirement, approvalsPath, { groups: facts.policy.groups, requesters: rule.match.groups }),
+    ...verifiedApproverProblems(requirement, approvalsPath, {
+      groups: facts.policy.groups,
+      requesters: rule.match.groups,
+    }),
     ...notifyGroupProblems(requirement, approvalsPath, facts.policy.groups),
     ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...approvalsPath, "ticket"])),
   ];

@@ -2,7 +2,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { parseDataset } from "../../core/records/quality.ts";
-import { isForChanges } from "./incident.ts";
+import { matchesOnlyChanges } from "./incident.ts";
 
 export function gateProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   const { quality } = rule.match;
@@ -11,7 +11,9 @@ export function gateProblems(rule: Rule, index: number, facts: PolicyFacts): rea
   const clusters: readonly string[] = facts.clusters.map(({ name }) => name);
   const isAccount = quality.account === undefined || facts.accounts?.includes(quality.account) !== false;
   return [
-    ...(isForChanges(rule, facts) ? [] : ["asks about a gate, which counts only for changes. Write “actions: change”"]),
+    ...(matchesOnlyChanges(rule, facts)
+      ? []
+      : ["asks about a gate, which counts only for changes. Write “actions: change”"]),
     ...(clusters.includes(cluster)
       ? []
       : [`names the unknown cluster “${cluster}”. Write one of ${clusters.join(", ")}`]),

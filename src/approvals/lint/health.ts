@@ -2,14 +2,14 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
-import { healthKeys } from "../policy/match-health.ts";
+import { healthChecks } from "../policy/match-health.ts";
 
 const imageVerbs = [promotionVerb, "set image"];
 
 export function healthProblems({ name, match }: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   const known = [...new Set(facts.clusters.map(({ environment }) => environment))];
   const isAboutImages = match.verbs.length > 0 && match.verbs.every((verb) => imageVerbs.includes(verb));
-  return healthKeys(match).flatMap(({ key, in: environment, forMs }) =>
+  return healthChecks(match).flatMap(({ key, in: environment, forMs }) =>
     [
       ...(isAboutImages ? [] : [`asks about new images. Write “verbs: [${imageVerbs.join(", ")}]”, or one of them`]),
       ...(match.environments.length + match.clusters.length > 0

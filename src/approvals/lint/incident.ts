@@ -4,7 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
-import { relaxes } from "../policy/match-incident.ts";
+import { relaxesReplacedRule } from "../policy/match-incident.ts";
 
 export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   const path = ["policy", "rules", index];
@@ -32,7 +32,7 @@ export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts):
       path: [...path, "allow"],
       message: `Rule “${name}” would let the requester act alone in an incident, and anybody can declare one. Write “approvals” with a count of at least 1`,
     });
-  if (!isForChanges(rule, facts))
+  if (!matchesOnlyChanges(rule, facts))
     problems.push({
       path: [...path, "when"],
       message: `Rule “${name}” asks about an incident, which counts only for changes. Write “actions: change”`,
@@ -40,7 +40,7 @@ export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts):
   return problems;
 }
 
-export function isForChanges(
+export function matchesOnlyChanges(
   { match: { verbs, verbKinds } }: Rule,
   { verbs: all, changing = all }: PolicyFacts,
 ): boolean {
@@ -57,5 +57,5 @@ function findReplacedRelaxingRule(rule: Rule, rules: readonly Rule[]): Rule | un
     const next = rules.find(({ name }) => name === replaces);
     if (next !== undefined) chain.add(next);
   }
-  return [...chain].find((link) => link.match.incident !== undefined && relaxes(link, rules));
+  return [...chain].find((link) => link.match.incident !== undefined && relaxesReplacedRule(link, rules));
 }

@@ -12,8 +12,8 @@ export function kindProblems(kind: string, path: Path): readonly PolicyProblem[]
     const message = `“${kind}” is not a kind as kubectl prints it with -o name; write it like deployment.apps or configmap`;
     return [{ path, message, actual: kind }];
   }
-  const name = spelledKind(kind);
-  if (name === kind) return unknownKind(kind, path);
+  const name = canonicalKind(kind);
+  if (name === kind) return unknownKindProblems(kind, path);
   const [word = "", ...rest] = kind.split(".");
   if (Object.hasOwn(kindsByShortName, word))
     return [
@@ -33,13 +33,13 @@ export function kindProblems(kind: string, path: Path): readonly PolicyProblem[]
 }
 
 /** Warns of a kind that does not exist in the built-in Kubernetes API group that it names. */
-export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] {
+export function unknownKindProblems(kind: string, path: Path): readonly PolicyProblem[] {
   const known = suggestedKinds(kind);
   return known === null ? [] : [{ path, message: `There is no kind “${kind}”`, actual: kind, known, isWarning: true }];
 }
 
 /** `deploy`, `deployments` and `deployment` are `deployment.apps`. */
-export function spelledKind(kind: string): string {
+export function canonicalKind(kind: string): string {
   const [word = "", ...rest] = kind.split(".");
   const fullName = (Object.hasOwn(kindsByShortName, word) ? kindsByShortName[word] : kindsByPlural[word]) ?? word;
   const group = rest.join(".") || (defaultGroups[fullName] ?? "");

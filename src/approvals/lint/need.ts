@@ -2,7 +2,7 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { asHumanId } from "../../core/ids.ts";
-import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
+import { withNestedGroups, withParentGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
 import { isZone } from "../../core/time/zone.ts";
@@ -37,7 +37,7 @@ export function needProblems(requirement: Requirement, path: Path, context: Need
     });
   if (countAlternatives(requirement.need) > maxAlternatives)
     problems.push({ path, message: `It can be met in more than ${maxAlternatives} ways; write several rules instead` });
-  return problems.length > 0 ? problems : reachProblems(requirement.need, path, context);
+  return problems.length > 0 ? problems : feasibilityProblems(requirement.need, path, context);
 }
 
 function reminderProblems({ rings, expiresInMs }: Requirement, path: Path): readonly PolicyProblem[] {
@@ -105,7 +105,11 @@ function unknownGroupProblems(
  * Tries the need with everybody in the file voting. A Slack or IdP group may hold anybody, so it counts as having
  * enough members. Then tries again without each possible requester, whose own vote does not count.
  */
-export function reachProblems(need: Need, path: Path, { groups, requesters }: NeedContext): readonly PolicyProblem[] {
+export function feasibilityProblems(
+  need: Need,
+  path: Path,
+  { groups, requesters }: NeedContext,
+): readonly PolicyProblem[] {
   const people = groupVoters(groups, need);
   if (!couldEverMeet(need, people))
     return [{ path, message: `Nobody could ever give these approvals: ${formatGroupSizes(needGroups(need), groups)}` }];
@@ -140,7 +144,7 @@ function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter
   for (const group of groups) {
     // A member of a group is also a member of every group that contains it.
     const joinAll = (who: string) => {
-      for (const name of groupsAbove(groups, [group.name])) join(who, name);
+      for (const name of withParentGroups(groups, [group.name])) join(who, name);
     };
     for (const member of group.members) joinAll(`slack:${member}`);
     for (const source of [group.slackUserGroup ?? [], group.idpGroups ?? []].flat())
@@ -160,7 +164,7 @@ function asksAnybody(need: Need): boolean {
 
 function formatGroupSizes(names: readonly GroupName[], groups: readonly GroupConfig[]): string {
   const sizes = names.map((name) => {
-    const within = new Set(groupsBelow(groups, name));
+    const within = new Set(withNestedGroups(groups, name));
     const count = new Set(groups.flatMap((group) => (within.has(group.name) ? group.members : []))).size;
     return `${name} has ${counted(count, "member")}`;
   });

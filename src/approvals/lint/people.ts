@@ -3,13 +3,13 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
-import { groupsBelow } from "../../core/policy/groups.ts";
+import { withNestedGroups } from "../../core/policy/groups.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { GroupConfig, Requirement, Rule } from "../../core/policy/policy.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { requiresLinkedAccount } from "../quorum/assurance.ts";
 import { needGroups } from "../quorum/quorum.ts";
-import { type NeedContext, reachProblems } from "./need.ts";
+import { feasibilityProblems, type NeedContext } from "./need.ts";
 
 type Path = readonly (string | number)[];
 
@@ -26,13 +26,17 @@ export function assuranceProblems(match: Match, path: Path): readonly PolicyProb
 }
 
 /** With assurance `linked` or higher, or a step-up, Slack's user groups do not count, since Slack's admins can edit them. */
-export function tierProblems(requirement: Requirement, path: Path, context: NeedContext): readonly PolicyProblem[] {
+export function verifiedApproverProblems(
+  requirement: Requirement,
+  path: Path,
+  context: NeedContext,
+): readonly PolicyProblem[] {
   const { groups, requesters } = context;
   const { assurance = "none", stepUp, need } = requirement;
   if (stepUp === undefined && assurances.indexOf(assurance) < assurances.indexOf("linked")) return [];
   const verifiedGroups = groups.map((group) => ({ ...group, slackUserGroup: null }));
-  if (reachProblems(need, path, context).length > 0) return [];
-  if (reachProblems(need, path, { groups: verifiedGroups, requesters }).length === 0) return [];
+  if (feasibilityProblems(need, path, context).length > 0) return [];
+  if (feasibilityProblems(need, path, { groups: verifiedGroups, requesters }).length === 0) return [];
   const slackGroups = groups.filter((group) => group.slackUserGroup !== null && needGroups(need).includes(group.name));
   const names = slackGroups.map((group) => group.name).join(", ");
   const message = `Only Slack's user groups could give these approvals (${names}), and at this tier they do not count, since Slack's admins edit them: write members, or groups of the identity provider`;
@@ -76,7 +80,7 @@ export function slackOnlyProblems(
 
 /** The group and all that it includes. */
 function groupWithSubgroups(groups: readonly GroupConfig[], name: GroupName): readonly GroupConfig[] {
-  const names = groupsBelow(groups, name);
+  const names = withNestedGroups(groups, name);
   return groups.filter((group) => names.includes(group.name));
 }
 

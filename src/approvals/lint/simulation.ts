@@ -4,7 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import type { Domain } from "../cel/types.ts";
 import { argNameProblems, valueProblem } from "./args.ts";
-import { spelledKind, unknownKind } from "./kinds.ts";
+import { canonicalKind, unknownKindProblems } from "./kinds.ts";
 import { domainNames, knownValues } from "./known-values.ts";
 
 type Path = readonly (string | number)[];
@@ -26,7 +26,9 @@ export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts):
       const problem = valueProblem(name, value, facts);
       return problem === null ? [] : [{ path: ["args", name], actual: value, ...problem }];
     }),
-    ...places.flatMap(({ kind }, index) => (kind === "" ? [] : unknownKind(spelledKind(kind), ["places", index]))),
+    ...places.flatMap(({ kind }, index) =>
+      kind === "" ? [] : unknownKindProblems(canonicalKind(kind), ["places", index]),
+    ),
   ];
 }
 

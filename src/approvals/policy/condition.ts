@@ -1,20 +1,20 @@
 // The result of one rule condition (yes, no or undecided), and how several results combine.
 
 /** `open`: the result cannot be known. `unlinked`: only the requester's assurance is too low. */
-export type Holds = "yes" | "no" | "open" | "unlinked";
+export type ConditionResult = "yes" | "no" | "open" | "unlinked";
 
 export interface Condition {
   readonly description: string;
-  readonly holds: Holds;
+  readonly holds: ConditionResult;
 }
 
-export function holdsAs(stance: Stance, holds: Holds): boolean {
+export function countsAsMatch(stance: Stance, holds: ConditionResult): boolean {
   return holds === "yes" || (stance !== "permits" && holds !== "no");
 }
 
 /** Combines conditions with AND: "no" wins over "open", and "open" wins over "unlinked". */
-export function combineConditions(conditions: readonly Condition[]): Holds {
-  const hasResult = (holds: Holds): boolean => conditions.some((condition) => condition.holds === holds);
+export function combineConditions(conditions: readonly Condition[]): ConditionResult {
+  const hasResult = (holds: ConditionResult): boolean => conditions.some((condition) => condition.holds === holds);
   return (["no", "open", "unlinked"] as const).find(hasResult) ?? "yes";
 }
 
@@ -24,12 +24,17 @@ export function moreCertainMatch(first: readonly Condition[], second: readonly C
   return order.indexOf(combineConditions(second)) > order.indexOf(combineConditions(first)) ? second : first;
 }
 
-export function yesOrNo(holds: boolean): Holds {
+export function yesOrNo(holds: boolean): ConditionResult {
   return holds ? "yes" : "no";
 }
 
 /** "verb: scale; the rule asks for rollback or restart" */
-export function makeCondition(label: string, actual: string, expected: readonly string[], holds: Holds): Condition {
+export function makeCondition(
+  label: string,
+  actual: string,
+  expected: readonly string[],
+  holds: ConditionResult,
+): Condition {
   return { description: `${label}: ${actual}; the rule asks for ${expected.join(" or ")}`, holds };
 }
 

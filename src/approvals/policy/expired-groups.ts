@@ -1,7 +1,7 @@
 // Says whether a rule depends on groups that the requester's expired sign-in leaves unknown.
 import type { Match } from "../../core/policy/match.ts";
 import type { PolicyRequester } from "../../core/policy/policy.ts";
-import { groupsAskedIn } from "../cel/groups.ts";
+import { testedGroups } from "../cel/groups.ts";
 import { requiresSignIn } from "./match-who.ts";
 
 export function dependsOnExpiredGroups(match: Match, who: PolicyRequester): boolean {
@@ -11,6 +11,6 @@ export function dependsOnExpiredGroups(match: Match, who: PolicyRequester): bool
   if (expired.length === 0) return false;
   const isKnown = match.groups.some((group) => who.groups.includes(group) && !expired.includes(group));
   // null: the condition may look at any group.
-  const inCondition = match.if === undefined ? [] : (groupsAskedIn(match.if.expression, "who") ?? expired);
+  const inCondition = match.if === undefined ? [] : (testedGroups(match.if.expression, "who") ?? expired);
   return [...(isKnown ? [] : match.groups), ...inCondition].some((group) => expired.includes(group));
 }

@@ -15,7 +15,10 @@ export interface ExplainOptions {
 export function explain(decision: Decision, options: ExplainOptions = { rules: "all" }): readonly string[] {
   const matching = decision.because.filter((node) => node.holds);
   const others = options.rules === "all" ? decision.because.filter((node) => !node.holds) : [];
-  return [headline(decision), ...[...matching, ...others.map(onlyFailed)].flatMap((node) => explainLines(node, 0))];
+  return [
+    decisionHeadline(decision),
+    ...[...matching, ...others.map(onlyFailed)].flatMap((node) => explainLines(node, 0)),
+  ];
 }
 
 /** Keeps only the failed conditions. A rule with none, such as a replaced one, keeps all of its conditions. */
@@ -24,7 +27,7 @@ function onlyFailed(node: Because): Because {
   return failed.length === 0 ? node : { ...node, of: failed.map(onlyFailed) };
 }
 
-export function headline(decision: Decision): string {
+export function decisionHeadline(decision: Decision): string {
   switch (decision.kind) {
     case "allow":
       return decision.rules.length === 0 ? "Allowed for everybody." : `Allowed by ${decision.rules.join(", ")}.`;

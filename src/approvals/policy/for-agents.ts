@@ -4,7 +4,7 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent-names.ts";
 import { withoutAgent } from "./match-agent.ts";
-import { stepQuestions, withStep } from "./steps.ts";
+import { mergeStepDecision, stepQuestions } from "./steps.ts";
 import { requireEach } from "./strictest.ts";
 
 /** Decides by the rules alone, without the question's steps. */
@@ -81,7 +81,7 @@ function agentReasons(agent: Decision, person: Decision): readonly Because[] {
 
 /** `withStep` leaves out a step whose rules and votes are there already, though its times may be shorter. */
 function withStepRequirement(whole: Decision, step: Decision, name: string): Decision {
-  const merged = withStep(whole, step, name);
+  const merged = mergeStepDecision(whole, step, name);
   if (merged !== whole || whole.kind !== "approvals" || step.kind !== "approvals") return merged;
   return { ...whole, requirement: requireEach(whole.requirement, step.requirement) };
 }

@@ -6,7 +6,7 @@ import { singularOf } from "../../core/kube/kube.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { ImpliedQuestion, Place, Policy, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
-import { typedVerbWord, verbNamed } from "../../core/verbs/verb-aliases.ts";
+import { resolveVerbName, typedVerbWord } from "../../core/verbs/verb-aliases.ts";
 import type { VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
 import { stepQuestions } from "./steps.ts";
@@ -15,7 +15,7 @@ type Verbs = Pick<Policy, "verbs">;
 
 /** The question, its steps, and all that they imply. */
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepQuestions(question)].flatMap((q) => [withIntent(policy, q), ...impliedBy(policy, q)]);
+  return [question, ...stepQuestions(question)].flatMap((q) => [withIntent(policy, q), ...impliedQuestions(policy, q)]);
 }
 
 /** Adds the verb's intent, unless the verb is also decided as that intent: then a step covers it, with the rules that relax it. */
@@ -25,12 +25,12 @@ export function withIntent({ verbs }: Verbs, question: Question): Question {
   return alsoDecidedAs.includes(intent) ? question : { ...question, intent };
 }
 
-export function impliedBy(policy: Verbs, question: Question): readonly Question[] {
+export function impliedQuestions(policy: Verbs, question: Question): readonly Question[] {
   const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
   const shown = question.verbKind === "read" ? shownDataQuestions(getOwn(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
   // People can't type the verbs that only runbooks have.
-  const isKnown = (q: ImpliedQuestion) => !q.isTypedWord || getOwn(policy.verbs, verbNamed(q.verb)) !== undefined;
+  const isKnown = (q: ImpliedQuestion) => !q.isTypedWord || getOwn(policy.verbs, resolveVerbName(q.verb)) !== undefined;
   return [...implied.filter(isKnown), ...typedWordQuestions([typedVerbWord(question.verb)], question), ...shown].map(
     (q) => {
       const part = { ...shared, ...q, typed: q.isTypedWord ? q.verb : typed, impliedBy: question.verb };
@@ -56,7 +56,7 @@ export function typedWordQuestions(
  * For a question implied under another verb, only rules that distinguish verbs count. The others were applied to the
  * original.
  */
-export function concerns(match: Match, { verb, impliedBy: origin, isTypedWord }: Question): boolean {
+export function ruleAppliesTo(match: Match, { verb, impliedBy: origin, isTypedWord }: Question): boolean {
   if (origin === undefined || origin === verb) return true;
   if (match.verbs.length > 0) return matchesAnyWildcard(match.verbs, verb);
   // An expression applies only if it names the word. `typed != "promotion"` must not end up restricting the verb that it names.
@@ -73,13 +73,13 @@ function shownDataQuestions(traits: VerbTraits | undefined, { args, places }: Qu
   if (inClusters.length === 0 && places.length > 0) return [];
   return shows.flatMap((verb) =>
     verb === "get" && inClusters.length > 0
-      ? inClusters.flatMap((place) => asGet(place, showsKinds))
+      ? inClusters.flatMap((place) => getQuestions(place, showsKinds))
       : [{ verb, args, places: inClusters }],
   );
 }
 
 /** `get` lists a kind. One object is shown as `describe` shows it, too. */
-export function asGet(place: Place, resources: readonly string[]): readonly ImpliedQuestion[] {
+export function getQuestions(place: Place, resources: readonly string[]): readonly ImpliedQuestion[] {
   const { cluster, namespace, kind, name } = place;
   const where = { cluster, ...(namespace === null ? {} : { namespace }) };
   if (name !== "") {

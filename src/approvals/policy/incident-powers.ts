@@ -2,11 +2,15 @@
 
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
-import { concerns, expandQuestion } from "./implied.ts";
+import { expandQuestion, ruleAppliesTo } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
-import { powersUnder, relaxes } from "./match-incident.ts";
+import { checkIncidentPowers, relaxesReplacedRule } from "./match-incident.ts";
 
-export function withPowers(policy: Policy, question: Question, decide: (question: Question) => Decision): Decision {
+export function withIncidentPowers(
+  policy: Policy,
+  question: Question,
+  decide: (question: Question) => Decision,
+): Decision {
   const decision = decide(question);
   if (question.incidents === undefined || decision.kind === "allow") return decision;
   const { open, here } = question.incidents;
@@ -38,14 +42,17 @@ function candidateIncidentRules(policy: Policy, question: Question, outsideDecis
   return rules
     .filter(
       (rule) =>
-        rule.match.incident !== undefined && rule.effect.kind === "approvals" && (lacksRule || relaxes(rule, rules)),
+        rule.match.incident !== undefined &&
+        rule.effect.kind === "approvals" &&
+        (lacksRule || relaxesReplacedRule(rule, rules)),
     )
     .flatMap((rule) =>
       changes
         .filter(
           (change) =>
-            concerns(rule.match, change) && matchQuestion(rule.name, rule.match, "permits", change).surely.size > 0,
+            ruleAppliesTo(rule.match, change) &&
+            matchQuestion(rule.name, rule.match, "permits", change).surely.size > 0,
         )
-        .map((change) => ({ rule: rule.name, ...powersUnder(rule, change) })),
+        .map((change) => ({ rule: rule.name, ...checkIncidentPowers(rule, change) })),
     );
 }

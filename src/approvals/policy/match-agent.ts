@@ -6,7 +6,7 @@ import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 
 /** `client` is undefined if a person makes the request directly. */
-export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {
+export function matchesAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {
   if (agent === undefined) return true;
   if (typeof agent === "boolean") return agent === (client !== undefined);
   return client !== undefined && matchesAnyWildcard(agent, client);
@@ -17,7 +17,7 @@ export function agentConditions(match: Match, { who }: Question): readonly Condi
   const { agent } = match;
   if (agent === undefined) return [];
   const expected = typeof agent === "boolean" ? [agent ? "any agent" : "none"] : agent;
-  return [makeCondition("agent", who.agent ?? "none", expected, yesOrNo(isOfAgent(match, who.agent)))];
+  return [makeCondition("agent", who.agent ?? "none", expected, yesOrNo(matchesAgent(match, who.agent)))];
 }
 
 /** Returns the question as if the agent's person had asked it. */
@@ -27,6 +27,6 @@ export function withoutAgent(question: Question): Question {
 }
 
 /** Rules that restrict a person also restrict their agent, so an agent's question is asked both ways. */
-export function bothWays(question: Question): readonly Question[] {
+export function asAgentAndPerson(question: Question): readonly Question[] {
   return question.who.agent === undefined ? [question] : [question, withoutAgent(question)];
 }

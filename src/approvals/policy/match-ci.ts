@@ -6,10 +6,10 @@ import { type CiCondition, ciKey } from "../../core/records/ci.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
-import { bothWays } from "./match-agent.ts";
+import { asAgentAndPerson } from "./match-agent.ts";
 
 /** A red build must not block `halt` or `policy apply`, unless the rule names them. */
-export function reachesChange({ verbs }: Match, { verb, verbKind, places }: Question): boolean {
+export function appliesToChange({ verbs }: Match, { verb, verbKind, places }: Question): boolean {
   return (
     verbKind === "change" && (places.length > 0 || (verbs.includes("*") ? verbs.includes(verb) : verbs.length > 0))
   );
@@ -17,7 +17,8 @@ export function reachesChange({ verbs }: Match, { verb, verbKind, places }: Ques
 
 export function ciConditions(match: Match, question: Question): readonly Condition[] {
   if (match.ci === undefined) return [];
-  if (!reachesChange(match, question)) return [{ description: `ci: does not count for ${question.verb}`, holds: "no" }];
+  if (!appliesToChange(match, question))
+    return [{ description: `ci: does not count for ${question.verb}`, holds: "no" }];
   const key = ciKey(match.ci);
   const result = question.ci?.[key];
   return [
@@ -31,13 +32,14 @@ export function ciConditions(match: Match, question: Question): readonly Conditi
 }
 
 /** The results that can change the decision, each once. Other requests never wait for GitHub. */
-export function ciNeeded(policy: Policy, question: Question): readonly CiCondition[] {
+export function neededCiConditions(policy: Policy, question: Question): readonly CiCondition[] {
   const needed = new Map<string, CiCondition>();
   for (const { name, match } of policy.rules) {
     if (match.ci === undefined) continue;
     const mayMatch = (part: Question) =>
-      reachesChange(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if (expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
+      appliesToChange(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
+    if (expandQuestion(policy, question).flatMap(asAgentAndPerson).some(mayMatch))
+      needed.set(ciKey(match.ci), match.ci);
   }
   return [...needed.values()];
 }

@@ -6,15 +6,15 @@ import type { GateCondition } from "../../core/records/quality.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
-import { bothWays } from "./match-agent.ts";
-import { reachesChange } from "./match-ci.ts";
+import { asAgentAndPerson } from "./match-agent.ts";
+import { appliesToChange } from "./match-ci.ts";
 
 const datasetVerbs = ["validate", "quarantine", "unquarantine"];
 
 /** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
 function gateApplies(match: Match, question: Question): boolean {
   const verb = question.impliedBy ?? question.verb;
-  return datasetVerbs.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
+  return datasetVerbs.includes(verb) ? match.verbs.includes(verb) : appliesToChange(match, question);
 }
 
 export function gateConditions(match: Match, question: Question): readonly Condition[] {
@@ -34,20 +34,20 @@ export function gateConditions(match: Match, question: Question): readonly Condi
 }
 
 /** The gates that can change the decision. Other requests read no log. */
-export function gatesNeeded(policy: Policy, question: Question): readonly GateCondition[] {
+export function neededGates(policy: Policy, question: Question): readonly GateCondition[] {
   const needed = new Map<string, GateCondition>();
   for (const { name, match } of policy.rules) {
     if (match.quality === undefined) continue;
     const mayMatch = (part: Question) =>
       gateApplies(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if (expandQuestion(policy, question).flatMap(bothWays).some(mayMatch))
+    if (expandQuestion(policy, question).flatMap(asAgentAndPerson).some(mayMatch))
       needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
   }
   return [...needed.values()];
 }
 
 /** Whether the rule denies only until a gate opens. */
-export const isGate = ({ match }: Rule): boolean => match.quality?.is === "not-passed";
+export const isGateRule = ({ match }: Rule): boolean => match.quality?.is === "not-passed";
 
 /** The reason of such a rule, and the state of its gate. */
 export function formatGateReason({ match, effect }: Rule, { gates }: Question): string {

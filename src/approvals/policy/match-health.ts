@@ -7,9 +7,9 @@ import { formatDuration } from "../../core/time/duration.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
-import { bothWays } from "./match-agent.ts";
+import { asAgentAndPerson } from "./match-agent.ts";
 
-export function healthKeys({ healthy, notHealthy }: Match) {
+export function healthChecks({ healthy, notHealthy }: Match) {
   return [
     ...(healthy === undefined ? [] : [{ ...healthy, key: "healthy" } as const]),
     ...(notHealthy === undefined ? [] : [{ ...notHealthy, key: "notHealthy" } as const]),
@@ -21,7 +21,7 @@ function healthyMsIn({ healthyMs = {} }: Question, environment: string): number 
 }
 
 export function healthConditions(match: Match, question: Question): readonly Condition[] {
-  return healthKeys(match).map(({ key, in: environment, forMs }) => {
+  return healthChecks(match).map(({ key, in: environment, forMs }) => {
     const ms = healthyMsIn(question, environment);
     return makeCondition(
       `healthy in ${environment}`,
@@ -33,11 +33,11 @@ export function healthConditions(match: Match, question: Question): readonly Con
 }
 
 /** The environments whose health can change the decision. Other requests read no pods. */
-export function healthNeeded(policy: Policy, question: Question): readonly string[] {
+export function neededHealthEnvironments(policy: Policy, question: Question): readonly string[] {
   const needed = policy.rules.flatMap(({ name, match }) => {
-    const environments = healthKeys(match).map((check) => check.in);
+    const environments = healthChecks(match).map((check) => check.in);
     const mayMatch = (part: Question) => matchQuestion(name, match, "denies", part).places.size > 0;
-    return environments.length > 0 && expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)
+    return environments.length > 0 && expandQuestion(policy, question).flatMap(asAgentAndPerson).some(mayMatch)
       ? environments
       : [];
   });

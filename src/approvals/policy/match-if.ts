@@ -4,7 +4,7 @@ import type { Match } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { nowValue, placeValue, toCelValues, whoValue } from "../cel/environment.ts";
 import { type Expression, type Outcome, readExpression, type Values } from "../cel/expression.ts";
-import { groupsAskedIn, type PersonName, readsSubject, schedulesAskedIn } from "../cel/groups.ts";
+import { type PersonName, readsSubject, testedGroups, testedSchedules } from "../cel/groups.ts";
 import { type Condition, yesOrNo } from "./condition.ts";
 import { isSubjectUnknown } from "./match-who.ts";
 
@@ -48,8 +48,8 @@ export function ifConditions(match: Match, question: Question): PerPlace {
 /** Removes a person's field entirely if the expression tests it for something that is unknown. */
 function withoutUnknownFields(name: PersonName, who: PolicyRequester, text: string): Values {
   const omit = {
-    groups: testsUnknown(who.unknownGroups, () => groupsAskedIn(text, name)),
-    onCall: testsUnknown(who.unknownSchedules, () => schedulesAskedIn(text, name)),
+    groups: testsUnknown(who.unknownGroups, () => testedGroups(text, name)),
+    onCall: testsUnknown(who.unknownSchedules, () => testedSchedules(text, name)),
     subject: isSubjectUnknown(who) && readsSubject(text, name),
   };
   return omit.groups || omit.onCall || omit.subject ? { [name]: whoValue(who, omit) } : {};

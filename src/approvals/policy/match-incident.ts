@@ -5,18 +5,18 @@ import type { Place, Policy, Question, Requirement, Rule } from "../../core/poli
 import type { ChannelIncident, OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
 import { isOngoing, serviceText, severities } from "../../core/records/incident-status.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
-import { canFill } from "../quorum/quorum.ts";
+import { isNamedByNeed } from "../quorum/quorum.ts";
 import type { Condition } from "./condition.ts";
-import { covers } from "./steps.ts";
+import { requirementCovers } from "./steps.ts";
 
 export const asksAboutIncidents = ({ rules }: Policy): boolean =>
   rules.some(({ match }) => match.incident !== undefined);
 
 /** Whether it may ask for less than the rule that it replaces. */
-export function relaxes({ effect, replaces }: Rule, rules: readonly Rule[]): boolean {
+export function relaxesReplacedRule({ effect, replaces }: Rule, rules: readonly Rule[]): boolean {
   const replaced = rules.find(({ name }) => name === replaces)?.effect;
   if (effect.kind !== "approvals" || replaced === undefined || replaced.kind === "allow") return false;
-  return replaced.kind === "deny" || !covers(effect.requirement, replaced.requirement);
+  return replaced.kind === "deny" || !requirementCovers(effect.requirement, replaced.requirement);
 }
 
 /** An undecided result (`open`) makes a rule add its demands, but it then permits and replaces nothing. */
@@ -28,8 +28,8 @@ export function incidentConditions(
   const { incident: ruleSeverities, verbs } = rule.match;
   if (ruleSeverities === undefined) return () => [];
   if (question.verbKind !== "change") return () => [{ description: "incident: counts only for changes", holds: "no" }];
-  const { isUsed, message } = powersUnder(rule, question);
-  if (isUsed || relaxes(rule, rules))
+  const { isUsed, message } = checkIncidentPowers(rule, question);
+  if (isUsed || relaxesReplacedRule(rule, rules))
     return () => [{ description: `incident: ${message}`, holds: isUsed ? "yes" : "no" }];
   const { incidents, places } = question;
   if (incidents === undefined) return () => [{ description: "incident: not known", holds: "open" }];
@@ -37,20 +37,20 @@ export function incidentConditions(
   return (place) => {
     // Declaring an incident must not block `halt` or `policy apply`, unless the rule names them.
     const isRelevant = (incident: OpenIncident) =>
-      places.length === 0 ? verbs.length > 0 : mayBeAbout(incident, place);
+      places.length === 0 ? verbs.length > 0 : mayCoverPlace(incident, place);
     const found = incidents.open.find((incident) => ruleSeverities.includes(incident.severity) && isRelevant(incident));
     return [{ description: `incident: ${found?.id ?? "none"}; ${demand}`, holds: found === undefined ? "no" : "open" }];
   };
 }
 
 /** Whether the incident may cover the place. An unspecified cluster or namespace matches any. */
-export function mayBeAbout({ scope }: OpenIncident, { cluster, namespace }: Place): boolean {
+export function mayCoverPlace({ scope }: OpenIncident, { cluster, namespace }: Place): boolean {
   if (scope === null || cluster === "") return true;
   return scope.cluster === cluster && (scope.namespace === null || namespace === null || scope.namespace === namespace);
 }
 
 /** Whether the channel's incident lets this rule permit and replace, and why. */
-export function powersUnder(
+export function checkIncidentPowers(
   rule: Rule,
   { incidents, places }: Question,
 ): { readonly isUsed: boolean; readonly message: string } {
@@ -107,7 +107,7 @@ function couldApprove(setBy: SeveritySetter, requirement: Requirement): boolean 
   const { groups, weakGroups = [], assurance } = setBy.who;
   return (
     meetsAssurance(requirement, assurance) &&
-    canFill(requirement.need, verifiedGroups(requirement, { groups, weakGroups }))
+    isNamedByNeed(requirement.need, verifiedGroups(requirement, { groups, weakGroups }))
   );
 }
 

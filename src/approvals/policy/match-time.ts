@@ -2,7 +2,7 @@
 import type { Match } from "../../core/policy/match.ts";
 import { isOnCalendar, isWithin } from "../freezes/freeze.ts";
 import { formatApproverHours } from "../quorum/hours.ts";
-import { type Condition, type Holds, yesOrNo } from "./condition.ts";
+import { type Condition, type ConditionResult, yesOrNo } from "./condition.ts";
 
 export function timeConditions(match: Match, now: number): readonly Condition[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
@@ -22,7 +22,7 @@ export function timeConditions(match: Match, now: number): readonly Condition[] 
 }
 
 /** Loading rejects unknown time zones, but a stored policy may still name one. */
-function evaluateOrUnknown(holds: () => boolean): Holds {
+function evaluateOrUnknown(holds: () => boolean): ConditionResult {
   try {
     return yesOrNo(holds());
   } catch {

@@ -6,16 +6,16 @@ import { assurances, parseSubject } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
-import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
+import { type Condition, type ConditionResult, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
 import { normalizeArgument } from "./normalize-argument.ts";
 
 /** A rule that names only the verb's intent can restrict the verb, but never allow it. */
-function verbResult(expected: readonly string[], { verb, intent }: Question): Holds {
+function verbResult(expected: readonly string[], { verb, intent }: Question): ConditionResult {
   if (matchesAnyWildcard(expected, verb)) return "yes";
   return intent !== undefined && matchesAnyWildcard(expected, intent) ? "open" : "no";
 }
 
-export function whatConditions(match: Match, question: Question): readonly Condition[] {
+export function commandConditions(match: Match, question: Question): readonly Condition[] {
   const conditions: Condition[] = [];
   const add = (label: string, actual: string, expected: readonly string[], holds: boolean) =>
     conditions.push(makeCondition(label, actual, expected, yesOrNo(holds)));
@@ -108,14 +108,14 @@ function whoConditions(match: PersonMatch, who: PolicyRequester, subjectLabel: s
 
 /** Membership is unknown if the person has not signed in, or the sign-in has expired. */
 function groupCondition(groups: Match["groups"], who: PolicyRequester, subjectLabel: string): Condition {
-  const unknown = unknownAmong(groups, who);
+  const unknown = unknownMemberships(groups, who);
   const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
   const actual =
     holds === "unlinked" ? `${formatList(who.groups)}; not known for ${formatList(unknown)}` : formatList(who.groups);
   return makeCondition(`groups of ${subjectLabel}`, actual, groups, holds);
 }
 
-export function unknownAmong(
+export function unknownMemberships(
   groups: readonly GroupName[],
   { unknownGroups = [] }: PolicyRequester,
 ): readonly GroupName[] {
@@ -126,7 +126,7 @@ export function unknownAmong(
 function subjectCondition(subjects: readonly string[], who: PolicyRequester, subjectLabel: string): Condition {
   const actual = [who.userId, who.subject ?? ""].filter((name) => name !== "");
   const isNamed = overlap(subjects, actual);
-  const mayMatch = mayBeNamed(subjects, who);
+  const mayMatch = mayBeNamedSubject(subjects, who);
   return makeCondition(
     subjectLabel,
     `${formatList(actual)}${mayMatch ? ", not signed in" : ""}`,
@@ -135,7 +135,7 @@ function subjectCondition(subjects: readonly string[], who: PolicyRequester, sub
   );
 }
 
-export function mayBeNamed(subjects: readonly string[], who: PolicyRequester): boolean {
+export function mayBeNamedSubject(subjects: readonly string[], who: PolicyRequester): boolean {
   if (!isSubjectUnknown(who) || subjects.includes(who.userId)) return false;
   return subjects.some((subject) => parseSubject(subject) !== null);
 }
@@ -147,7 +147,7 @@ export function isSubjectUnknown({ subject, assurance }: PolicyRequester): boole
 function onCallResult(
   expected: readonly string[],
   { onCall: schedules, unknownSchedules = [] }: PolicyRequester,
-): Holds {
+): ConditionResult {
   if (schedules === undefined) return "open";
   if (overlap(expected, schedules)) return "yes";
   return overlap(expected, unknownSchedules) ? "open" : "no";

@@ -3,12 +3,12 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Place, Question } from "../../core/policy/policy.ts";
 import { asDeployments } from "./as-deployments.ts";
-import { type Condition, combineConditions, type Holds, holdsAs, type Stance } from "./condition.ts";
+import { type Condition, type ConditionResult, combineConditions, countsAsMatch, type Stance } from "./condition.ts";
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
-import { peopleConditions, whatConditions, withVerifiedGroups } from "./match-who.ts";
+import { commandConditions, peopleConditions, withVerifiedGroups } from "./match-who.ts";
 
 export interface MatchResult {
   /** Indexes of the places where the rule matches; `[0]` for a question without places that matches. */
@@ -66,7 +66,7 @@ interface Matching {
 function matchWithoutRewrite({ name, match, stance, more }: Matching, original: Question): MatchResult {
   const question = withVerifiedGroups(match, original);
   const general = [
-    ...whatConditions(match, question),
+    ...commandConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),
     ...agentConditions(match, question),
     ...timeConditions(match, question.now),
@@ -79,11 +79,11 @@ function matchWithoutRewrite({ name, match, stance, more }: Matching, original: 
     ...more(place),
   ]);
   const outcomes = placeResults.map((conditions) => combineConditions([...general, ...conditions]));
-  const placesWhere = (predicate: (holds: Holds) => boolean) =>
+  const placesWhere = (predicate: (holds: ConditionResult) => boolean) =>
     new Set(outcomes.flatMap((holds, index) => (predicate(holds) ? [index] : [])));
   const toNode = (condition: Condition) => reasonNode(name, stance, condition);
   return {
-    places: placesWhere((holds) => holdsAs(stance, holds)),
+    places: placesWhere((holds) => countsAsMatch(stance, holds)),
     surely: placesWhere((holds) => holds === "yes"),
     ifLinked: placesWhere((holds) => holds === "unlinked"),
     possibly: placesWhere((holds) => holds !== "no"),
@@ -111,7 +111,7 @@ export function describePlace(place: Place): string {
 
 function reasonNode(rule: string, stance: Stance, { description, holds }: Condition): Because {
   const note = holds === "open" && stance !== "permits" ? "; taken to match, since this rule restricts" : "";
-  return { rule, message: `${description}${note}`, holds: holdsAs(stance, holds), of: [] };
+  return { rule, message: `${description}${note}`, holds: countsAsMatch(stance, holds), of: [] };
 }
 
 function groupByPlace(

@@ -8,7 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 export type IsMatched = (risk: RiskFact) => boolean;
 
 /** In doubt a risk counts as matched: if another policy decided the request, or if an `if` reads the risks. */
-export function matchedRisks(policy: Policy, request: Pick<Request, "rules" | "policyDigest">): IsMatched {
+export function matchedRiskFilter(policy: Policy, request: Pick<Request, "rules" | "policyDigest">): IsMatched {
   const isGone = (name: string): boolean => name !== agentsRule && !policy.rules.some((rule) => rule.name === name);
   if (policy.digest !== request.policyDigest || request.rules.some(isGone)) return () => true;
   // A request names only the rules that require approvals. An allow rule may have replaced a stricter one.

@@ -8,8 +8,8 @@ import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { typedVerbWord } from "../../core/verbs/verb-aliases.ts";
-import { isOfAgent } from "./match-agent.ts";
-import { isAboutOneself, onlyExplainsRules, rulesFor } from "./policy.ts";
+import { matchesAgent } from "./match-agent.ts";
+import { isSelfServiceVerb, onlyExplainsRules, rulesFor } from "./policy.ts";
 
 /** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
 export function mayEverUse(
@@ -20,7 +20,7 @@ export function mayEverUse(
   /** For a verb of an outside system. Only rules that name the system allow it. */
   system?: string,
 ): boolean {
-  if (isAboutOneself(verb)) return true;
+  if (isSelfServiceVerb(verb)) return true;
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
   const personRules = rulesMatchingVerb(policy, verb, verbKind).filter(({ match }) => matchesPerson(match, person));
@@ -78,7 +78,12 @@ function isForEverybody({ groups, subjects = [], agent, assurance }: Match): boo
 }
 
 /** Whether a rule that requires approvals could apply. For a verb that cannot wait, that rule explains the refusal. */
-export function mayBeAskedFor(policy: Policy, verb: string, verbKind: Question["verbKind"], person: Person): boolean {
+export function mayNeedApprovals(
+  policy: Policy,
+  verb: string,
+  verbKind: Question["verbKind"],
+  person: Person,
+): boolean {
   const rules = rulesMatchingVerb(policy, verb, verbKind).filter(({ effect }) => effect.kind === "approvals");
   return rules.some(({ match }) => matchesPerson(match, person));
 }
@@ -111,7 +116,7 @@ function mayMatchSystem({ match }: Rule, verb: string, system: string | undefine
 
 function matchesPerson(match: Match, person: Person): boolean {
   const { groups, subjects = [] } = match;
-  if (!isOfAgent(match, person.agent?.client)) return false;
+  if (!matchesAgent(match, person.agent?.client)) return false;
   if (groups.length > 0 && !groups.some((group) => person.groups.includes(group))) return false;
   const { subject } = person;
   const names = [person.account.userId, subject === null ? "" : `${subject.issuer}#${subject.subject}`];

@@ -6,7 +6,7 @@ import type { Decision, Place, PolicyRequester, Question, Rule } from "../../cor
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { plural } from "../../core/text/plural.ts";
 import { describePlace, type MatchResult } from "./match.ts";
-import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
+import { mayBeNamedSubject, requiresSignIn, unknownMemberships } from "./match-who.ts";
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
 
@@ -16,7 +16,7 @@ export interface MatchedRule {
 }
 
 /** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
-export function noRule(rules: readonly MatchedRule[], question: Question, place: number): Denial {
+export function noRuleDenial(rules: readonly MatchedRule[], question: Question, place: number): Denial {
   const command = `“${question.verb}”${formatPlace(question.places[place])}`;
   const ruleAfterSignIn = rules.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
   if (ruleAfterSignIn === undefined) {
@@ -98,12 +98,12 @@ const beneficiaryPronouns: Pronouns = {
 
 /** Explains that the rule depends on groups or a sign-in that are unknown for this person; else "". */
 function describeUnknown(match: PersonMatch, who: PolicyRequester, { areNot, their, are, them }: Pronouns): string {
-  const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownAmong(match.groups, who);
+  const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownMemberships(match.groups, who);
   if (unknown.length > 0) {
     const why = who.subject ? `The groups of ${their} last sign-in expired` : `${areNot} not signed in`;
     return ` ${why}, so I can't tell whether ${are} in ${unknown.join(" or ")}.`;
   }
-  return mayBeNamed(match.subjects ?? [], who)
+  return mayBeNamedSubject(match.subjects ?? [], who)
     ? ` ${areNot} not signed in, so I can't tell whether this rule is about ${them}.`
     : "";
 }

@@ -16,7 +16,7 @@ export interface OpensAt extends Edge {
 }
 
 /** The first moment at which the same question is not refused; null when none is near, or it is not refused now. */
-export function opensAt(policy: Policy, question: Question): OpensAt | null {
+export function findAllowedTime(policy: Policy, question: Question): OpensAt | null {
   if (decidePolicy(policy, question).kind !== "deny") return null;
   const span = { from: question.now, days: daysAhead };
   for (const { at, zone } of policyEdges(policy, span)) {

@@ -8,24 +8,24 @@ import { isInForce } from "../freezes/freeze.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
 import { dependsOnExpiredGroups } from "./expired-groups.ts";
 import { decideForAgent } from "./for-agents.ts";
-import { concerns, impliedBy, withIntent } from "./implied.ts";
-import { withPowers } from "./incident-powers.ts";
+import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
+import { withIncidentPowers } from "./incident-powers.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
 import { type MatchResult, matchQuestion, withRollouts } from "./match.ts";
-import { bothWays } from "./match-agent.ts";
+import { asAgentAndPerson } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
-import { formatGateReason, gateConditions, isGate } from "./match-gate.ts";
+import { formatGateReason, gateConditions, isGateRule } from "./match-gate.ts";
 import { formatHealthDenial, healthConditions } from "./match-health.ts";
 import { incidentConditions } from "./match-incident.ts";
-import { formatUncertainDenial, type MatchedRule, noRule } from "./no-rule.ts";
-import { stepQuestions, withPart, withStep } from "./steps.ts";
+import { formatUncertainDenial, type MatchedRule, noRuleDenial } from "./no-rule.ts";
+import { mergeDecisionPart, mergeStepDecision, stepQuestions } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
-import { stricter } from "./strictest.ts";
+import { stricterRequirement } from "./strictest.ts";
 
 /** Every member may see help and their own identity, and sign in and out. Otherwise nobody could link an account. */
 const selfVerbs: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
 
-export function isAboutOneself(verb: string): boolean {
+export function isSelfServiceVerb(verb: string): boolean {
   return selfVerbs.has(verb);
 }
 
@@ -56,7 +56,7 @@ export function decidePolicy(policy: Policy, question: Question): Decision {
     return decideForAgent(policy, question, (q, step) =>
       decideOne(step?.at === undefined ? policy : { ...policy, freezes: [] }, q),
     );
-  return withPowers(policy, question, (q) => decideWithSteps(policy, q));
+  return withIncidentPowers(policy, question, (q) => decideWithSteps(policy, q));
 }
 
 function decideWithSteps(policy: Policy, question: Question): Decision {
@@ -66,11 +66,11 @@ function decideWithSteps(policy: Policy, question: Question): Decision {
     (combined, step) => {
       const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
       if (step.sideEffect !== undefined)
-        return withPart(combined, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
+        return mergeDecisionPart(combined, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
       const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
       return isSamePlan
-        ? withPart(combined, decision, formatCountsAs(question, step))
-        : withStep(combined, decision, step.step);
+        ? mergeDecisionPart(combined, decision, formatCountsAs(question, step))
+        : mergeStepDecision(combined, decision, step.step);
     },
     decideOne(policy, question),
   );
@@ -95,10 +95,10 @@ function decideWithBreakGlass(policy: Policy, question: Question): Decision {
 
 function decideWithImplied(policy: Policy, question: Question): Decision {
   const combined = decideByRules(policy, withIntent(policy, question));
-  return impliedBy(policy, question).reduce((combined, part) => {
+  return impliedQuestions(policy, question).reduce((combined, part) => {
     if (combined.kind === "deny" || !isRestricted(policy, part)) return combined;
     const prefix = formatCountsAs(question, part);
-    return withPart(combined, decideByRules(policy, part, question), prefix);
+    return mergeDecisionPart(combined, decideByRules(policy, part, question), prefix);
   }, combined);
 }
 
@@ -108,17 +108,17 @@ function formatCountsAs({ verb }: Question, part: Question): string {
 
 function isRestricted(policy: Policy, part: Question): boolean {
   const restricting = policy.rules.filter(({ effect, limits }) => effect.kind !== "allow" || limits !== undefined);
-  return [...restricting, ...policy.freezes].some(({ match }) => concerns(match, part));
+  return [...restricting, ...policy.freezes].some(({ match }) => ruleAppliesTo(match, part));
 }
 
 /** If `origin` is given, it implies the question. Then no rule needs to allow it, and the origin's replacements apply. */
 function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
-  if (isAboutOneself(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
-  const freeze = policy.freezes.find((candidate) => freezes(candidate, question));
+  if (isSelfServiceVerb(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
+  const freeze = policy.freezes.find((candidate) => freezeBlocks(candidate, question));
   const all = rulesFor(policy, question.verb)
-    .filter((rule) => rule.replaces !== null || concerns(rule.match, question))
+    .filter((rule) => rule.replaces !== null || ruleAppliesTo(rule.match, question))
     .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
-  const matchedRules = all.filter(({ rule }) => concerns(rule.match, question));
+  const matchedRules = all.filter(({ rule }) => ruleAppliesTo(rule.match, question));
   const replacing = [...all, ...(origin === undefined ? [] : replacingRules(policy, origin, question))];
   const inForce = rulesInForce(matchedRules, replacing, Math.max(question.places.length, 1));
   const limitChecks = new Map(
@@ -136,9 +136,9 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   const replacersOf = ({ name }: Rule): readonly Rule[] =>
     replacing.flatMap(({ rule, matched }) => (rule.replaces === name && matched.possibly.size > 0 ? [rule] : []));
   // A gate opens by itself, so permanent denials are reported first.
-  for (const { rule } of matchedRules.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
+  for (const { rule } of matchedRules.toSorted((a, b) => Number(isGateRule(a.rule)) - Number(isGateRule(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
-      if (isGate(rule))
+      if (isGateRule(rule))
         return {
           kind: "deny",
           code: "gate-closed",
@@ -161,7 +161,10 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     const allowing = matchedRules.filter(
       ({ rule, matched }) => rule.effect.kind !== "deny" && matched.possibly.has(uncovered),
     );
-    return { ...noRule(matchedRules, question, uncovered), ...sharedFieldsFor(...allowing.map(({ rule }) => rule)) };
+    return {
+      ...noRuleDenial(matchedRules, question, uncovered),
+      ...sharedFieldsFor(...allowing.map(({ rule }) => rule)),
+    };
   }
   for (const [rule, { exceeded }] of limitChecks)
     if (exceeded !== null)
@@ -225,11 +228,11 @@ function formatNeedsApproval(verb: string): string {
 }
 
 /** Whether a freeze blocks this question now. Only cluster changes are frozen, not the bot's own settings, such as halt. */
-export function freezes(freeze: Freeze, question: Question): boolean {
+export function freezeBlocks(freeze: Freeze, question: Question): boolean {
   if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
-  if (!isInForce(freeze.window, question.now) || !concerns(freeze.match, question)) return false;
+  if (!isInForce(freeze.window, question.now) || !ruleAppliesTo(freeze.match, question)) return false;
   const { except } = freeze;
-  return bothWays(question).some((q) => {
+  return asAgentAndPerson(question).some((q) => {
     const { places } = matchQuestion(freeze.name, freeze.match, "denies", q);
     if (except === undefined) return places.size > 0;
     return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
@@ -302,7 +305,7 @@ function combinedRequirement(rules: readonly Rule[]): Requirement | null {
   let requirement: Requirement | null = null;
   for (const { effect } of rules) {
     if (effect.kind !== "approvals") continue;
-    requirement = requirement === null ? effect.requirement : stricter(requirement, effect.requirement);
+    requirement = requirement === null ? effect.requirement : stricterRequirement(requirement, effect.requirement);
   }
   return requirement;
 }

@@ -7,12 +7,12 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 /** Longer reasons are refused: Slack's input blocks hold 3,000 characters. */
 const maxReasonLength = 3_000;
 
-export type Compiled =
+export type CompiledPattern =
   | { readonly kind: "pattern"; readonly isIn: (text: string) => boolean }
   | { readonly kind: "bad"; readonly message: string };
 
 /** RE2: time grows linearly with the text, whatever the pattern. */
-export function compilePattern(pattern: string): Compiled {
+export function compilePattern(pattern: string): CompiledPattern {
   try {
     const compiled = RE2JS.compile(pattern);
     return { kind: "pattern", isIn: (text) => compiled.matcher(text).find() };

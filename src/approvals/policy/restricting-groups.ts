@@ -2,7 +2,7 @@
 import type { GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy } from "../../core/policy/policy.ts";
-import { groupsAskedIn, personVariables } from "../cel/groups.ts";
+import { personVariables, testedGroups } from "../cel/groups.ts";
 
 /**
  * Returns the groups that deny rules, approval rules or freezes match on, and the veto groups. Every other group only
@@ -16,7 +16,7 @@ export function restrictingGroups({
 }: Pick<Policy, "rules" | "freezes"> & Partial<Pick<Policy, "groups">>): ReadonlySet<GroupName> {
   const groupsInExpression = ({ if: condition }: Match): readonly GroupName[] => {
     if (condition === undefined) return [];
-    const tested = personVariables.map((whose) => groupsAskedIn(condition.expression, whose));
+    const tested = personVariables.map((whose) => testedGroups(condition.expression, whose));
     return groups.map((group) => group.name).filter((name) => tested.some((names) => names?.includes(name) !== false));
   };
   return new Set([

@@ -34,17 +34,17 @@ export function stepQuestions({
 }
 
 /** The same people may approve every step, as they could if the steps were requests of their own. */
-export function withStep(whole: Decision, step: Decision, name: string): Decision {
-  return withPart(whole, step, `Step “${name}”: `);
+export function mergeStepDecision(whole: Decision, step: Decision, name: string): Decision {
+  return mergeDecisionPart(whole, step, `Step “${name}”: `);
 }
 
 /** `prefix` goes before the reason if the part is denied. */
-export function withPart(whole: Decision, step: Decision, prefix: string): Decision {
+export function mergeDecisionPart(whole: Decision, step: Decision, prefix: string): Decision {
   if (whole.kind === "deny" || step.kind === "allow") return whole;
   if (step.kind === "deny") return { ...step, reason: `${prefix}${step.reason}` };
   if (whole.kind === "allow") return step;
   const newRules = step.rules.filter((rule) => !whole.rules.includes(rule));
-  if (newRules.length === 0 && covers(whole.requirement, step.requirement)) return whole;
+  if (newRules.length === 0 && requirementCovers(whole.requirement, step.requirement)) return whole;
   const isOther = ({ rule }: Because): boolean => newRules.includes(rule);
   return {
     ...whole,
@@ -55,21 +55,21 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
 }
 
 /** Whether the votes that met one requirement surely meet the other. */
-export function covers(met: Requirement | null, required: Requirement): boolean {
+export function requirementCovers(met: Requirement | null, required: Requirement): boolean {
   if (met === null) return false;
   const [metNeed, need] = [withVoteConditions(met), withVoteConditions(required)];
   return (need.kind === "each" ? need.of : [need]).every((part) => impliesNeed(metNeed, part));
 }
 
 /** Whether people have approved enough for this decision. The built-in rule for agents only asks that somebody has. */
-export function isEnough(met: Requirement | null, decision: Exclude<Decision, { kind: "deny" }>): boolean {
-  if (decision.kind === "allow" || covers(met, decision.requirement)) return true;
+export function hasEnoughApprovals(met: Requirement | null, decision: Exclude<Decision, { kind: "deny" }>): boolean {
+  if (decision.kind === "allow" || requirementCovers(met, decision.requirement)) return true;
   return met !== null && decision.rules.length === 1 && decision.rules[0] === agentsRule;
 }
 
 /** A step needs no votes of its own while those of its runbook are enough. */
 export function withParentVotes(parentRun: ParentRun, decision: Decision): Decision {
-  if (decision.kind !== "approvals" || !isEnough(parentRun.met, decision)) return decision;
+  if (decision.kind !== "approvals" || !hasEnoughApprovals(parentRun.met, decision)) return decision;
   const { rules, because, policy } = decision;
   return { kind: "allow", rules, because, policy };
 }

@@ -1,6 +1,6 @@
 // Merges two policy decisions on one question into one that is at least as strict as each.
 import type { Decision } from "../../core/policy/policy.ts";
-import { stricter } from "./strictest.ts";
+import { stricterRequirement } from "./strictest.ts";
 
 export function stricterDecision(first: Decision, second: Decision): Decision {
   if (first.kind === "deny" || second.kind === "allow") return first;
@@ -10,6 +10,6 @@ export function stricterDecision(first: Decision, second: Decision): Decision {
   return {
     ...first,
     rules: [...first.rules, ...others],
-    requirement: stricter(first.requirement, second.requirement),
+    requirement: stricterRequirement(first.requirement, second.requirement),
   };
 }

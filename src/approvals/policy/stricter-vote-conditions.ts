@@ -29,7 +29,7 @@ function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteCond
 }
 
 /** Returns the conditions that concern only a rule's own votes. */
-export function mergeStepUpConditions({ assurance, stepUp }: VoteConditions): VoteConditions {
+export function pickStepUpConditions({ assurance, stepUp }: VoteConditions): VoteConditions {
   return {
     ...(assurance === "linked-step-up" ? { assurance } : {}),
     ...(stepUp === undefined ? {} : { stepUp }),
@@ -37,7 +37,7 @@ export function mergeStepUpConditions({ assurance, stepUp }: VoteConditions): Vo
 }
 
 /** Returns the conditions that concern every vote of the request: the assurance and the hours. */
-export function mergeSharedConditions({ assurance, hours }: VoteConditions): VoteConditions {
+export function pickSharedConditions({ assurance, hours }: VoteConditions): VoteConditions {
   return {
     ...(assurance === undefined ? {} : { assurance: assurance === "linked-step-up" ? "linked" : assurance }),
     ...(hours === undefined ? {} : { hours }),

@@ -14,8 +14,8 @@ import {
 import { mergeNotifications } from "./merge-notifications.ts";
 import {
   impliesConditions,
-  mergeSharedConditions,
-  mergeStepUpConditions,
+  pickSharedConditions,
+  pickStepUpConditions,
   stricterVoteConditions,
   union,
 } from "./stricter-vote-conditions.ts";
@@ -24,10 +24,10 @@ import {
  * Merges the requirements of rules that apply together. Meeting the result meets each of them. Order and repetition do
  * not change the meaning.
  */
-export function stricter(a: Requirement, b: Requirement): Requirement {
+export function stricterRequirement(a: Requirement, b: Requirement): Requirement {
   if (allowSharedApprovers(a, b)) return mergeSeparately(a, b);
   const [ours, theirs] =
-    hasNoVoteConditions(a, b) && hasSameConditions(mergeStepUpConditions(a), mergeStepUpConditions(b))
+    hasNoVoteConditions(a, b) && hasSameConditions(pickStepUpConditions(a), pickStepUpConditions(b))
       ? [a.need, b.need]
       : [needWithSharedConditions(a, b), needWithSharedConditions(b, a)];
   return withoutRedundantConditions({ ...strictestFields(a, b), need: bothNeeds(ours, theirs) });
@@ -70,7 +70,7 @@ function withoutRedundantConditions(requirement: Requirement): Requirement {
  * other conditions apply to every vote.
  */
 function needWithSharedConditions(rule: Requirement, other: Requirement): Need {
-  return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, mergeSharedConditions(other)));
+  return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, pickSharedConditions(other)));
 }
 
 function withAllExplicit({ said: _, ...requirement }: Requirement): Requirement {

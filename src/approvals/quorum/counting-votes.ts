@@ -6,10 +6,10 @@ import type { Eligibility } from "../lifecycle/events.ts";
 import { meetsAssurance, voteMeetsAssurance } from "./assurance.ts";
 import { formatRemainingNeed } from "./format-need.ts";
 import { isOpenAt } from "./hours.ts";
-import { isOwn } from "./own-request.ts";
-import { canFill, type QuorumResult, solve, type Voter } from "./quorum.ts";
+import { isOwnRequest } from "./own-request.ts";
+import { isNamedByNeed, type QuorumResult, solveNeed, type Voter } from "./quorum.ts";
 import { listVoteModes } from "./vote-conditions.ts";
-import { approvingGroups, canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
+import { approvingGroups, canonicalHumanId, fillableSlots, votingRights } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
 type RequestWithRequirement = Request & { readonly requirement: Requirement };
@@ -22,8 +22,8 @@ export function isVetoer(requirement: Requirement, groups: readonly GroupName[])
  * Anybody who could ever approve may deny, and so may anybody with a veto. Denying needs no sign-in, hours or open
  * stage, and unverified or expired groups count for it.
  */
-export function mayStop(requirement: Requirement, groups: readonly GroupName[]): boolean {
-  return canFill(requirement.need, groups) || isVetoer(requirement, groups);
+export function mayDeny(requirement: Requirement, groups: readonly GroupName[]): boolean {
+  return isNamedByNeed(requirement.need, groups) || isVetoer(requirement, groups);
 }
 
 /** Votes that count now, one per human. */
@@ -41,31 +41,31 @@ export function countingVotes(request: Request, choice: Vote["choice"], eligibil
 /** Why a vote that was cast no longer counts, or null. */
 export function invalidVoteReason(request: Request, vote: Vote, eligibilities: Eligibilities): string | null {
   const eligibility = eligibilities.get(vote.human);
-  if (isOwn(request, vote.human, eligibility?.alsoKnownAs)) return "can't approve their own change";
+  if (isOwnRequest(request, vote.human, eligibility?.alsoKnownAs)) return "can't approve their own change";
   if (eligibility?.active !== true) return "is no longer an active member";
   const { requirement } = request;
   if (requirement === null) return null;
-  const { all } = rightsOn(request, vote.human, eligibility);
-  if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroupReason;
-  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const { all } = votingRights(request, vote.human, eligibility);
+  if (vote.choice === "deny") return mayDeny(requirement, all) ? null : notInGroupReason;
+  const modes = listVoteModes(requirement).filter(({ asked }) => isNamedByNeed(asked.need, all));
   const reasons = modes.map(({ asked }) =>
     invalidApprovalReason({ ...request, requirement: asked }, vote, eligibility),
   );
   return reasons.includes(null) ? null : (reasons[0] ?? notInGroupReason);
 }
 
-export const groupsExpired = "must sign in again, since their group membership expired";
+export const groupsExpiredReason = "must sign in again, since their group membership expired";
 const notInGroupReason = "is no longer in a group that can approve it";
 
 /** Returns why the approval does not count, or null. All votes of the requirement must have the same conditions. */
 function invalidApprovalReason(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {
   const { requirement } = request;
-  const rights = rightsOn(request, vote.human, eligibility);
+  const rights = votingRights(request, vote.human, eligibility);
   if (!meetsAssurance(requirement, eligibility.assurance)) return "is no longer signed in";
-  if (!canFill(requirement.need, approvingGroups(rights)))
+  if (!isNamedByNeed(requirement.need, approvingGroups(rights)))
     return (eligibility.lapsedGroups ?? eligibility.unconfirmedGroups) === undefined
       ? "is in a group that can approve it only by Slack's user groups"
-      : groupsExpired;
+      : groupsExpiredReason;
   if (!isOpenAt(requirement.hours ?? [], vote.at)) return "voted outside the hours that the policy now sets";
   return voteMeetsAssurance(requirement, vote) ? null : "voted without the fresh sign-in that the policy now needs";
 }
@@ -84,7 +84,7 @@ export function approvingVoters(request: Request, eligibilities: Eligibilities):
     return [
       {
         human: canonicalHumanId(human, eligibility.alsoKnownAs),
-        ...slotsOn(request, { human, eligibility, ways: modes }),
+        ...fillableSlots(request, { human, eligibility, ways: modes }),
       },
     ];
   });
@@ -93,11 +93,11 @@ export function approvingVoters(request: Request, eligibilities: Eligibilities):
 /** Whether the approvals are enough now. A request that needs none is met. */
 export function solveQuorum(request: Request, eligibilities: Eligibilities): QuorumResult {
   if (request.requirement === null) return { met: true, missing: [] };
-  return solve(request.requirement.need, approvingVoters(request, eligibilities));
+  return solveNeed(request.requirement.need, approvingVoters(request, eligibilities));
 }
 
 /** "1 of platform, then 1 of security" */
-export function stillNeeded(request: Request, eligibilities: Eligibilities): string {
+export function formatStillNeeded(request: Request, eligibilities: Eligibilities): string {
   if (request.requirement === null) return "nothing more";
   return formatRemainingNeed(request.requirement.need, approvingVoters(request, eligibilities));
 }
@@ -110,6 +110,6 @@ export function isDenied(request: Request, eligibilities: Eligibilities): boolea
   if (denials.length >= requirement.denyThreshold) return true;
   return denials.some((vote) => {
     const eligibility = eligibilities.get(vote.human);
-    return eligibility !== undefined && isVetoer(requirement, rightsOn(request, vote.human, eligibility).all);
+    return eligibility !== undefined && isVetoer(requirement, votingRights(request, vote.human, eligibility).all);
   });
 }

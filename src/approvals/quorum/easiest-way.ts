@@ -1,13 +1,13 @@
 // Picks the approval alternative to show: the one closest to being met, then the one with most approvers.
 import type { Need } from "../../core/policy/policy.ts";
-import { openPart, solve, type Voter } from "./quorum.ts";
+import { openPart, solveNeed, type Voter } from "./quorum.ts";
 
 /** `countApprovers` counts the people who can help with a need that has no alternatives. */
-export function easiestWay(need: Need, voters: readonly Voter[], countApprovers: (way: Need) => number): Need {
+export function easiestAlternative(need: Need, voters: readonly Voter[], countApprovers: (way: Need) => number): Need {
   const [first, ...others] = [...listAlternatives(need)];
   if (first === undefined || others.length === 0) return first ?? need;
   const measured = [first, ...others].map((way) => {
-    const { missing } = solve(openPart(way, voters), voters);
+    const { missing } = solveNeed(openPart(way, voters), voters);
     return { way, missing: missing.reduce((sum, { count }) => sum + count, 0) };
   });
   const min = Math.min(...measured.map(({ missing }) => missing));

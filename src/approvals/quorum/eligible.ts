@@ -7,18 +7,18 @@ import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { approvingVoters, solveQuorum } from "./counting-votes.ts";
-import { easiestWay } from "./easiest-way.ts";
+import { easiestAlternative } from "./easiest-way.ts";
 import { formatRemainingNeed } from "./format-need.ts";
-import { isOwn } from "./own-request.ts";
+import { isOwnRequest } from "./own-request.ts";
 import { canHelp, openPart, type Voter } from "./quorum.ts";
 import { listVoteModes } from "./vote-conditions.ts";
-import { bestSlotsOn, rightsOn } from "./voting-rights.ts";
+import { potentialSlots, votingRights } from "./voting-rights.ts";
 
 export interface Candidate extends Eligibility {
   readonly person: PersonRef;
 }
 
-export interface Waiting {
+export interface EligibleApprovers {
   /** "1 approval from payments-leads (4 people can approve)" */
   readonly message: string;
   /** The first half of `message`: "1 approval from payments-leads". */
@@ -40,7 +40,7 @@ export interface Waiting {
  * requester, the authors, their other accounts, and people who have approved. People who must sign in first are counted
  * separately.
  */
-export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
+export function findEligibleApprovers(request: Request, candidates: readonly Candidate[]): EligibleApprovers {
   const eligibilities = new Map(candidates.map(({ person, ...rest }) => [person.human, rest]));
   const { requirement } = request;
   if (requirement === null || solveQuorum(request, eligibilities).met) return nothingMore;
@@ -51,12 +51,12 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
     ({ person, active, alsoKnownAs = [] }) =>
       active &&
       ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
-      !isOwn(request, person.human, alsoKnownAs),
+      !isOwnRequest(request, person.human, alsoKnownAs),
   );
   const withRequirement = { ...request, requirement };
   const withSlots = others.map((candidate) => ({
     candidate,
-    places: bestSlotsOn(withRequirement, candidate.person.human, candidate),
+    places: potentialSlots(withRequirement, candidate.person.human, candidate),
   }));
   const helps = cachedCanHelp(open, voters);
   const helpers = withSlots.filter(({ places }) => helps(places));
@@ -69,13 +69,14 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   };
   const isForAnybody = (alternative: Need): boolean =>
     canHelp(openPart(alternative, voters), voters, slotsForGroups([]));
-  const alternative = easiestWay(requirement.need, voters, (option) =>
+  const alternative = easiestAlternative(requirement.need, voters, (option) =>
     isForAnybody(option) ? Number.POSITIVE_INFINITY : approversFor(option).size,
   );
   const easiest = approversFor(alternative);
   const unsure = others.filter(
     (c) =>
-      !approvers.has(c.person.human) && canHelp(open, voters, slotsForGroups(rightsOn(request, c.person.human, c).all)),
+      !approvers.has(c.person.human) &&
+      canHelp(open, voters, slotsForGroups(votingRights(request, c.person.human, c).all)),
   );
   const counts = {
     able: easiest.size,
@@ -93,7 +94,7 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   return { message, needed, isAnybody, unsure: signInCount, eligible, easiest: sortedByName(easiest), lapsed };
 }
 
-const nothingMore: Waiting = {
+const nothingMore: EligibleApprovers = {
   message: "nothing more",
   needed: "nothing more",
   isAnybody: false,
@@ -129,8 +130,8 @@ function formatApproverCounts(counts: {
 }): string {
   if (counts.isAnybody) return "everybody but the requester can approve";
   const helpers = counted(counts.able, "person can approve", "people can approve");
-  const others = counts.others === 0 ? "" : `, ${counts.others} more ${inAnotherWay}`;
+  const others = counts.others === 0 ? "" : `, ${counts.others} more ${alternativeApproversText}`;
   return `${helpers}${others}${counts.unsure === 0 ? "" : `, ${counts.unsure} more once they sign in`}`;
 }
 
-export const inAnotherWay = "could instead";
+export const alternativeApproversText = "could instead";

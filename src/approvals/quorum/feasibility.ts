@@ -2,18 +2,18 @@
 
 import { asHumanId } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
-import { solve, type Voter } from "./quorum.ts";
+import { solveNeed, type Voter } from "./quorum.ts";
 
 /** Whether all of these people together could meet it. */
 export function couldEverMeet(need: Need, eligible: readonly Voter[]): boolean {
-  return solve(need, eligible).met;
+  return solveNeed(need, eligible).met;
 }
 
 /**
  * Adds enough placeholder people in no group to fill the parts that name no group. Such parts are open to all members
  * of the workspace, who are never listed.
  */
-export function withAnybody(need: Need, people: readonly Voter[]): readonly Voter[] {
+export function withPlaceholderVoters(need: Need, people: readonly Voter[]): readonly Voter[] {
   const others = Array.from({ length: countGrouplessVotes(need) }, (_, index) => ({
     human: asHumanId(`anybody ${index}`),
     groups: [],

@@ -1,11 +1,11 @@
 // Formats the approvals that a request still needs, in the order of its stages.
 import type { Need } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
-import { type Missing, openPart, solve, stagesMet, type Voter } from "./quorum.ts";
+import { countMetStages, type Missing, openPart, solveNeed, type Voter } from "./quorum.ts";
 
 /** "1 approval from payments-leads and 2 approvals from platform or security"; of stages "…, then 1 approval from security". */
 export function formatRemainingNeed(need: Need, voters: readonly Voter[]): string {
-  const { missing } = solve(openPart(need, voters), voters);
+  const { missing } = solveNeed(openPart(need, voters), voters);
   const current = formatNested(need, missing) ?? formatMissingApprovals(missing);
   return [current, ...formatLaterStages(need, voters)].join(", then ");
 }
@@ -62,7 +62,7 @@ function formatGroups(groups: Missing["groups"]): string {
 function formatLaterStages(need: Need, voters: readonly Voter[]): readonly string[] {
   if (need.kind === "votes" || need.kind === "any") return [];
   if (need.kind !== "stages") return need.of.flatMap((part) => formatLaterStages(part, voters));
-  const open = stagesMet(need.of, voters) + 1;
+  const open = countMetStages(need.of, voters) + 1;
   return need.of.flatMap((stage, index) => {
     if (index < open) return [];
     const more = countMissing(need.of.slice(0, index + 1), voters) - countMissing(need.of.slice(0, index), voters);
@@ -76,5 +76,5 @@ function formatLaterStages(need: Need, voters: readonly Voter[]): readonly strin
 }
 
 function countMissing(needs: readonly Need[], voters: readonly Voter[]): number {
-  return solve({ kind: "all", of: needs }, voters).missing.reduce((sum, slot) => sum + slot.count, 0);
+  return solveNeed({ kind: "all", of: needs }, voters).missing.reduce((sum, slot) => sum + slot.count, 0);
 }

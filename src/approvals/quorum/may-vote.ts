@@ -9,13 +9,13 @@ import { plural } from "../../core/text/plural.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance } from "./assurance.ts";
-import { approvingVoters, mayStop } from "./counting-votes.ts";
+import { approvingVoters, mayDeny } from "./counting-votes.ts";
 import { formatMissingApprovals } from "./format-need.ts";
 import { formatApproverHours, formatNextOpening, isOpenAt } from "./hours.ts";
-import { checkNotOwn } from "./own-request.ts";
-import { canFill, openPart, solve } from "./quorum.ts";
+import { ownRequestReason } from "./own-request.ts";
+import { isNamedByNeed, openPart, solveNeed } from "./quorum.ts";
 import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
-import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
+import { approvingGroups, type Rights, votingRights } from "./voting-rights.ts";
 
 export interface Ballot {
   readonly human: HumanId;
@@ -33,7 +33,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
   const eligibility = eligibilities.get(human);
   const prefix = `You can't ${action} ${request.id}`;
   const needed = `Still needed: ${request.says}.`;
-  const ownReason = checkNotOwn(request, human, eligibility?.alsoKnownAs);
+  const ownReason = ownRequestReason(request, human, eligibility?.alsoKnownAs);
   if (ownReason !== null)
     return refuse(
       "own-request",
@@ -44,14 +44,14 @@ export function checkVote(request: Request, ballot: Ballot, { now, eligibilities
     return refuse("not-a-member", `${prefix}: only full members of this workspace can vote.`, needed);
   if (requirement === null)
     return refuse("request-over", `${request.id} needs no approvals.`, `To stop it: \`/ops cancel ${request.id}\``);
-  const rights = rightsOn(request, human, eligibility);
-  if (choice === "deny" && mayStop(requirement, rights.all)) return null;
-  if (!canFill(requirement.need, rights.all))
+  const rights = votingRights(request, human, eligibility);
+  if (choice === "deny" && mayDeny(requirement, rights.all)) return null;
+  if (!isNamedByNeed(requirement.need, rights.all))
     return refuse("not-eligible", `${prefix}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
-  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
+  const modes = listVoteModes(requirement).filter(({ asked }) => isNamedByNeed(asked.need, rights.all));
   const refusals = modes.map((way) => {
     const vote = { request, requirement: way.asked, now };
-    const voter = { eligibility, rights: rightsOn({ ...request, requirement: way.asked }, human, eligibility) };
+    const voter = { eligibility, rights: votingRights({ ...request, requirement: way.asked }, human, eligibility) };
     return checkAssurance(vote, voter) ?? checkStage(vote, { ...voter, way, eligibilities }) ?? checkHours(vote);
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
@@ -77,9 +77,9 @@ function checkAssurance(
   const hint = "Sign in, then open the card again: `/ops login`";
   if (!meetsAssurance(requirement, eligibility.assurance))
     return refuse("not-linked", `${prefix}: you are not signed in with your company account.`, hint);
-  if (canFill(requirement.need, approvingGroups(rights))) return null;
+  if (isNamedByNeed(requirement.need, approvingGroups(rights))) return null;
   const formatNeededGroups = (groups: readonly GroupName[] = []) =>
-    groups.filter((group) => canFill(requirement.need, [group])).join(" and ");
+    groups.filter((group) => isNamedByNeed(requirement.need, [group])).join(" and ");
   const unverified = formatNeededGroups(eligibility.weakGroups);
   const lapsed = formatNeededGroups([...(eligibility.lapsedGroups ?? []), ...(eligibility.unconfirmedGroups ?? [])]);
   if (lapsed !== "")
@@ -113,10 +113,10 @@ function checkStage(
 ): Refusal | null {
   const approvers = approvingVoters(request, eligibilities);
   const open = openPart(request.requirement?.need ?? requirement.need, approvers);
-  if (canFill(way.only(open), approvingGroups(rights))) return null;
+  if (isNamedByNeed(way.only(open), approvingGroups(rights))) return null;
   return refuse(
     "earlier-stage-first",
-    `You can't approve ${request.id} yet: it first needs ${formatMissingApprovals(solve(open, approvers).missing)}.`,
+    `You can't approve ${request.id} yet: it first needs ${formatMissingApprovals(solveNeed(open, approvers).missing)}.`,
     "The card's thread tells you when it is your turn. You can deny it now.",
   );
 }

@@ -4,7 +4,7 @@ import { isHuman } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** Returns the first reason why the person may not approve it, addressed to them; null if it is not their own. */
-export function checkNotOwn(
+export function ownRequestReason(
   request: Pick<Request, "requester" | "authors" | "beneficiary"> & Partial<Pick<Request, "plan">>,
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
@@ -17,10 +17,10 @@ export function checkNotOwn(
 }
 
 /** All accounts of one human count as one, including those that were linked in the past. */
-export function isOwn(
+export function isOwnRequest(
   request: Pick<Request, "requester" | "authors" | "beneficiary">,
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
 ): boolean {
-  return checkNotOwn(request, human, alsoKnownAs) !== null;
+  return ownRequestReason(request, human, alsoKnownAs) !== null;
 }

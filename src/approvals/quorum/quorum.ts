@@ -30,9 +30,9 @@ interface Leaf extends Missing {
 }
 
 /** Several accounts of one human count once, with the groups of all of them. */
-export function solve(need: Need, voters: readonly Voter[]): QuorumResult {
+export function solveNeed(need: Need, voters: readonly Voter[]): QuorumResult {
   if (need.kind === "each" && need.of.length > 0) {
-    const missing = need.of.flatMap((part) => solve(part, voters).missing);
+    const missing = need.of.flatMap((part) => solveNeed(part, voters).missing);
     return { met: missing.length === 0, missing: withoutImplied(missing) };
   }
   const assignments = [...voteAssignments(onePerHuman(voters))].map(onePerHuman);
@@ -73,9 +73,9 @@ export function canHelp(need: Need, voters: readonly Voter[], extra: Pick<Voter,
 }
 
 /** How many of the stages, from the first one on, are met by all of the voters together. */
-export function stagesMet(stages: readonly Need[], voters: readonly Voter[]): number {
+export function countMetStages(stages: readonly Need[], voters: readonly Voter[]): number {
   let met = 0;
-  while (met < stages.length && solve({ kind: "all", of: stages.slice(0, met + 1) }, voters).met) met += 1;
+  while (met < stages.length && solveNeed({ kind: "all", of: stages.slice(0, met + 1) }, voters).met) met += 1;
   return met;
 }
 
@@ -86,15 +86,15 @@ export function stagesMet(stages: readonly Need[], voters: readonly Voter[]): nu
 export function openPart(need: Need, voters: readonly Voter[]): Need {
   if (need.kind === "votes") return need;
   if (need.kind !== "stages") return { ...need, of: need.of.map((part) => openPart(part, voters)) };
-  const open = need.of.slice(0, stagesMet(need.of, voters) + 1);
+  const open = need.of.slice(0, countMetStages(need.of, voters) + 1);
   return { kind: "all", of: open.map((stage) => openPart(stage, voters)) };
 }
 
 /** How many stages are open in the whole need; it grows when one is met. */
-export function countOpen(need: Need, voters: readonly Voter[]): number {
+export function countOpenStages(need: Need, voters: readonly Voter[]): number {
   if (need.kind === "votes") return 0;
-  const nested = need.of.reduce((sum, part) => sum + countOpen(part, voters), 0);
-  return need.kind === "stages" ? nested + stagesMet(need.of, voters) : nested;
+  const nested = need.of.reduce((sum, part) => sum + countOpenStages(part, voters), 0);
+  return need.kind === "stages" ? nested + countMetStages(need.of, voters) : nested;
 }
 
 /** Every group that a need names. */
@@ -103,9 +103,9 @@ export function needGroups(need: Need): readonly GroupName[] {
 }
 
 /** Whether somebody in these groups is among those whom the need names, however their vote must be cast. */
-export function canFill(need: Need, groups: readonly GroupName[]): boolean {
+export function isNamedByNeed(need: Need, groups: readonly GroupName[]): boolean {
   if (need.kind === "votes") return need.groups.length === 0 || need.groups.some((group) => groups.includes(group));
-  return need.of.some((part) => canFill(part, groups));
+  return need.of.some((part) => isNamedByNeed(part, groups));
 }
 
 function* alternatives(need: Need): Generator<readonly Leaf[]> {

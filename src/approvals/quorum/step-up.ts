@@ -8,9 +8,9 @@ import type { Eligibility } from "../lifecycle/events.ts";
 import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
 import { meetsStepUp, voteMeetsAssurance } from "./assurance.ts";
 import { approvingVoters } from "./counting-votes.ts";
-import { canFill, canHelp, openPart } from "./quorum.ts";
+import { canHelp, isNamedByNeed, openPart } from "./quorum.ts";
 import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
-import { canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
+import { canonicalHumanId, fillableSlots, votingRights } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
 type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
@@ -38,7 +38,7 @@ export function checkFreshSignIn(
  * What this voter's sign-in must prove; null if no rule requires one. Asks for all demands of their rules at once, and
  * for the first of any that exclude each other. A sign-in that meets only some rules counts for those.
  */
-export function stepUpFor(request: Request, vote: Cast, eligibilities: Eligibilities): StepUp | null {
+export function requiredStepUp(request: Request, vote: Cast, eligibilities: Eligibilities): StepUp | null {
   const { lacking, counts } = stepUpOptions(request, vote, eligibilities);
   const stepUps = lacking.flatMap((mode) => mode.asked.stepUp ?? []);
   const all = stepUps.reduce<StepUp | null>((before, stepUp) => {
@@ -61,15 +61,15 @@ function stepUpOptions(request: Request, vote: Cast, eligibilities: Eligibilitie
   const { requirement } = request;
   const eligibility = eligibilities.get(vote.human);
   if (requirement === null || eligibility === undefined) return { lacking: [], counts: false };
-  const { all } = rightsOn(request, vote.human, eligibility);
-  const modes = listVoteModes(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const { all } = votingRights(request, vote.human, eligibility);
+  const modes = listVoteModes(requirement).filter(({ asked }) => isNamedByNeed(asked.need, all));
   const lacking = modes.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
   if (lacking.length === modes.length) return { lacking, counts: false };
   const self = canonicalHumanId(vote.human, eligibility.alsoKnownAs);
   const others = approvingVoters(request, eligibilities).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
   const helps = (mode: VoteMode): boolean =>
-    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, eligibility, ways: [mode] }));
+    canHelp(open, others, fillableSlots({ ...request, requirement }, { human: vote.human, eligibility, ways: [mode] }));
   return { lacking: lacking.filter(helps), counts: modes.some((mode) => !lacking.includes(mode) && helps(mode)) };
 }
 

@@ -6,7 +6,7 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { type AssuranceDemands, meetsAssurance, verifiedGroups } from "./assurance.ts";
-import { isOwn } from "./own-request.ts";
+import { isOwnRequest } from "./own-request.ts";
 import type { Voter } from "./quorum.ts";
 import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
@@ -26,11 +26,12 @@ type RequestParties = Pick<Request, "requirement" | "requester" | "authors" | "b
  * Nobody's right is used on their own request, not even by a delegate. An unverified group stays unverified when
  * delegated.
  */
-export function rightsOn(request: RequestParties, human: HumanId, eligibility: Memberships): Rights {
+export function votingRights(request: RequestParties, human: HumanId, eligibility: Memberships): Rights {
   const demands = request.requirement ?? {};
   const self = canonicalHumanId(human, eligibility.alsoKnownAs);
   const delegations = (eligibility.delegated ?? []).filter(
-    (delegation) => delegatorId(delegation) !== self && !isOwn(request, delegation.by.human, delegation.alsoKnownAs),
+    (delegation) =>
+      delegatorId(delegation) !== self && !isOwnRequest(request, delegation.by.human, delegation.alsoKnownAs),
   );
   const delegated = delegations.map((delegation) => ({
     by: delegatorId(delegation),
@@ -48,12 +49,12 @@ export function rightsOn(request: RequestParties, human: HumanId, eligibility: M
 }
 
 /** The slots that a person's approval can fill in these vote modes, in the form that the quorum solver takes. */
-export function slotsOn(
+export function fillableSlots(
   request: RequestParties,
   { human, eligibility, ways }: VoterModes,
 ): Pick<Voter, "groups" | "delegated"> {
   const rights = ways.map(({ asked, as }) => {
-    const { groups, delegated } = rightsOn({ ...request, requirement: asked }, human, eligibility);
+    const { groups, delegated } = votingRights({ ...request, requirement: asked }, human, eligibility);
     return { groups: as(groups), lent: delegated.map((d) => ({ by: d.by, groups: as(d.groups) })) };
   });
   const delegated = rights.flatMap((right) => right.lent);
@@ -67,13 +68,13 @@ interface VoterModes {
 }
 
 /** The slots that the approval could fill, assuming that a fresh sign-in follows. */
-export function bestSlotsOn(
+export function potentialSlots(
   request: RequestParties & { readonly requirement: Requirement },
   human: HumanId,
   eligibility: Memberships & Pick<Eligibility, "assurance">,
 ): Pick<Voter, "groups" | "delegated"> {
   const ways = listVoteModes(request.requirement).filter(({ asked }) => meetsAssurance(asked, eligibility.assurance));
-  return slotsOn(request, { human, eligibility, ways });
+  return fillableSlots(request, { human, eligibility, ways });
 }
 
 /** All groups that count for an approval, own or delegated. */

@@ -3,7 +3,7 @@
 import { ruleJson, streamingResources } from "../../core/kube/rights.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PlannedAccess } from "../../core/records/access.ts";
-import { escalations } from "./rbac.ts";
+import { roleEscalations } from "./rbac.ts";
 
 /** Empty for a plan that gives nobody anything. */
 export function accessRisks(access: PlannedAccess | undefined): readonly RiskFact[] {
@@ -18,7 +18,7 @@ export function accessRisks(access: PlannedAccess | undefined): readonly RiskFac
       says: `${beneficiary.name} keeps ${role} in ${where}.`,
       object: "",
     });
-  const powers = [...new Set(escalations({ rules: access.rules.map(ruleJson) }))];
+  const powers = [...new Set(roleEscalations({ rules: access.rules.map(ruleJson) }))];
   if (powers.length > 0)
     facts.push({
       kind: "rbac-escalation",

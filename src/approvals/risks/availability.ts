@@ -3,7 +3,7 @@ import { at, numberAt, textAt } from "../../core/json/json.ts";
 import { isEviction } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changes, fact, isKind, nameOf, type RiskFamily } from "./fact.ts";
+import { changesField, isKind, nameOf, type RiskFamily, riskFact } from "./fact.ts";
 
 export const availabilityRisks: RiskFamily = (change) =>
   change.operation === "delete"
@@ -13,9 +13,9 @@ export const availabilityRisks: RiskFamily = (change) =>
     : [...scalingRisks(change), ...restartRisks(change), ...cordonRisks(change)];
 
 function deletionRisks(change: PreviewedChange): readonly RiskFact[] {
-  const facts = [fact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
+  const facts = [riskFact("deletion", "high", `${nameOf(change)} is deleted.`, change)];
   const lost = describeDataLoss(change);
-  if (lost !== null) facts.unshift(fact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
+  if (lost !== null) facts.unshift(riskFact("data-loss", "high", `With ${nameOf(change)}, ${lost}.`, change));
   return facts;
 }
 
@@ -47,11 +47,11 @@ function scalingRisks(change: PreviewedChange): readonly RiskFact[] {
   const facts: RiskFact[] = [];
   if (after === 0)
     facts.push(
-      fact("scale-to-zero", "high", `${nameOf(change)} goes from ${before} to 0: nothing is left running.`, change),
+      riskFact("scale-to-zero", "high", `${nameOf(change)} goes from ${before} to 0: nothing is left running.`, change),
     );
-  else facts.push(fact("scale-down", "medium", `${nameOf(change)} goes from ${before} to ${after}.`, change));
+  else facts.push(riskFact("scale-down", "medium", `${nameOf(change)} goes from ${before} to ${after}.`, change));
   if (isKind(change, "apps", "StatefulSet") && deletesClaims(change, "whenScaled"))
-    facts.unshift(fact("data-loss", "high", `${nameOf(change)} deletes the claims of the pods that go.`, change));
+    facts.unshift(riskFact("data-loss", "high", `${nameOf(change)} deletes the claims of the pods that go.`, change));
   return facts;
 }
 
@@ -66,14 +66,14 @@ function replicaCount(object: PreviewedChange["after"]): number | null {
 }
 
 function cordonRisks(change: PreviewedChange): readonly RiskFact[] {
-  if (!isKind(change, "", "Node") || !changes(change, "spec", "unschedulable")) return [];
+  if (!isKind(change, "", "Node") || !changesField(change, "spec", "unschedulable")) return [];
   if (at(change.after ?? undefined, "spec", "unschedulable") !== true) return [];
-  return [fact("fewer-nodes", "low", `${nameOf(change)} takes no new pods.`, change)];
+  return [riskFact("fewer-nodes", "low", `${nameOf(change)} takes no new pods.`, change)];
 }
 
 function restartRisks(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation !== "update" || !isKind(change, "apps", "Deployment", "StatefulSet", "DaemonSet")) return [];
-  if (!changes(change, "spec", "template")) return [];
+  if (!changesField(change, "spec", "template")) return [];
   const strategy = textAt(change.after ?? undefined, "spec", "updateStrategy", "type");
   if (strategy === "OnDelete" || at(change.after ?? undefined, "spec", "paused") === true) return [];
   if (numberAt(change.after ?? undefined, 1, "spec", "replicas") === 0) return [];
@@ -81,7 +81,7 @@ function restartRisks(change: PreviewedChange): readonly RiskFact[] {
   const recreateNote =
     textAt(change.after ?? undefined, "spec", "strategy", "type") === "Recreate" ? ", all at once (Recreate)" : "";
   return [
-    fact(
+    riskFact(
       "all-pods-restart",
       recreateNote === "" ? "low" : "medium",
       `Every pod of ${nameOf(change)} is replaced${recreateNote}.`,

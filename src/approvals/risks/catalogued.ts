@@ -5,8 +5,8 @@ import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.t
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Effect } from "./catalogue/controller.ts";
-import { catalogueEffects, isCustom } from "./catalogue/index.ts";
-import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";
+import { catalogueEffects, isCustomKind } from "./catalogue/index.ts";
+import { nameOf, type RiskFamily, riskFact, sameJson } from "./fact.ts";
 import { formatHosts } from "./hosts.ts";
 
 interface EffectRisk {
@@ -47,11 +47,11 @@ export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk
 
 export const cataloguedRisks: RiskFamily = (change) => {
   const { kind } = change.object;
-  if (!isCustom(kind)) return [];
+  if (!isCustomKind(kind)) return [];
   const effects = catalogueEffects(kind);
   if (effects === null) {
     const message = `${nameOf(change)} is not classified: what the controller of ${kind.kind}.${kind.group} does with it is not known here.`;
-    return [{ ...fact("not-classified", "medium", message, change), catalogued: true }];
+    return [{ ...riskFact("not-classified", "medium", message, change), catalogued: true }];
   }
   if (change.operation === "update" && sameJson(comparedContent(change.before), comparedContent(change.after)))
     return [];
@@ -66,7 +66,7 @@ function toRiskFacts(effect: Exclude<Effect, "nothing">, change: PreviewedChange
   // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
   const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
   const knownFields = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
-  return [{ ...fact(kind, level, `${nameOf(change)} ${effectText}.`, change), catalogued: true, ...knownFields }];
+  return [{ ...riskFact(kind, level, `${nameOf(change)} ${effectText}.`, change), catalogued: true, ...knownFields }];
 }
 
 /** The object without its metadata, status and replica count. */

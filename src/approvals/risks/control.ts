@@ -2,7 +2,7 @@
 import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { fact, isKind, nameOf, type RiskFamily, sameJson } from "./fact.ts";
+import { isKind, nameOf, type RiskFamily, riskFact, sameJson } from "./fact.ts";
 
 export const controlRisks: RiskFamily = (change) => {
   if (
@@ -34,7 +34,7 @@ const admissionGroups = [
 function admissionRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!admissionGroups.includes(change.object.kind.group)) return [];
   return [
-    fact(
+    riskFact(
       "admission-webhook",
       "high",
       `${nameOf(change)} ${operationText[change.operation]}: what the cluster admits may change.`,
@@ -48,7 +48,7 @@ function extensionRisks(change: PreviewedChange): readonly RiskFact[] {
   if (!isCrd && !isKind(change, "apiregistration.k8s.io", "APIService")) return [];
   const subject = isCrd ? "a kind of object" : "who answers a part of the API";
   return [
-    fact(
+    riskFact(
       "api-extension",
       "high",
       `${nameOf(change)} ${operationText[change.operation]}: it decides ${subject}.`,
@@ -67,14 +67,14 @@ function certificateRisks(change: PreviewedChange): readonly RiskFact[] {
     const message = isApproval(change)
       ? `The certificate request ${change.object.name} for the signer ${signer || "unknown"} is decided.`
       : `The certificate request ${change.object.name} ${operationText[change.operation]}.`;
-    return [fact("certificate-approval", isApproval(change) ? "high" : "medium", message, change)];
+    return [riskFact("certificate-approval", isApproval(change) ? "high" : "medium", message, change)];
   }
   const isSigner =
     isKind(change, "certificates.k8s.io", "ClusterTrustBundle") ||
     isKind(change, "cert-manager.io", "Issuer", "ClusterIssuer");
   return isSigner
     ? [
-        fact(
+        riskFact(
           "certificate-approval",
           "high",
           `${nameOf(change)} ${operationText[change.operation]}: whom certificates come from.`,
@@ -95,7 +95,7 @@ function namespaceSecurityRisks(change: PreviewedChange): readonly RiskFact[] {
     .map((key) => `${key.slice(securityLabel.length)}: ${before[key] ?? "none"} → ${after[key] ?? "none"}`);
   if (lines.length === 0) return [];
   return [
-    fact(
+    riskFact(
       "namespace-security",
       "high",
       `Pod Security of the namespace ${change.object.name}: ${lines.join(", ")}.`,
@@ -117,7 +117,7 @@ function nodeVolumeRisks(change: PreviewedChange): readonly RiskFact[] {
   if (type === undefined) return [];
   const path = textAt(change.after ?? undefined, "spec", type, "path");
   return [
-    fact(
+    riskFact(
       "persistent-volume",
       "high",
       `The PersistentVolume ${change.object.name} is the path ${path} of a node.`,
@@ -130,7 +130,7 @@ function nodeVolumeRisks(change: PreviewedChange): readonly RiskFact[] {
 function accountRisks(change: PreviewedChange): readonly RiskFact[] {
   if (isKind(change, "", "ServiceAccount") && at(change.after ?? undefined, "automountServiceAccountToken") === true)
     return [
-      fact(
+      riskFact(
         "service-account-power",
         "medium",
         `Pods of the service account ${change.object.name} get its token.`,
@@ -144,7 +144,7 @@ function accountRisks(change: PreviewedChange): readonly RiskFact[] {
     return [];
   const account = textAt(change.after ?? undefined, "metadata", "annotations", "kubernetes.io/service-account.name");
   return [
-    fact(
+    riskFact(
       "service-account-power",
       "high",
       `The Secret ${change.object.name} gets a lasting token of the service account ${account}.`,

@@ -1,6 +1,6 @@
 // Finds the risks of pods that custom resources describe in their own fields (Argo, Tekton, operators).
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { isCustom } from "./catalogue/index.ts";
+import { isCustomKind } from "./catalogue/index.ts";
 import { type RiskFamily, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
@@ -23,7 +23,7 @@ const containerFields = ["command", "args", "script", "env", "ports", "volumeMou
 
 /** Covers what `podRisks` misses: that one treats every map with a list of `containers` as a pod spec. */
 export const customPodRisks: RiskFamily = (change) => {
-  if (!isCustom(change.object.kind)) return [];
+  if (!isCustomKind(change.object.kind)) return [];
   const pods = findPodSpecs(change.before);
   const before = new Map(pods.map((pod) => [pod.path.join("/"), pod.spec]));
   return findPodSpecs(change.after)

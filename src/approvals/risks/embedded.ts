@@ -2,7 +2,7 @@
 // Examples are manifests for other clusters, templates and compositions.
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { isCustom } from "./catalogue/index.ts";
+import { isCustomKind } from "./catalogue/index.ts";
 import { sameJson } from "./fact.ts";
 
 const maxDepth = 12;
@@ -11,7 +11,7 @@ const contentFields = ["metadata", "spec", "data", "rules", "roleRef"] as const;
 
 /** Returns each new or changed embedded object as a change of its own. */
 export function findEmbedded(change: PreviewedChange): readonly PreviewedChange[] {
-  if (!isCustom(change.object.kind) || change.after === null) return [];
+  if (!isCustomKind(change.object.kind) || change.after === null) return [];
   const before = new Map(findObjects(change.before?.spec ?? null, ""));
   return findObjects(change.after.spec ?? null, "")
     .filter(([path, object]) => !sameJson(before.get(path), object))

@@ -2,27 +2,27 @@
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changes, fact, isKind, nameOf, type RiskFamily, readStrings } from "./fact.ts";
+import { changesField, isKind, nameOf, type RiskFamily, readStrings, riskFact } from "./fact.ts";
 import { formatHosts } from "./hosts.ts";
 
 export const exposureRisks: RiskFamily = (change) => {
   if (isKind(change, "", "Service")) return serviceRisks(change);
   if (isNetworkPolicy(change)) return networkPolicyRisks(change);
-  if (!isIngressOrRoute(change) || change.operation === "delete" || !changes(change, "spec")) return [];
+  if (!isIngressOrRoute(change) || change.operation === "delete" || !changesField(change, "spec")) return [];
   const hasDefault = at(change.after ?? undefined, "spec", "defaultBackend") !== undefined;
   const hosts = (hasDefault ? "" : formatHosts(change.after)) || "every host";
-  return [fact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
+  return [riskFact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
 };
 
 /** A Service that is already exposed is reported only if its exposure or its target changes. */
 function serviceRisks(change: PreviewedChange): readonly RiskFact[] {
   const exposures = listExposures(change.after);
   const isSame = ["type", "externalIPs", "ports", "selector", "loadBalancerSourceRanges"].every(
-    (field) => !changes(change, "spec", field),
+    (field) => !changesField(change, "spec", field),
   );
   if (exposures.length === 0 || isSame) return [];
   return [
-    fact("network-exposure", "high", `${nameOf(change)} is open to the outside: ${exposures.join(", ")}.`, change),
+    riskFact("network-exposure", "high", `${nameOf(change)} is open to the outside: ${exposures.join(", ")}.`, change),
   ];
 }
 
@@ -67,8 +67,10 @@ function isNetworkPolicy(change: PreviewedChange): boolean {
 
 /** Any change counts: a new policy blocks something, unless it is the first that allows. */
 function networkPolicyRisks(change: PreviewedChange): readonly RiskFact[] {
-  if (change.operation === "update" && !changes(change, "spec")) return [];
+  if (change.operation === "update" && !changesField(change, "spec")) return [];
   const operationText = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.operation === "create" ? "medium" : "high";
-  return [fact("network-exposure", level, `${nameOf(change)} ${operationText}: who may reach whom changes.`, change)];
+  return [
+    riskFact("network-exposure", level, `${nameOf(change)} ${operationText}: who may reach whom changes.`, change),
+  ];
 }

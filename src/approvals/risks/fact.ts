@@ -8,7 +8,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 /** One family of risk facts. It reads the object before and after the dry run, never the submitted manifest. */
 export type RiskFamily = (change: PreviewedChange) => readonly RiskFact[];
 
-export function fact(kind: RiskKind, level: RiskFact["level"], message: string, change: PreviewedChange): RiskFact {
+export function riskFact(kind: RiskKind, level: RiskFact["level"], message: string, change: PreviewedChange): RiskFact {
   return { kind, level, says: message, object: fullName(change.object) };
 }
 
@@ -21,7 +21,7 @@ export function isKind(change: PreviewedChange, group: string, ...kinds: readonl
 }
 
 /** Whether the value at a path differs after the change, including when the object is created or deleted. */
-export function changes(change: PreviewedChange, ...path: readonly (string | number)[]): boolean {
+export function changesField(change: PreviewedChange, ...path: readonly (string | number)[]): boolean {
   return !sameJson(at(change.before ?? undefined, ...path), at(change.after ?? undefined, ...path));
 }
 

@@ -18,7 +18,7 @@ export function accountReasons({ spec }: PodSpec): readonly string[] {
   return hasProjectedToken ? [...reasons, "mounts a service account token as a volume"] : reasons;
 }
 
-export interface Tagged {
+export interface TaggedImage {
   /** The container or the volume. */
   readonly of: string;
   readonly image: string;
@@ -26,7 +26,7 @@ export interface Tagged {
 }
 
 /** A digest (after `@`) is fixed. A tag can point to another image at the next pull. */
-export function taggedImages(pod: PodSpec): readonly Tagged[] {
+export function taggedImages(pod: PodSpec): readonly TaggedImage[] {
   const images = [
     ...containersOf(pod).map(({ name, container }) => ({ of: name, image: textAt(container, "image") })),
     ...listAt(pod.spec, "volumes").map((volume) => ({

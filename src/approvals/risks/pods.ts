@@ -2,7 +2,7 @@
 
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { fact, nameOf, type RiskFamily } from "./fact.ts";
+import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { changedPodSpecs, type PodSpec, podSpecsOf } from "./pod-specs.ts";
 import { markPreexisting } from "./preexisting.ts";
@@ -26,11 +26,11 @@ function podSpecRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSpec | u
   const name = nameOf(change);
   const paths = hostPaths(pod.spec);
   if (paths.length > 0)
-    facts.push(fact("host-path", "high", `${name} mounts ${paths.join(", ")} of its node.`, change));
+    facts.push(riskFact("host-path", "high", `${name} mounts ${paths.join(", ")} of its node.`, change));
   const namespaces = hostNamespaces(pod);
   if (namespaces.length > 0)
     facts.push(
-      fact("host-namespace", "high", `${name} shares its node's namespaces: ${namespaces.join(", ")}.`, change),
+      riskFact("host-namespace", "high", `${name} shares its node's namespaces: ${namespaces.join(", ")}.`, change),
     );
   return [...facts, ...accountRisks(pod, change), ...imageRisks(pod, change)];
 }
@@ -39,20 +39,20 @@ function securityLevelRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSp
   const forbidden = baselineViolations(pod);
   if (forbidden.length > 0) {
     const message = `Only the privileged Pod Security level admits ${nameOf(change)}: ${forbidden.join("; ")}.`;
-    return [fact("pod-privileged", "high", message, change)];
+    return [riskFact("pod-privileged", "high", message, change)];
   }
   const violations = restrictedViolations(pod);
   if (violations.length === 0) return [];
 
   const isNew = oldPod !== undefined && [...baselineViolations(oldPod), ...restrictedViolations(oldPod)].length === 0;
   const message = `The restricted Pod Security level does not admit ${nameOf(change)}: ${violations.join("; ")}.`;
-  return [fact("pod-baseline", isNew ? "medium" : "low", message, change)];
+  return [riskFact("pod-baseline", isNew ? "medium" : "low", message, change)];
 }
 
 function accountRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] {
   const reasons = accountReasons(pod);
   if (reasons.length === 0) return [];
-  return [fact("service-account-power", "medium", `${nameOf(change)} ${reasons.join(" and ")}.`, change)];
+  return [riskFact("service-account-power", "medium", `${nameOf(change)} ${reasons.join(" and ")}.`, change)];
 }
 
 function imageRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] {
@@ -60,5 +60,5 @@ function imageRisks(pod: PodSpec, change: PreviewedChange): readonly RiskFact[] 
   if (tagged.length === 0) return [];
   const images = [...new Set(tagged.map(({ image }) => image))];
   const message = `Images are named by tags, which can change in the registry: ${images.join(", ")}.`;
-  return [fact("mutable-tag", tagged.some(({ isLatest }) => isLatest) ? "medium" : "low", message, change)];
+  return [riskFact("mutable-tag", tagged.some(({ isLatest }) => isLatest) ? "medium" : "low", message, change)];
 }

@@ -2,24 +2,24 @@
 // Source: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { changes, fact, isKind, nameOf, type RiskFamily, readStrings } from "./fact.ts";
+import { changesField, isKind, nameOf, type RiskFamily, readStrings, riskFact } from "./fact.ts";
 
 const group = "rbac.authorization.k8s.io";
 
 export const rbacRisks: RiskFamily = (change) => {
   if (!isKind(change, group, "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding")) return [];
   if (
-    !["rules", "aggregationRule", "subjects", "roleRef"].some((field) => changes(change, field)) &&
-    !changes(change, "metadata", "labels")
+    !["rules", "aggregationRule", "subjects", "roleRef"].some((field) => changesField(change, field)) &&
+    !changesField(change, "metadata", "labels")
   )
     return [];
   const operationText = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];
   const level = change.object.kind.kind.startsWith("Cluster") ? "high" : "medium";
-  const facts = [fact("rbac-change", level, `${nameOf(change)} ${operationText}${subjectsText(change)}.`, change)];
-  const powers = change.after === null ? [] : [...escalations(change.after), ...bindingEscalations(change.after)];
+  const facts = [riskFact("rbac-change", level, `${nameOf(change)} ${operationText}${subjectsText(change)}.`, change)];
+  const powers = change.after === null ? [] : [...roleEscalations(change.after), ...bindingEscalations(change.after)];
   if (powers.length > 0)
     facts.push(
-      fact(
+      riskFact(
         "rbac-escalation",
         "high",
         `${nameOf(change)} lets its holder gain more: ${[...new Set(powers)].join("; ")}.`,
@@ -40,7 +40,7 @@ function subjectsText({ after, before }: PreviewedChange): string {
 }
 
 /** Lists the ways in which a role allows privilege escalation; empty for a harmless role. */
-export function escalations(role: JsonObject): readonly string[] {
+export function roleEscalations(role: JsonObject): readonly string[] {
   const powers = listAt(role, "rules").flatMap((rule) => ruleEscalations(rule as JsonObject));
   if (at(role, "aggregationRule") !== undefined) powers.push("it gathers the rules of other roles by their labels");
   for (const label of Object.keys(mapAt(role, "metadata", "labels")))

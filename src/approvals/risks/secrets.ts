@@ -1,6 +1,6 @@
 // Reports which keys of a Secret change, never their values.
 import { at, isJsonObject, type Json } from "../../core/json/json.ts";
-import { fact, isKind, type RiskFamily, sameJson } from "./fact.ts";
+import { isKind, type RiskFamily, riskFact, sameJson } from "./fact.ts";
 
 /** Values arrive replaced by tags that differ exactly when the values do. */
 export const secretRisks: RiskFamily = (change) => {
@@ -10,7 +10,9 @@ export const secretRisks: RiskFamily = (change) => {
   );
   if (changed.length === 0) return [];
   const keys = [...new Set(changed)].sort().join(", ");
-  return [fact("secret-change", "medium", `The Secret ${change.object.name} gets other values for ${keys}.`, change)];
+  return [
+    riskFact("secret-change", "medium", `The Secret ${change.object.name} gets other values for ${keys}.`, change),
+  ];
 };
 
 function changedKeys(before: Json | undefined, after: Json | undefined): readonly string[] {

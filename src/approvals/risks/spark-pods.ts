@@ -2,7 +2,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { fact, nameOf, sameJson } from "./fact.ts";
+import { nameOf, riskFact, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
 
@@ -36,7 +36,7 @@ function sparkRisks(change: PreviewedChange): readonly RiskFact[] {
   return [
     ...sparkPodSpecs(specOf(after)).flatMap((pod) => risksOfPod(pod, change, old)),
     ...files.map((key) =>
-      fact(
+      riskFact(
         "runs-code",
         "high",
         `${nameOf(change)} takes its pods from a file that this plan does not show: ${key}.`,

@@ -8,7 +8,7 @@ export function recordedQuestion(question: Question): JsonObject {
 }
 
 /** Returns null for old audit records without a question, and for anything that is not a question. */
-export function questionFrom(details: JsonObject): Question | null {
+export function parseRecordedQuestion(details: JsonObject): Question | null {
   const question = mapAt(details, "question");
   const isQuestion =
     textAt(question, "verb") !== "" &&

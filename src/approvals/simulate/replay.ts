@@ -2,17 +2,17 @@
 
 import type { GroupName } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { groupsAbove } from "../../core/policy/groups.ts";
+import { withParentGroups } from "../../core/policy/groups.ts";
 import type { Decision, Policy, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
-import { headline } from "../policy/explain.ts";
+import { decisionHeadline } from "../policy/explain.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { describeDemands } from "../quorum/demands.ts";
 import { formatNeed } from "../quorum/format-need.ts";
-import { questionFrom } from "./recorded-question.ts";
+import { parseRecordedQuestion } from "./recorded-question.ts";
 
-export interface Replayed {
+export interface ReplayDifference {
   readonly record: Pick<AuditRecord, "seq" | "at" | "request">;
   readonly command: string;
   /** The requester, for display. */
@@ -30,13 +30,13 @@ export interface Replay {
   readonly asked: number;
   /** Records without a question: old ones, and refusals made before the target was known. */
   readonly unknown: number;
-  readonly differing: readonly Replayed[];
+  readonly differing: readonly ReplayDifference[];
 }
 
 /** Pure. Takes the records one at a time, so that a log of any length is replayed in one pass. */
 export class PolicyReplayer {
   readonly #policy: Policy;
-  readonly #differing: Replayed[] = [];
+  readonly #differing: ReplayDifference[] = [];
   #replayedCount = 0;
   #skippedCount = 0;
 
@@ -47,7 +47,7 @@ export class PolicyReplayer {
   take(record: AuditRecord): void {
     const recorded = recordedOutcome(record);
     if (recorded === null) return;
-    const question = questionFrom(record.details);
+    const question = parseRecordedQuestion(record.details);
     if (question === null) {
       this.#skippedCount += 1;
       return;
@@ -62,7 +62,7 @@ export class PolicyReplayer {
       by: record.actor?.name ?? question.who.userId,
       was: formatOutcome(recorded),
       now: formatOutcome(replayedOutcome),
-      because: headline(decision),
+      because: decisionHeadline(decision),
       isWeaker: isWeaker(recorded, replayedOutcome),
     });
   }
@@ -159,8 +159,8 @@ function withNewGroups(policy: Policy, who: PolicyRequester): PolicyRequester {
     const isListed = hasOnlyListedMembers(group);
     return !isListed && who.groups.includes(group.name) ? [group.name] : [];
   });
-  const known = groupsAbove(policy.groups, groups);
-  const unknown = groupsAbove(policy.groups, who.unknownGroups ?? []).filter((name) => !known.includes(name));
+  const known = withParentGroups(policy.groups, groups);
+  const unknown = withParentGroups(policy.groups, who.unknownGroups ?? []).filter((name) => !known.includes(name));
   const unknownField = unknown.length === 0 ? {} : { unknownGroups: unknown };
   const { unknownGroups: _, ...others } = who;
   return { ...others, groups: known, ...unknownField };

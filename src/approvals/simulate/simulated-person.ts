@@ -2,7 +2,7 @@
 
 import { asGroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
-import { groupsAbove } from "../../core/policy/groups.ts";
+import { withParentGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig, PolicyRequester } from "../../core/policy/policy.ts";
 import type { SimulatedPerson } from "../../core/policy/policy-case.ts";
 
@@ -17,9 +17,9 @@ export function simulatedRequester({ groups, issuer }: KnownPeople, person: Simu
   const { userId = "", onCall = [], assurance = issuer === null ? "directory" : "linked" } = person;
   const isSignedIn = assurances.indexOf(assurance) >= assurances.indexOf("linked");
   const listed = groups.filter(({ members }) => userId !== "" && members.includes(userId)).map(({ name }) => name);
-  const memberships = groupsAbove(groups, person.groups?.map(asGroupName) ?? listed);
+  const memberships = withParentGroups(groups, person.groups?.map(asGroupName) ?? listed);
   const fromIdp = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
-  const unknown = isSignedIn ? [] : groupsAbove(groups, fromIdp).filter((name) => !memberships.includes(name));
+  const unknown = isSignedIn ? [] : withParentGroups(groups, fromIdp).filter((name) => !memberships.includes(name));
   return {
     userId,
     groups: memberships,

@@ -3,16 +3,16 @@
 import type { Config } from "../../core/config/config.ts";
 import { asHumanId, type GroupName } from "../../core/ids.ts";
 import { parseSubject } from "../../core/person.ts";
-import { groupsAbove } from "../../core/policy/groups.ts";
+import { withParentGroups } from "../../core/policy/groups.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Decision, PolicyRequester, Requirement, Rule } from "../../core/policy/policy.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
-import { withAnybody } from "../quorum/feasibility.ts";
+import { withPlaceholderVoters } from "../quorum/feasibility.ts";
 import { formatMissingApprovals } from "../quorum/format-need.ts";
-import { solve } from "../quorum/quorum.ts";
+import { solveNeed } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 
 type Settings = Pick<Config, "policy" | "identity" | "onCall">;
@@ -48,8 +48,8 @@ export function knownRequesters(
     groupsByUser.set(who, groupsByUser.get(who) ?? []);
   return [...groupsByUser].map(([userId, ownGroups]) => {
     const [groups, verified] = [
-      groupsAbove(policy.groups, ownGroups),
-      groupsAbove(policy.groups, verifiedGroupsByUser.get(userId) ?? []),
+      withParentGroups(policy.groups, ownGroups),
+      withParentGroups(policy.groups, verifiedGroupsByUser.get(userId) ?? []),
     ];
     return {
       userId,
@@ -99,7 +99,7 @@ export function missingApprovals(
 ): string | null {
   const others = people.filter(({ userId }) => userId !== requester.userId);
   const byHuman = new Map(others.map((who) => [asHumanId(who.userId), who]));
-  const voters = withAnybody(
+  const voters = withPlaceholderVoters(
     requirement.need,
     [...byHuman].map(([human, { groups }]) => ({ human, groups })),
   );
@@ -109,7 +109,7 @@ export function missingApprovals(
     const eligibility = { groups, weakGroups: byHuman.get(human)?.weakGroups ?? [] };
     return { human, groups: modes.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
   });
-  const { met, missing } = solve(requirement.need, countedVoters);
+  const { met, missing } = solveNeed(requirement.need, countedVoters);
   return met ? null : formatMissingApprovals(missing);
 }
 

@@ -22,7 +22,7 @@ export interface EventKind {
 export const text = (description: string): DetailSchema => ({ type: "string", description });
 export const textOrNull = (description: string): DetailSchema => ({ type: ["string", "null"], description });
 export const count = (description: string): DetailSchema => ({ type: "integer", minimum: 0, description });
-export const yesOrNo = (description: string): DetailSchema => ({ type: "boolean", description });
+export const booleanDetail = (description: string): DetailSchema => ({ type: "boolean", description });
 export const texts = (description: string): DetailSchema => ({
   type: "array",
   items: { type: "string" },
@@ -49,13 +49,13 @@ const sampleActor: AuditActor = {
 type EventFields = Partial<AuditEvent> & Pick<AuditEvent, "code" | "details">;
 
 /** An event by the bot itself, without a request. */
-export function byBot(fields: EventFields): AuditEvent {
+export function botEvent(fields: EventFields): AuditEvent {
   const emptyFields = { actor: null, request: null, version: null, digest: null, channel: null };
   return { outcome: "ok", ...emptyFields, ...fields };
 }
 
 /** An event by the bot in the name of a service account. */
-export function byAccount(fields: EventFields): AuditEvent {
+export function accountEvent(fields: EventFields): AuditEvent {
   const id = "account:reports";
   const actor = {
     ...sampleActor,
@@ -65,27 +65,27 @@ export function byAccount(fields: EventFields): AuditEvent {
     teamId: "",
     assurance: "linked",
   } as const;
-  return byBot({ actor, channel: "C024BE91L", ...fields });
+  return botEvent({ actor, channel: "C024BE91L", ...fields });
 }
 
 /** An event by the bot about a request. */
 export function requestEvent(fields: EventFields): AuditEvent {
   const request = "r-4k7m2qx" as RequestId;
-  return byBot({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...fields });
+  return botEvent({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...fields });
 }
 
 /** An event by a person about a request. */
-export function byPerson(fields: EventFields): AuditEvent {
+export function personRequestEvent(fields: EventFields): AuditEvent {
   return requestEvent({ actor: sampleActor, ...fields });
 }
 
 /** An event by a person, without a request. */
-export function byPersonAlone(fields: EventFields): AuditEvent {
-  return byBot({ actor: sampleActor, channel: "C024BE91L", ...fields });
+export function personEvent(fields: EventFields): AuditEvent {
+  return botEvent({ actor: sampleActor, channel: "C024BE91L", ...fields });
 }
 
 /** Set for a command that was typed in a private incident, or is about one. */
 export const privacy = {
   incident: text("The private incident that it concerns."),
-  isPrivate: yesOrNo("Only the incident's members are shown this in Slack."),
+  isPrivate: booleanDetail("Only the incident's members are shown this in Slack."),
 };

@@ -1,10 +1,10 @@
 // Audit events of access reviews.
 import {
-  byBot,
-  byPersonAlone,
+  botEvent,
   count,
   type EventKind,
   oneOf,
+  personEvent,
   sampleTime,
   text,
   textOrNull,
@@ -44,8 +44,8 @@ export const accessReviewEvents = {
       says: message,
     },
     required: ["campaign", "reviewers", "until", "unanswered"],
-    success: byPersonAlone({ code: "campaign.started", details: { ...terms, gaps: [] } }),
-    failure: byPersonAlone({
+    success: personEvent({ code: "campaign.started", details: { ...terms, gaps: [] } }),
+    failure: personEvent({
       code: "campaign.started",
       outcome: "failed",
       details: { ...terms, gaps: ["The cluster dev did not answer."] },
@@ -54,7 +54,7 @@ export const accessReviewEvents = {
   "campaign.decided": {
     details: itemDetails,
     required: ["campaign", "item", "what", "choice"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "campaign.decided",
       details: { ...item, state: "kept", choice: "keep", reviewer: "U061F7AUR" },
     }),
@@ -63,8 +63,8 @@ export const accessReviewEvents = {
   "campaign.item": {
     details: itemDetails,
     required: ["campaign", "item", "what", "state"],
-    success: byBot({ code: "campaign.item", details: { ...item, state: "revoked", revocation: "r-4k7m2qx" } }),
-    failure: byBot({
+    success: botEvent({ code: "campaign.item", details: { ...item, state: "revoked", revocation: "r-4k7m2qx" } }),
+    failure: botEvent({
       code: "campaign.item",
       outcome: "failed",
       details: { ...item, state: "not revoked", says: "r-4k7m2qx ended as denied." },
@@ -73,7 +73,7 @@ export const accessReviewEvents = {
   "campaign.ended": {
     details: { campaign: review, says: message },
     required: ["campaign", "says"],
-    success: byBot({
+    success: botEvent({
       code: "campaign.ended",
       details: { campaign: "ar-4a7c21", says: "Access review ar-4a7c21 of dev is over: 3 kept." },
     }),

@@ -1,10 +1,10 @@
 // Audit events for notifying approvers, "I'm looking" marks and delegations.
 import {
-  byPerson,
-  byPersonAlone,
   count,
   type EventKind,
   oneOf,
+  personEvent,
+  personRequestEvent,
   refusal,
   requestEvent,
   sampleTime,
@@ -42,8 +42,8 @@ export const approverEvents = {
   "look.started": {
     details: { until: { ...timestamp, description: "When it ends by itself, in ms since 1970." }, refusal, says },
     required: ["until"],
-    success: byPerson({ code: "look.started", details: { until: sampleTime } }),
-    failure: byPerson({
+    success: personRequestEvent({ code: "look.started", details: { until: sampleTime } }),
+    failure: personRequestEvent({
       code: "look.started",
       outcome: "refused",
       details: { refusal: "not-eligible", says: "You can't approve r-4k7m2qx." },
@@ -52,8 +52,8 @@ export const approverEvents = {
   "look.ended": {
     details: { userId: text("Who was looking."), why: text("What ended it."), refusal, says },
     required: ["userId", "why"],
-    success: byPerson({ code: "look.ended", details: { userId: "U061F7AUR", why: "voted" } }),
-    failure: byPerson({
+    success: personRequestEvent({ code: "look.ended", details: { userId: "U061F7AUR", why: "voted" } }),
+    failure: personRequestEvent({
       code: "look.ended",
       outcome: "refused",
       details: { refusal: "already-so", says: "Nobody was told that Ada is looking at r-4k7m2qx." },
@@ -71,7 +71,7 @@ export const approverEvents = {
       says,
     },
     required: ["delegation", "from", "to", "groups", "until", "reason"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "delegation.made",
       details: { ...sampleDelegation, until: sampleTime, reason: "holiday" },
     }),
@@ -87,7 +87,7 @@ export const approverEvents = {
       says,
     },
     required: ["delegation", "from", "to", "groups"],
-    success: byPersonAlone({ code: "delegation.ended", details: sampleDelegation }),
+    success: personEvent({ code: "delegation.ended", details: sampleDelegation }),
     failure: "request.refused",
   },
 } as const satisfies Record<string, EventKind>;

@@ -1,11 +1,11 @@
 // Audit events of the bot itself: start and stop, policy, settings, the audit log and its posts.
 import {
-  byAccount,
-  byBot,
-  byPersonAlone,
+  accountEvent,
+  botEvent,
   count,
   type EventKind,
   oneOf,
+  personEvent,
   refusal,
   sampleDigest,
   sampleTime,
@@ -26,14 +26,18 @@ export const botEvents = {
       says,
     },
     required: ["version", "policy", "clusters"],
-    success: byBot({ code: "bot.started", details: { version: "0.1.0", policy: sampleDigest, clusters: ["dev"] } }),
-    failure: byBot({ code: "bot.started", outcome: "failed", details: { says: "The cluster dev cannot be reached." } }),
+    success: botEvent({ code: "bot.started", details: { version: "0.1.0", policy: sampleDigest, clusters: ["dev"] } }),
+    failure: botEvent({
+      code: "bot.started",
+      outcome: "failed",
+      details: { says: "The cluster dev cannot be reached." },
+    }),
   },
   "bot.stopped": {
     details: { signal: textOrNull("The signal that asked for it."), says },
     required: [],
-    success: byBot({ code: "bot.stopped", details: { signal: "SIGTERM" } }),
-    failure: byBot({ code: "bot.stopped", outcome: "failed", details: { says: "The store does not answer." } }),
+    success: botEvent({ code: "bot.stopped", details: { signal: "SIGTERM" } }),
+    failure: botEvent({ code: "bot.stopped", outcome: "failed", details: { says: "The store does not answer." } }),
   },
   "policy.loaded": {
     details: {
@@ -45,8 +49,8 @@ export const botEvents = {
       says,
     },
     required: ["policy"],
-    success: byBot({ code: "policy.loaded", details: { policy: sampleDigest, before: null, rules: 7 } }),
-    failure: byBot({
+    success: botEvent({ code: "policy.loaded", details: { policy: sampleDigest, before: null, rules: 7 } }),
+    failure: botEvent({
       code: "policy.loaded",
       outcome: "refused",
       details: { policy: sampleDigest, says: "It was not accepted under the policy before it." },
@@ -61,8 +65,11 @@ export const botEvents = {
       says,
     },
     required: ["cluster", "uid"],
-    success: byBot({ code: "cluster.accepted", details: { ...sampleCluster, before: null, by: "its first answer" } }),
-    failure: byBot({
+    success: botEvent({
+      code: "cluster.accepted",
+      details: { ...sampleCluster, before: null, by: "its first answer" },
+    }),
+    failure: botEvent({
       code: "cluster.accepted",
       outcome: "refused",
       details: { ...sampleCluster, says: "It was denied." },
@@ -77,11 +84,11 @@ export const botEvents = {
       says,
     },
     required: ["cluster", "kind"],
-    success: byBot({
+    success: botEvent({
       code: "cluster.changed",
       details: { cluster: "trial", kind: "renamed", name: "staging", says: "Cluster trial is now called staging." },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "cluster.changed",
       outcome: "failed",
       details: { cluster: "trial", kind: "renamed", says: "The store does not answer." },
@@ -96,11 +103,11 @@ export const botEvents = {
       says,
     },
     required: ["cluster", "uid"],
-    success: byBot({
+    success: botEvent({
       code: "cluster.replaced",
       details: { ...sampleCluster, accepted: "0b9e41d7-5c2a-4e8f-a1d3-77c0f2b6e954" },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "cluster.replaced",
       outcome: "failed",
       details: { ...sampleCluster, says: "It did not answer." },
@@ -115,7 +122,7 @@ export const botEvents = {
       says,
     },
     required: ["policy", "inForce"],
-    success: byBot({
+    success: botEvent({
       code: "policy.offered",
       details: {
         policy: sampleDigest,
@@ -124,7 +131,7 @@ export const botEvents = {
         accept: "to apply it, type `/ops policy apply because …`",
       },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "policy.offered",
       outcome: "refused",
       details: { says: "The configuration file is wrong, so nothing of it is taken." },
@@ -153,7 +160,7 @@ export const botEvents = {
       says,
     },
     required: ["reads"],
-    success: byBot({
+    success: botEvent({
       code: "read.batch",
       details: {
         from: sampleTime,
@@ -161,7 +168,7 @@ export const botEvents = {
         reads: [{ userId: "U061F7AUR", verb: "status", target: "dev:shop", outcome: "ok", count: 3 }],
       },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "read.batch",
       outcome: "failed",
       details: { reads: [], says: "12 reads were answered and could not be recorded." },
@@ -170,11 +177,11 @@ export const botEvents = {
   "deployment.rejected": {
     details: { deployment: text("The waiting deployment. The event is written before GitHub is told."), says },
     required: ["deployment", "says"],
-    success: byBot({
+    success: botEvent({
       code: "deployment.rejected",
       details: { deployment: "run 104 of acme/shop to production", says: "Nobody adopted it within 1h." },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "deployment.rejected",
       outcome: "refused",
       details: { deployment: "run 104 of acme/shop to production", says: "GitHub Actions answered 503" },
@@ -189,11 +196,11 @@ export const botEvents = {
       says,
     },
     required: ["report", "command", "due"],
-    success: byAccount({
+    success: accountEvent({
       code: "report.posted",
       details: { report: "shop-in-the-morning", command: "status shop", due: sampleTime },
     }),
-    failure: byAccount({
+    failure: accountEvent({
       code: "report.posted",
       outcome: "refused",
       details: {
@@ -216,11 +223,11 @@ export const botEvents = {
       says,
     },
     required: ["setting"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "setting.changed",
       details: { setting: "halted", before: null, after: { reason: "database on fire" }, why: "database on fire" },
     }),
-    failure: byPersonAlone({
+    failure: personEvent({
       code: "setting.changed",
       outcome: "refused",
       details: { setting: "halted", says: "All execution is halted already." },
@@ -234,11 +241,11 @@ export const botEvents = {
       says,
     },
     required: ["freeze", "until"],
-    success: byBot({
+    success: botEvent({
       code: "freeze.ended",
       details: { freeze: "fz-4k7m", until: sampleTime, reason: "payment migration", says: "Freeze fz-4k7m is over." },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "freeze.ended",
       outcome: "failed",
       details: { freeze: "fz-4k7m", until: sampleTime, says: "It could not be said in the audit channel." },
@@ -252,12 +259,12 @@ export const botEvents = {
       says,
     },
     required: ["key", "ts", "how"],
-    success: byBot({
+    success: botEvent({
       code: "post.altered",
       channel: "C024BE91L",
       details: { key: "card:r-4k7m2qx", ts: "1793000000.000100", how: "edited" },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "post.altered",
       outcome: "failed",
       channel: "C024BE91L",
@@ -288,7 +295,7 @@ export const botEvents = {
       says,
     },
     required: ["records", "count", "root", "requests", "key", "signature"],
-    success: byBot({
+    success: botEvent({
       code: "log.pruned",
       details: {
         records: ["0-411", "413"],
@@ -302,7 +309,7 @@ export const botEvents = {
         signature: "obLD1A==",
       },
     }),
-    failure: byBot({
+    failure: botEvent({
       code: "log.pruned",
       outcome: "failed",
       details: { says: "Record 17 is not what the checkpoint outside vouches for: nothing is pruned." },
@@ -317,7 +324,7 @@ export const botEvents = {
       says,
     },
     required: ["restore", "takenAt", "entries", "head", "says"],
-    success: byBot({
+    success: botEvent({
       code: "store.restored",
       details: {
         restore: "5d41402abc4b",
@@ -332,7 +339,7 @@ export const botEvents = {
   "restore.accepted": {
     details: { restore: text("The restore's id."), by: text("Who accepted it."), says },
     required: ["restore", "by", "says"],
-    success: byBot({
+    success: botEvent({
       code: "restore.accepted",
       details: {
         restore: "5d41402abc4b",
@@ -346,7 +353,7 @@ export const botEvents = {
     details: { says },
     required: ["says"],
     success: "setting.changed",
-    failure: byBot({
+    failure: botEvent({
       code: "checkpoint.refused",
       outcome: "failed",
       details: { says: "The first 400 records are not those that the checkpoint outside vouches for." },

@@ -1,9 +1,10 @@
 // Audit events of break-glass and its reviews.
 import {
-  byPerson,
+  booleanDetail,
   count,
   type EventKind,
   oneOf,
+  personRequestEvent,
   privacy,
   refusal,
   requestEvent,
@@ -11,7 +12,6 @@ import {
   says,
   text,
   texts,
-  yesOrNo,
 } from "./event-kind.ts";
 
 const review = text("The review's id: the request and when it was opened.");
@@ -24,11 +24,11 @@ export const breakGlassEvents = {
       skipped: text("The approvals that were missing."),
       title: text("The plan in one sentence."),
       startBy: count("It starts before this, in ms since 1970, or not at all."),
-      throughFreezes: yesOrNo("Whether freezes do not stop it."),
+      throughFreezes: booleanDetail("Whether freezes do not stop it."),
       says,
     },
     required: ["reason", "skipped"],
-    success: byPerson({
+    success: personRequestEvent({
       code: "breakglass.used",
       details: {
         reason: "checkout is down, nobody of payments answers",
@@ -44,7 +44,7 @@ export const breakGlassEvents = {
     details: { command: text("The verb."), refusal, says, ...privacy },
     required: ["refusal", "says"],
     success: "breakglass.used",
-    failure: byPerson({
+    failure: personRequestEvent({
       code: "breakglass.refused",
       outcome: "refused",
       details: { command: "breakglass", refusal: "review-missing", says: "Your last use still waits for its review." },
@@ -58,11 +58,11 @@ export const breakGlassEvents = {
       says,
     },
     required: ["review", "choice", "reason"],
-    success: byPerson({
+    success: personRequestEvent({
       code: "review.given",
       details: { review: sampleReview, choice: "ok", reason: "the rollback was right" },
     }),
-    failure: byPerson({
+    failure: personRequestEvent({
       code: "review.given",
       outcome: "refused",
       details: { review: sampleReview, choice: "ok", reason: "", says: "A review says why." },

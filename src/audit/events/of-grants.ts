@@ -1,9 +1,9 @@
 // Audit events of temporary access: activated, extended, handed over, ending and ended.
 import {
-  byPerson,
   count,
   type EventKind,
   oneOf,
+  personRequestEvent,
   requestEvent,
   sampleTime,
   says,
@@ -52,8 +52,8 @@ export const grantEvents = {
   "grant.handed-over": {
     details: { role, where, holder, until, says },
     required: ["role", "where", "holder", "until"],
-    success: byPerson({ code: "grant.handed-over", details: { ...sample, until: sampleTime + 7_200_000 } }),
-    failure: byPerson({
+    success: personRequestEvent({ code: "grant.handed-over", details: { ...sample, until: sampleTime + 7_200_000 } }),
+    failure: personRequestEvent({
       code: "grant.handed-over",
       outcome: "failed",
       details: { ...sample, until: sampleTime, says: "The token of r-4k7m2qx is not here any more." },
@@ -70,11 +70,11 @@ export const grantEvents = {
       says,
     },
     required: ["role", "where", "holder", "how"],
-    success: byPerson({
+    success: personRequestEvent({
       code: "grant.ending",
       details: { ...sample, how: "revoked", why: "the incident is over", objects: 1 },
     }),
-    failure: byPerson({
+    failure: personRequestEvent({
       code: "grant.ending",
       outcome: "refused",
       details: { ...sample, how: "revoked", says: "Only its holder, its approvers and access admins can end it." },

@@ -1,11 +1,11 @@
 // Audit events of sign-in: linking Slack accounts to identity provider subjects, and unlinking them.
 import type { RequestId } from "../../core/ids.ts";
 import {
-  byBot,
-  byPersonAlone,
+  botEvent,
   count,
   type EventKind,
   oneOf,
+  personEvent,
   refusal,
   sampleTime,
   says,
@@ -36,7 +36,7 @@ export const identityEvents = {
   "identity.begun": {
     details: { userId, signIn, purpose, expiresAt: count("When it expires, in ms since 1970."), says },
     required: ["userId", "signIn", "purpose", "expiresAt"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "identity.begun",
       channel: null,
       details: { userId: sampleSubject.userId, signIn: sample.signIn, purpose: "link", expiresAt: sampleTime },
@@ -46,13 +46,13 @@ export const identityEvents = {
   "identity.linked": {
     details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn"],
-    success: byPersonAlone({ code: "identity.linked", channel: null, details: sample }),
+    success: personEvent({ code: "identity.linked", channel: null, details: sample }),
     failure: "identity.refused",
   },
   "identity.relinked": {
     details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn", "ended"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "identity.relinked",
       channel: null,
       details: { ...sample, ended: ["U024BE7LH"] },
@@ -62,20 +62,20 @@ export const identityEvents = {
   "identity.refreshed": {
     details: linkDetails,
     required: ["userId", "issuer", "subject", "groups", "signIn"],
-    success: byPersonAlone({ code: "identity.refreshed", channel: null, details: sample }),
+    success: personEvent({ code: "identity.refreshed", channel: null, details: sample }),
     failure: "identity.refused",
   },
   "identity.renewed": {
     details: { ...subject, groups: linkDetails.groups, says },
     required: ["userId", "issuer", "subject", "groups"],
-    success: byBot({ code: "identity.renewed", details: { ...sampleSubject, groups: sample.groups } }),
+    success: botEvent({ code: "identity.renewed", details: { ...sampleSubject, groups: sample.groups } }),
     failure: "identity.unrenewed",
   },
   "identity.unrenewed": {
     details: { ...subject, says },
     required: ["userId", "issuer", "subject", "says"],
-    success: byBot({ code: "identity.unrenewed", details: { ...sampleSubject, says: "Renewal was switched off." } }),
-    failure: byBot({
+    success: botEvent({ code: "identity.unrenewed", details: { ...sampleSubject, says: "Renewal was switched off." } }),
+    failure: botEvent({
       code: "identity.unrenewed",
       outcome: "refused",
       details: { ...sampleSubject, says: "Example Corp sign-in no longer accepts the sign-in (invalid_grant)." },
@@ -84,7 +84,7 @@ export const identityEvents = {
   "identity.unlinked": {
     details: { ...subject, why: textOrNull("The reason that was given."), says },
     required: ["userId", "issuer", "subject"],
-    success: byPersonAlone({ code: "identity.unlinked", channel: null, details: { ...sampleSubject, why: null } }),
+    success: personEvent({ code: "identity.unlinked", channel: null, details: { ...sampleSubject, why: null } }),
     failure: "request.refused",
   },
   "identity.proven": {
@@ -98,7 +98,7 @@ export const identityEvents = {
       says,
     },
     required: ["userId", "issuer", "subject", "signIn", "purpose", "authenticatedAt", "acr", "amr"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "identity.proven",
       request: "r-4k7m2qx" as RequestId,
       channel: null,
@@ -124,7 +124,7 @@ export const identityEvents = {
     },
     required: ["leg", "refusal"],
     success: "identity.linked",
-    failure: byBot({
+    failure: botEvent({
       code: "identity.refused",
       outcome: "refused",
       details: {

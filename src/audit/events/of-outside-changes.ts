@@ -1,5 +1,5 @@
 // The audit event for a change that a watch saw, and that neither the bot nor the object's owner made.
-import { byBot, type EventKind, oneOf, text, texts } from "./event-kind.ts";
+import { botEvent, type EventKind, oneOf, text, texts } from "./event-kind.ts";
 
 const details = {
   object: "production:shop/deployment/checkout",
@@ -19,7 +19,7 @@ export const outsideChangeEvents = {
       says: text("The change in one sentence."),
     },
     required: ["object", "what", "fields", "managers", "says"],
-    success: byBot({ code: "change.outside", details }),
-    failure: byBot({ code: "change.outside", outcome: "failed", details }),
+    success: botEvent({ code: "change.outside", details }),
+    failure: botEvent({ code: "change.outside", outcome: "failed", details }),
   },
 } as const satisfies Record<string, EventKind>;

@@ -1,8 +1,9 @@
 // Audit events of a request before it runs.
 import {
-  byPerson,
-  byPersonAlone,
+  booleanDetail,
   type EventKind,
+  personEvent,
+  personRequestEvent,
   privacy,
   refusal,
   requestEvent,
@@ -11,7 +12,6 @@ import {
   text,
   textOrNull,
   texts,
-  yesOrNo,
 } from "./event-kind.ts";
 
 const command = text("What was asked, as the parsed command; without values of manifests.");
@@ -35,7 +35,7 @@ export const requestEvents = {
     details: { command, refusal, says, question, ...privacy },
     required: ["refusal", "says"],
     success: "request.created",
-    failure: byPersonAlone({
+    failure: personEvent({
       code: "request.refused",
       outcome: "refused",
       details: { command: sample.command, refusal: "no-rule", says: "No rule allows rollback in prod." },
@@ -44,8 +44,8 @@ export const requestEvents = {
   "request.dry-run": {
     details: { command, title, objects, risks, says, ...privacy },
     required: ["command", "title"],
-    success: byPersonAlone({ code: "request.dry-run", digest: sampleDigest, details: sample }),
-    failure: byPersonAlone({
+    success: personEvent({ code: "request.dry-run", digest: sampleDigest, details: sample }),
+    failure: personEvent({
       code: "request.dry-run",
       outcome: "refused",
       details: { command: sample.command, says: "The cluster dev did not answer in time." },
@@ -67,7 +67,7 @@ export const requestEvents = {
       says,
     },
     required: ["command", "title", "policy", "rules"],
-    success: byPerson({
+    success: personRequestEvent({
       code: "request.created",
       details: { ...sample, reason: "errors since 14:02", policy: sampleDigest, rules: ["production changes"] },
     }),
@@ -77,7 +77,7 @@ export const requestEvents = {
     details: {
       ts: text("The card's ts in the record's channel."),
       called: texts("Who is called by direct message, as user ids."),
-      reposted: yesOrNo("True when the card was gone and was posted again."),
+      reposted: booleanDetail("True when the card was gone and was posted again."),
       says,
     },
     required: ["ts"],
@@ -101,8 +101,8 @@ export const requestEvents = {
   "request.cancelled": {
     details: { reason: textOrNull("Why, in the person's words."), refusal, says },
     required: [],
-    success: byPerson({ code: "request.cancelled", details: { reason: "found another way" } }),
-    failure: byPerson({
+    success: personRequestEvent({ code: "request.cancelled", details: { reason: "found another way" } }),
+    failure: personRequestEvent({
       code: "request.cancelled",
       outcome: "refused",
       details: { refusal: "execution-started", says: "Execution has already started." },
@@ -123,8 +123,8 @@ export const requestEvents = {
       approvers: texts("Who approved, as user ids."),
       rules: texts("The rules that asked for it."),
       relaxedIn: text("The incident whose rules permitted or relaxed it."),
-      isUndo: yesOrNo("It is the automatic undo of `approvedIn`."),
-      isByBreakGlass: yesOrNo("Of an automatic undo: break-glass stood for the approvals of `approvedIn`."),
+      isUndo: booleanDetail("It is the automatic undo of `approvedIn`."),
+      isByBreakGlass: booleanDetail("Of an automatic undo: break-glass stood for the approvals of `approvedIn`."),
       approvedIn: text("Of a step of a run, or an automatic undo: the request whose approvals count for it."),
       says,
     },

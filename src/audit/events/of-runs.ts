@@ -1,5 +1,5 @@
 // Audit events of runbook runs and schedules. Each names the request in which the runbook was approved.
-import { byBot, byPersonAlone, count, type EventKind, oneOf, sampleTime, says, text } from "./event-kind.ts";
+import { botEvent, count, type EventKind, oneOf, personEvent, sampleTime, says, text } from "./event-kind.ts";
 
 const run = text("The run's id.");
 const step = text("The step's name.");
@@ -17,14 +17,14 @@ export const runEvents = {
       content: text("The runbook's digest."),
     },
     required: ["run", "title", "account"],
-    success: byBot({ code: "run.started", details: { ...sample, title: "Restore orders-db", account: "runbooks" } }),
+    success: botEvent({ code: "run.started", details: { ...sample, title: "Restore orders-db", account: "runbooks" } }),
     failure: "run.ended",
   },
   "run.step": {
     details: { run, step, says, change: text("The request that made its change.") },
     required: ["run", "step"],
-    success: byBot({ code: "run.step", details: { ...sample, step: "check", says: "1,204 orders." } }),
-    failure: byBot({
+    success: botEvent({ code: "run.step", details: { ...sample, step: "check", says: "1,204 orders." } }),
+    failure: botEvent({
       code: "run.step",
       outcome: "failed",
       details: { ...sample, step: "look", says: "Nobody confirmed within 1h." },
@@ -33,20 +33,20 @@ export const runEvents = {
   "run.confirmed": {
     details: { run, step, says },
     required: ["run", "step"],
-    success: byPersonAlone({ code: "run.confirmed", details: { ...sample, step: "look", says: "Is the data right?" } }),
+    success: personEvent({ code: "run.confirmed", details: { ...sample, step: "look", says: "Is the data right?" } }),
     failure: "request.refused",
   },
   "run.stopped": {
     details: { run },
     required: ["run"],
-    success: byPersonAlone({ code: "run.stopped", details: sample }),
+    success: personEvent({ code: "run.stopped", details: sample }),
     failure: "request.refused",
   },
   "run.ended": {
     details: { run, state: oneOf(["done", "failed", "stopped"], "How it ended."), says },
     required: ["run", "state"],
-    success: byBot({ code: "run.ended", details: { ...sample, state: "done", says: "All steps are done, in 4m." } }),
-    failure: byBot({
+    success: botEvent({ code: "run.ended", details: { ...sample, state: "done", says: "All steps are done, in 4m." } }),
+    failure: botEvent({
       code: "run.ended",
       outcome: "failed",
       details: { ...sample, state: "stopped", says: "Ana stopped it. Nothing is left to undo." },
@@ -55,13 +55,13 @@ export const runEvents = {
   "schedule.skipped": {
     details: { due: count("When it was due, in ms since 1970."), says },
     required: ["due"],
-    success: byBot({ code: "schedule.skipped", details: { due: sampleTime, says: "All changes are halted." } }),
+    success: botEvent({ code: "schedule.skipped", details: { due: sampleTime, says: "All changes are halted." } }),
     failure: "run.ended",
   },
   "schedule.ended": {
     details: { says },
     required: [],
-    success: byBot({ code: "schedule.ended", details: { says: "Its end date has come." } }),
+    success: botEvent({ code: "schedule.ended", details: { says: "Its end date has come." } }),
     failure: "request.refused",
   },
 } as const satisfies Record<string, EventKind>;

@@ -1,5 +1,5 @@
 // Audit events for starting, ending and muting a watch.
-import { byBot, byPersonAlone, count, type EventKind, oneOf, sampleTime, text, texts } from "./event-kind.ts";
+import { botEvent, count, type EventKind, oneOf, personEvent, sampleTime, text, texts } from "./event-kind.ts";
 
 const details = {
   watch: text("The watch's id."),
@@ -19,13 +19,13 @@ export const subscriptionEvents = {
   "watch.started": {
     details,
     required,
-    success: byPersonAlone({ code: "watch.started", details: sample }),
+    success: personEvent({ code: "watch.started", details: sample }),
     failure: "request.refused",
   },
   "watch.ended": {
     details: { ...details, says: text("Why it ended.") },
     required: [...required, "says"],
-    success: byBot({ code: "watch.ended", details: { ...sample, says: "Its channel was archived." } }),
+    success: botEvent({ code: "watch.ended", details: { ...sample, says: "Its channel was archived." } }),
     failure: "request.refused",
   },
   "watch.muted": {
@@ -35,7 +35,7 @@ export const subscriptionEvents = {
       until: count("When the mute ends, in ms. Absent where somebody ended it."),
     },
     required: ["notice", "topic"],
-    success: byPersonAlone({
+    success: personEvent({
       code: "watch.muted",
       details: { notice: "n-4f0a7c21d9e3", topic: "problems", until: sampleTime },
     }),

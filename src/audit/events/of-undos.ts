@@ -1,13 +1,13 @@
 // Audit events of the undo that ends a temporary change, such as the fault of a drill.
 import type { EventKind } from "./event-kind.ts";
-import { requestEvent, text, yesOrNo } from "./event-kind.ts";
+import { booleanDetail, requestEvent, text } from "./event-kind.ts";
 
 const undoEvent = (code: `undo.${"intended" | "ended" | "delayed"}`, message: string) =>
   ({
     details: {
       object: text("The full name of the changed object."),
       says: text("What happened, and why."),
-      isDrill: yesOrNo("The change is the fault of a drill."),
+      isDrill: booleanDetail("The change is the fault of a drill."),
     },
     required: ["object", "says", "isDrill"],
     failure: "request.refused",

@@ -1,11 +1,11 @@
 // Audit events of votes: cast, refused, withdrawn and voided.
 import { assurances } from "../../core/person.ts";
 import {
-  byPerson,
   count,
   type DetailSchema,
   type EventKind,
   oneOf,
+  personRequestEvent,
   refusal,
   requestEvent,
   sampleTime,
@@ -32,7 +32,7 @@ export const voteEvents = {
   "vote.cast": {
     details: { choice, reason: textOrNull("The voter's own words."), assurance, stepUp, says },
     required: ["choice"],
-    success: byPerson({
+    success: personRequestEvent({
       code: "vote.cast",
       details: {
         choice: "approve",
@@ -47,7 +47,7 @@ export const voteEvents = {
     details: { choice, refusal, says },
     required: ["refusal", "says"],
     success: "vote.cast",
-    failure: byPerson({
+    failure: personRequestEvent({
       code: "vote.refused",
       outcome: "refused",
       details: { choice: "approve", refusal: "own-request", says: "You can't approve your own request." },
@@ -56,8 +56,8 @@ export const voteEvents = {
   "vote.withdrawn": {
     details: { choice, refusal, says },
     required: [],
-    success: byPerson({ code: "vote.withdrawn", details: { choice: "approve" } }),
-    failure: byPerson({
+    success: personRequestEvent({ code: "vote.withdrawn", details: { choice: "approve" } }),
+    failure: personRequestEvent({
       code: "vote.withdrawn",
       outcome: "refused",
       details: { refusal: "no-vote", says: "There is no vote to withdraw." },

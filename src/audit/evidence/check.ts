@@ -5,7 +5,7 @@ import { type Checkpoint, openCheckpoint } from "../checkpoint.ts";
 import { prunedLeaf } from "../entry.ts";
 import { openNote, type Verifier } from "../note.ts";
 import { readPruning } from "../pruning/record.ts";
-import { spanText, without } from "../pruning/spans.ts";
+import { spanText, subtractSpans } from "../pruning/spans.ts";
 import { leafHash } from "../tree.ts";
 import { Frontier } from "../tree-verify.ts";
 import { type BundleTerms, buildExcerpt, bundleFormat, derivedFiles, fileSums, type LogExcerpt } from "./contents.ts";
@@ -81,6 +81,6 @@ function checkComplete(
   const prunedSpans = records
     .map(readPruning)
     .flatMap((pruning) => (pruning !== null && "spans" in pruning ? pruning.spans : []));
-  const [uncovered] = without(pruned, prunedSpans);
+  const [uncovered] = subtractSpans(pruned, prunedSpans);
   return uncovered === undefined ? null : `no recorded pruning covers record ${spanText(uncovered)}`;
 }

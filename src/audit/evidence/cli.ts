@@ -4,13 +4,13 @@ import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { dayMs } from "../../core/time/duration.ts";
 import type { CliResult } from "../cli-inputs.ts";
-import { type AuditCliDefaults, AuditUsageError, type Flags, type Inputs } from "../cli-inputs.ts";
+import { type AuditCliDefaults, type AuditInputs, AuditUsageError, type Flags } from "../cli-inputs.ts";
 import type { Signer, Verifier } from "../note.ts";
 import { checkBundle } from "./check.ts";
 import { makeBundle } from "./make.ts";
 import { evidenceControls } from "./tables.ts";
 
-export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditCliDefaults): Promise<CliResult> {
+export async function writeBundle(inputs: AuditInputs, flags: Flags, defaults: AuditCliDefaults): Promise<CliResult> {
   const { out, control = "all" } = flags;
   const [from, until] = [parseDay("--from", flags.from), parseDay("--until", flags.until) + dayMs];
   if (until <= from) throw new AuditUsageError(`--until ${flags.until} is before --from ${flags.from}`);
@@ -38,7 +38,7 @@ export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditC
   };
 }
 
-export async function checkBundleFile(inputs: Inputs, [file]: readonly string[]): Promise<CliResult> {
+export async function checkBundleFile(inputs: AuditInputs, [file]: readonly string[]): Promise<CliResult> {
   if (file === undefined) throw new AuditUsageError("check-bundle needs the bundle's FILE");
   const { ok, message } = await checkBundle(await readFile(file), await inputs.verifier());
   return { output: message, exitCode: ok ? 0 : 1 };

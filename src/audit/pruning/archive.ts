@@ -27,7 +27,7 @@ export class ArchiveUnwritable extends Error {
  * Idempotent: the same content gets the same file names. Does not create the directory, so an unmounted one is not
  * mistaken for an empty one. Throws `ArchiveUnwritable`.
  */
-export function archive(directory: string, content: ArchiveContent): Promise<ArchivedFiles> {
+export function archivePruned(directory: string, content: ArchiveContent): Promise<ArchivedFiles> {
   return withArchiveError(directory, () => write(directory, content));
 }
 

@@ -5,7 +5,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
 import { isSignedBy, type Pruning, readPruning, rootText } from "./record.ts";
-import { countInSpans, numbersIn, type Span, without } from "./spans.ts";
+import { countInSpans, type Span, spanNumbers, subtractSpans } from "./spans.ts";
 
 /** The first invalid record, and a sentence about it without a full stop. */
 export interface Uncovered {
@@ -45,7 +45,9 @@ export class Coverage {
 
   /** Returns the prunings that cover something that is missing. */
   get prunings(): readonly Pruning[] {
-    return this.#validPrunings.filter(({ spans }) => countInSpans(without(spans, this.#missing)) < countInSpans(spans));
+    return this.#validPrunings.filter(
+      ({ spans }) => countInSpans(subtractSpans(spans, this.#missing)) < countInSpans(spans),
+    );
   }
 
   /** Notes that a record without content was read. */
@@ -87,13 +89,13 @@ export class Coverage {
 
   async #rootOver(spans: readonly Span[]): Promise<string> {
     const frontier = new Frontier();
-    for (const seq of numbersIn(spans)) frontier.append(await this.#leafAt(seq));
+    for (const seq of spanNumbers(spans)) frontier.append(await this.#leafAt(seq));
     return rootText(frontier);
   }
 
   #firstUncovered(prunings: readonly Pruning[]): Uncovered | null {
     const covered: readonly Span[] = prunings.flatMap(({ spans }) => spans);
-    const [first] = without(this.#missing, covered);
+    const [first] = subtractSpans(this.#missing, covered);
     if (first === undefined) return null;
     const [seq] = first;
     return { seq, why: `Entry ${seq} has no content, and no recorded and signed pruning covers it` };

@@ -11,10 +11,10 @@ import { LogAlteredError } from "../block-tree.ts";
 import type { Checkpointer } from "../checkpointer.ts";
 import type { Signer } from "../note.ts";
 import { leafHash } from "../tree.ts";
-import { ArchiveUnwritable, archive, archiveIncidents } from "./archive.ts";
+import { ArchiveUnwritable, archiveIncidents, archivePruned } from "./archive.ts";
 import { type ProgressContext, PruningScan, parsePruningProgress, pruningProgressJson } from "./progress.ts";
 import { isSignedBy, pruningDetails, readPruning } from "./record.ts";
-import { remove } from "./remove.ts";
+import { removePrunedContent } from "./remove.ts";
 import { countOthers, type PruningBatch, type PruningContext, type Retention, selectForPruning } from "./select.ts";
 import { toSpans } from "./spans.ts";
 
@@ -142,7 +142,7 @@ export class Pruner {
   async #logPruning({ lines, requests, others }: PruningBatch): Promise<number> {
     const { store, signer, append, retention, policyDigest } = this.#settings;
     const { archive: directory = null, requestsMs = 0, recordsMs = null } = retention() ?? {};
-    const archived = directory === null ? null : await archive(directory, { lines, requests });
+    const archived = directory === null ? null : await archivePruned(directory, { lines, requests });
     if (directory !== null && others !== null)
       await archiveIncidents(directory, store.leftovers.incidents(others.before));
     const reasons: JsonObject = {
@@ -203,7 +203,8 @@ export class Pruner {
     if (record === undefined || pruning === null || "wrong" in pruning || !isSignedBy(record, signer))
       throw new LogAlteredError(`record ${seq} is no pruning that this key signed, so nothing is deleted for it`);
     const { spans, requests, othersBefore } = pruning;
-    if (!(await remove({ store, tree: proving.tree, record, spans, requests, othersBefore, signal }))) return;
+    if (!(await removePrunedContent({ store, tree: proving.tree, record, spans, requests, othersBefore, signal })))
+      return;
     await store.overwrite();
     await store.transact((tx) => tx.prunings.end(seq, clock.now()));
     log.info("content of old audit log entries deleted", { under: seq, requests: requests.length });

@@ -6,7 +6,7 @@ import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { openNote, type Signer, signNote, type Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
-import { countInSpans, numbersIn, parseSpans, type Span, spanText } from "./spans.ts";
+import { countInSpans, parseSpans, type Span, spanNumbers, spanText } from "./spans.ts";
 
 export interface Pruning {
   /** The sequence number of the `log.pruned` record. */
@@ -70,7 +70,7 @@ export function isSignedBy({ details }: AuditRecord, verifier: Verifier): boolea
 
 function rootOver(spans: readonly Span[], leafAt: (seq: number) => Buffer): string {
   const frontier = new Frontier();
-  for (const seq of numbersIn(spans)) frontier.append(leafAt(seq));
+  for (const seq of spanNumbers(spans)) frontier.append(leafAt(seq));
   return rootText(frontier);
 }
 

@@ -9,7 +9,7 @@ import type { Request } from "../../core/records/request.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { prunedLine, prunedSeq } from "../entry.ts";
 import { verifyLeaf } from "./select.ts";
-import { numbersIn, type Span } from "./spans.ts";
+import { type Span, spanNumbers } from "./spans.ts";
 
 /** Rows per transaction, so that other writers never wait long. */
 const batchSize = 100;
@@ -25,8 +25,8 @@ export interface Removal {
 }
 
 /** Returns false if aborted. Throws `LogAlteredError` before it deletes a record that differs from the logged one. */
-export async function remove(removal: Removal): Promise<boolean> {
-  for (const numbers of toBatches([...numbersIn(removal.spans)])) {
+export async function removePrunedContent(removal: Removal): Promise<boolean> {
+  for (const numbers of toBatches([...spanNumbers(removal.spans)])) {
     if (removal.signal.aborted) return false;
     await removeRecords(removal, numbers);
   }

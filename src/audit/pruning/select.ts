@@ -1,7 +1,7 @@
 // Selects the requests and audit records to prune, page by page, and checks each record against the verified tree.
 
 import type { RequestId } from "../../core/ids.ts";
-import type { Leftovers, OldRequest } from "../../core/ports/pruning.ts";
+import type { OldRequest, PrunableCounts } from "../../core/ports/pruning.ts";
 import type { Store, StoredLine } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -33,7 +33,7 @@ export interface PruningContext {
 export interface PruningBatch {
   readonly requests: readonly OldRequest[];
   readonly lines: readonly StoredLine[];
-  readonly others: (Leftovers & { readonly before: number }) | null;
+  readonly others: (PrunableCounts & { readonly before: number }) | null;
 }
 
 const emptyBatch: PruningBatch = { requests: [], lines: [], others: null };
@@ -56,7 +56,7 @@ export async function* selectForPruning(context: PruningContext): AsyncGenerator
   for await (const lines of oldRecords(context, toPrune)) yield { ...emptyBatch, lines };
 }
 
-export function countOthers({ links, delegations, digests, unsent, sent, incidents }: Leftovers): number {
+export function countOthers({ links, delegations, digests, unsent, sent, incidents }: PrunableCounts): number {
   return links + delegations + digests + unsent + sent + incidents;
 }
 

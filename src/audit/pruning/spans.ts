@@ -16,12 +16,12 @@ export function countInSpans(spans: readonly Span[]): number {
   return spans.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 }
 
-export function* numbersIn(spans: readonly Span[]): Generator<number> {
+export function* spanNumbers(spans: readonly Span[]): Generator<number> {
   for (const [first, last] of spans) for (let number = first; number <= last; number += 1) yield number;
 }
 
 /** Subtracts `others`, in any order, from `spans`, which must be ascending. */
-export function without(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
+export function subtractSpans(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
   const sorted = others.toSorted(([a], [b]) => a - b);
   const remaining: Span[] = [];
   let next = 0;

@@ -6,7 +6,7 @@ import type { Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import type { RequestState } from "../../core/records/request.ts";
 import { recordedState, statePhrases } from "./of-executions.ts";
-import { listed, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
+import { joinWithAnd, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import { renderClause } from "./sentence.ts";
 
 /** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
@@ -98,7 +98,7 @@ function approvalClauses(records: readonly AuditRecord[], names: Names): readonl
   }
   return activeVotes.size === 0
     ? []
-    : [say`${listed([...activeVotes.values()].map((vote) => names.actor(vote)))} approved`];
+    : [say`${joinWithAnd([...activeVotes.values()].map((vote) => names.actor(vote)))} approved`];
 }
 
 function breakGlassClauses(records: readonly AuditRecord[], names: Names): readonly Text[] {

@@ -3,7 +3,7 @@
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { counted } from "../../core/text/plural.ts";
-import { listed, type Names, quoted, recordedMessage, say } from "./phrases.ts";
+import { joinWithAnd, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 /** Shortens a digest to twelve digits, as everywhere that one is shown to people. */
@@ -16,7 +16,7 @@ function formatReads({ details }: AuditRecord, names: Names) {
     const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " by an agent");
     verbs.set(userId, (verbs.get(userId) ?? new Set()).add(verb));
   }
-  return listed([...verbs].map(([userId, userVerbs]) => say`${names.of(userId)} (${[...userVerbs].join(", ")})`));
+  return joinWithAnd([...verbs].map(([userId, userVerbs]) => say`${names.of(userId)} (${[...userVerbs].join(", ")})`));
 }
 
 function formatSettingChange(details: JsonObject): string {

@@ -3,7 +3,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
-import { moment, type Names, quoted, recordedMessage, say } from "./phrases.ts";
+import { type Names, quoted, recordedMessage, renderTimeDetail, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 const accessText = ({ details }: AuditRecord) => `${textAt(details, "role")} in ${textAt(details, "where")}`;
@@ -40,13 +40,13 @@ const purposeText = ({ details }: AuditRecord) => purposes[textAt(details, "purp
 export const peopleSentences = {
   "grant.activated": {
     did: (record, names) =>
-      say`${holder(record, names)} has ${accessText(record)} until ${moment(record.details, "until")}`,
+      say`${holder(record, names)} has ${accessText(record)} until ${renderTimeDetail(record.details, "until")}`,
     not: (record, names) =>
       say`${holder(record, names)} did not get ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.extended": {
     did: (record, names) =>
-      say`${holder(record, names)} keeps ${accessText(record)} until ${moment(record.details, "until")}`,
+      say`${holder(record, names)} keeps ${accessText(record)} until ${renderTimeDetail(record.details, "until")}`,
     not: (record, names) =>
       say`${holder(record, names)} got no extension of ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
@@ -68,7 +68,7 @@ export const peopleSentences = {
   },
   "delegation.made": {
     did: (record, names) =>
-      say`${names.of(textAt(record.details, "from"))} lent ${groups(record)} to ${names.of(textAt(record.details, "to"))} until ${moment(record.details, "until")}${quoted(record.details.reason)}`,
+      say`${names.of(textAt(record.details, "from"))} lent ${groups(record)} to ${names.of(textAt(record.details, "to"))} until ${renderTimeDetail(record.details, "until")}${quoted(record.details.reason)}`,
     not: "groups were not lent",
   },
   "delegation.ended": {

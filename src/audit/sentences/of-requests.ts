@@ -3,7 +3,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import { code } from "../../core/messages/message.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { lowerFirst, moment, quoted, recordedMessage, say } from "./phrases.ts";
+import { lowerFirst, quoted, recordedMessage, renderTimeDetail, say } from "./phrases.ts";
 import type { FormatClause, SentenceTemplate } from "./template.ts";
 
 const voteWord = (choice: string) => (choice === "deny" ? "denial" : "approval");
@@ -118,7 +118,8 @@ export const requestSentences = {
     not: "not everybody who can approve could be asked",
   },
   "look.started": {
-    did: (record, names) => say`${names.actor(record)} is looking at it, until ${moment(record.details, "until")}`,
+    did: (record, names) =>
+      say`${names.actor(record)} is looking at it, until ${renderTimeDetail(record.details, "until")}`,
     not: (record, names) =>
       say`${names.actor(record)} could not say that they look at it: ${recordedMessage(record.details)}`,
   },

@@ -1,6 +1,6 @@
 // Sentences for the audit events of starting, ending and muting a watch.
 import { textAt } from "../../core/json/json.ts";
-import { moment, recordedMessage, say } from "./phrases.ts";
+import { recordedMessage, renderTimeDetail, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 export const subscriptionSentences = {
@@ -19,7 +19,7 @@ export const subscriptionSentences = {
     did: (record, names) =>
       record.details.until === undefined
         ? say`${names.actor(record)} ended the mute of the watch's message ${textAt(record.details, "notice")}`
-        : say`${names.actor(record)} muted the watch's message ${textAt(record.details, "notice")} until ${moment(record.details, "until")}`,
+        : say`${names.actor(record)} muted the watch's message ${textAt(record.details, "notice")} until ${renderTimeDetail(record.details, "until")}`,
     not: "a watch's message was not muted",
   },
 } as const satisfies Record<string, SentenceTemplate>;

@@ -19,7 +19,7 @@ export function say(strings: TemplateStringsArray, ...values: readonly (Span | T
 const isText = (value: Span | Text): value is Text => Array.isArray(value);
 
 /** Joins a list: "ana", "ana and ben", "ana, ben and chloe". */
-export function listed(all: readonly (Span | Text)[]): Text {
+export function joinWithAnd(all: readonly (Span | Text)[]): Text {
   return all.flatMap((item, index) => {
     const separator = index === 0 ? "" : index === all.length - 1 ? " and " : ", ";
     return say`${separator}${item}`;
@@ -59,7 +59,7 @@ export class Names {
   /** Renders a list of user ids from the details. */
   all(ids: Json | undefined): Text {
     const userIds = Array.isArray(ids) ? (ids as readonly Json[]).filter((id) => typeof id === "string") : [];
-    return listed(userIds.map((id) => this.of(id)));
+    return joinWithAnd(userIds.map((id) => this.of(id)));
   }
 }
 
@@ -69,7 +69,7 @@ export function quoted(text: Json | undefined): string {
 }
 
 /** Renders the time that is stored under that key of the details. */
-export function moment(details: Json, key: string): Span {
+export function renderTimeDetail(details: Json, key: string): Span {
   const found = at(details, key);
   return typeof found === "number" ? time(found) : "an unknown time";
 }

@@ -11,14 +11,14 @@ import type { Timing } from "../../core/time/timing.ts";
 import { weekdayNames } from "../../core/time/weekdays.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
 import type { ChangeDisplay } from "../change-view.ts";
-import { approvedContent, headLines, stepTitle, withoutSecrets } from "../runbook.ts";
+import { approvedContent, runbookHeaderLines, stepTitle, withoutSecrets } from "../runbook.ts";
 
 /** The card shows as many steps as are readable on a phone. The attached file has all of them. */
 const maxStepsShown = 12;
 
 export function runbookDisplay(change: RunbookChange): ChangeDisplay {
   const shown = () => withoutSecrets(change);
-  const text = () => [...headLines(shown()), ...shown().steps.flatMap(fullStepLines), ""].join("\n");
+  const text = () => [...runbookHeaderLines(shown()), ...shown().steps.flatMap(fullStepLines), ""].join("\n");
   return {
     card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
     diff: text,

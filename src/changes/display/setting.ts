@@ -8,7 +8,7 @@ import { visible } from "../../core/text/visible.ts";
 import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
-import { moreInDiff } from "../format.ts";
+import { moreInDiffNote } from "../format.ts";
 import { settingView } from "../setting.ts";
 
 export function settingDisplay(change: SettingChange): ChangeDisplay {
@@ -33,7 +33,7 @@ function renderParts(change: SettingChange): readonly Piece[] {
     .filter((line) => /^[-+](?![-+]{2} )/.test(line));
   const shown = lines.slice(0, settingLinesShown);
   const parts: Piece[] = [{ kind: "code", text: shown.map(visible).join("\n") || "no line changes" }];
-  if (lines.length > shown.length) parts.push(moreInDiff(lines.length - shown.length));
+  if (lines.length > shown.length) parts.push(moreInDiffNote(lines.length - shown.length));
   return parts;
 }
 

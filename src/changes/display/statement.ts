@@ -8,7 +8,7 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import { escapeCharacter, visible } from "../../core/text/visible.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectView } from "../effect.ts";
-import { moreInDiff, valueText } from "../format.ts";
+import { moreInDiffNote, valueText } from "../format.ts";
 
 const maxLinesShown = 30;
 /** The total number of characters that the card has for long lines shown in full. */
@@ -30,7 +30,7 @@ export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "car
       text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
     },
     { kind: "code", text: shownLines(lines).join("\n") },
-    ...(lines.length > maxLinesShown ? [moreInDiff(lines.length - maxLinesShown)] : []),
+    ...(lines.length > maxLinesShown ? [moreInDiffNote(lines.length - maxLinesShown)] : []),
     ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [digestWarning] } as const]),
   ];
   return {

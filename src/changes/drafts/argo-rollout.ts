@@ -26,18 +26,18 @@ export function equivalentVerb(verb: "resume" | "rollback", { ref }: Live, args:
   return { verb, args: { target, ...args } };
 }
 
-export const seeState = ({ ref }: Live): string => `Its state: \`/ops rollouts ${typedName(ref)}\``;
+export const rolloutStatusHint = ({ ref }: Live): string => `Its state: \`/ops rollouts ${typedName(ref)}\``;
 
-export function refuseMovedOn(live: Live): Refusal {
+export function rolloutChangedRefusal(live: Live): Refusal {
   const message = `${typedName(live.ref)} has changed since you looked. ${formatRolloutState(rolloutState(live.object))}`;
-  return refuse("plan-drifted", message, seeState(live));
+  return refuse("plan-drifted", message, rolloutStatusHint(live));
 }
 
 /**
  * Refuses if the Rollout moved on since the request. A new digest is not enough: a request that needs no approval would
  * be replanned and act on the next step.
  */
-export function checkAsApproved(live: Live, { approved = [] }: CommandContext, changed = live): Refusal | null {
+export function checkRolloutUnchanged(live: Live, { approved = [] }: CommandContext, changed = live): Refusal | null {
   const [change] = objectChanges(approved);
   if (change === undefined) return null;
   const releaseKey = (object: Json) =>
@@ -49,7 +49,7 @@ export function checkAsApproved(live: Live, { approved = [] }: CommandContext, c
   const isSame =
     change.object.uid === changed.ref.uid &&
     releaseKey(change.before) === releaseKey(normalizeForChange(change, changed.object));
-  return isSame ? null : refuseMovedOn(live);
+  return isSame ? null : rolloutChangedRefusal(live);
 }
 
 export function checkNotPaused({ object, ref }: Live): Refusal | null {
@@ -67,6 +67,6 @@ export function checkStatusIsCurrent(live: Rollout): Refusal | null {
   return refuse(
     "busy",
     `The Argo Rollouts controller has not reacted to the last change of ${typedName(live.ref)}.`,
-    `If this lasts, check that the controller runs. ${seeState(live)}`,
+    `If this lasts, check that the controller runs. ${rolloutStatusHint(live)}`,
   );
 }

@@ -13,7 +13,7 @@ export const jsonPatch = "application/json-patch+json";
 export const applyPatch = "application/apply-patch+yaml";
 
 /** How long a rollout is watched before it counts as unconfirmed. This is twice the default progress deadline. */
-export const rolloutWithinMs = 20 * minuteMs;
+export const rolloutTimeoutMs = 20 * minuteMs;
 
 /** A strategic merge patch of the live object, guarded by the uid and resourceVersion that were read. */
 export function patchChange(live: Live, body: JsonObject): ObjectChange {
@@ -34,7 +34,7 @@ export function patchChange(live: Live, body: JsonObject): ObjectChange {
 }
 
 /** A merge patch, which custom kinds take too. It is sent only while these fields of the status stay as they are now. */
-export function mergePatchWhile(live: Live, body: JsonObject, statusFields: readonly string[]): ObjectChange {
+export function guardedMergePatch(live: Live, body: JsonObject, statusFields: readonly string[]): ObjectChange {
   const change = patchChange(live, body);
   const call = { ...change.call, contentType: mergePatch };
   return { ...change, call, statusFields, before: normalizeForChange({ statusFields }, live.object) };
@@ -42,12 +42,12 @@ export function mergePatchWhile(live: Live, body: JsonObject, statusFields: read
 
 /** A guarded patch of the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
 export function statusPatchChange(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
-  const change = mergePatchWhile(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
+  const change = guardedMergePatch(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };
 }
 
 /** For a call that only triggers the object: if these fields change after the request, it needs a new approval. */
-export const boundTo = (change: ObjectChange, ...fields: readonly string[]): ObjectChange => ({
+export const withBoundFields = (change: ObjectChange, ...fields: readonly string[]): ObjectChange => ({
   ...change,
   bound: { fields },
 });
@@ -56,7 +56,7 @@ export type DraftParts = Pick<Draft, "title" | "changes" | "goals" | "undo"> & P
 
 /** Builds a draft, with defaults for the fields that most verbs leave empty. */
 export function draft(parts: DraftParts): Draft {
-  return { risks: [], observations: [], notes: [], verifyWithinMs: rolloutWithinMs, followUp: null, ...parts };
+  return { risks: [], observations: [], notes: [], verifyWithinMs: rolloutTimeoutMs, followUp: null, ...parts };
 }
 
 /** Formats an object for a sentence: `checkout in shop on production`. */

@@ -5,7 +5,7 @@ import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
+import { buildCreation, type Origin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
 import { draft, formatObjectInProse } from "./change.ts";
 
 export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft {
@@ -17,7 +17,7 @@ export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft
     annotations: { ...mapAt(template, "metadata", "annotations"), "cronjob.kubernetes.io/instantiate": "manual" },
     ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name: ref.name, uid: ref.uid, controller: true }],
   };
-  const change = creationFrom(cronJob, { metadata, spec: mapAt(template, "spec") }, commandContext);
+  const change = buildCreation(cronJob, { metadata, spec: mapAt(template, "spec") }, commandContext);
   const deadline = numberAt(template, 0, "spec", "activeDeadlineSeconds");
   const running = listAt(object, "status", "active").map((job) => textAt(job, "name"));
   return draft({

@@ -7,7 +7,7 @@ import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 
-export function roleNamed(catalogue: AccessConfig, name: string): RoleConfig | Refusal {
+export function findAccessRole(catalogue: AccessConfig, name: string): RoleConfig | Refusal {
   const found = catalogue.roles.find((role) => role.name === name);
   if (found !== undefined) return found;
   const names = catalogue.roles.map((role) => role.name);
@@ -29,7 +29,7 @@ export function roleNamed(catalogue: AccessConfig, name: string): RoleConfig | R
  * Reads the role's rules from the cluster. Refuses if they differ from the catalogue, or allow streams without
  * `allowStreams`.
  */
-export async function boundRules(
+export async function readRoleRules(
   cluster: Cluster,
   role: RoleConfig,
   namespace: string | null,

@@ -35,7 +35,7 @@ export function checkGrantLength(role: RoleConfig, { credential, lengthMs, comma
   );
 }
 
-export function credentialFor(role: RoleConfig, requested: string | undefined): Credential | Refusal {
+export function chooseCredential(role: RoleConfig, requested: string | undefined): Credential | Refusal {
   if (role.bound.kind === "membership" && requested === undefined) return "membership";
   const [defaultCredential = "binding"] = role.credentials;
   if (requested === undefined) return defaultCredential;

@@ -15,10 +15,10 @@ export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
 
 export function grantOverRefusal(grant: Grant): Refusal {
   const at = grant.endedAt === null ? "" : ` at ${formatUtc(grant.endedAt)}`;
-  return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, seeGrants);
+  return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, activeGrantsHint);
 }
 
-export const seeGrants = "See what is active: `/ops grants`";
+export const activeGrantsHint = "See what is active: `/ops grants`";
 
 function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;

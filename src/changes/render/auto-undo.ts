@@ -1,7 +1,7 @@
 // Renders the undo that is approved with a change: what it does, when it runs, and its outcome.
 
 import { bold, code, type Piece, time } from "../../core/messages/message.ts";
-import { expiredUnused, type PlannedUndo } from "../../core/records/auto-undo.ts";
+import { type PlannedUndo, undoExpiredText } from "../../core/records/auto-undo.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -43,7 +43,7 @@ export function autoUndoParts(request: Request): readonly Piece[] {
   if (autoUndo.state !== "armed") {
     const verdict = request.afterChange?.verdict;
     // The check may find harm after the undo has expired.
-    const isTooLate = autoUndo.says === expiredUnused && verdict?.kind === "worse";
+    const isTooLate = autoUndo.says === undoExpiredText && verdict?.kind === "worse";
     // The card's previous line already shows the verdict.
     const message = isTooLate
       ? "NOT undone: Its window has ended."

@@ -18,7 +18,7 @@ export function gapParts(gaps: readonly string[]): readonly Piece[] {
   return [...others.map(line), ...foldParts("Only the namespaces that you may read", usual.map(line))];
 }
 
-export function notRead(gaps: readonly string[]): readonly Part[] {
+export function incompleteWarningParts(gaps: readonly string[]): readonly Part[] {
   if (gaps.length === 0) return [];
   const more = gaps.length > maxShown ? `\nand ${gaps.length - maxShown} more` : "";
   return [{ kind: "text", icon: "warn", text: [`This is incomplete.\n${gaps.slice(0, maxShown).join("\n")}${more}`] }];

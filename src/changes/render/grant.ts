@@ -20,7 +20,10 @@ export function grantParts(grant: Grant): readonly Piece[] {
     },
   ];
   if (grant.state === "active")
-    parts.push({ kind: "buttons", buttons: [...(isToFetch(grant) ? [fetchButton(grant)] : []), doneButton(grant)] });
+    parts.push({
+      kind: "buttons",
+      buttons: [...(awaitsTokenFetch(grant) ? [fetchButton(grant)] : []), doneButton(grant)],
+    });
   return parts;
 }
 
@@ -48,10 +51,10 @@ export const fetchButton = (grant: Grant) =>
   ({ action: "run-command", label: "Get your kubeconfig", value: `kubeconfig ${grant.id}` }) as const;
 
 /** Whether the holder has yet to fetch the grant's token. */
-export const isToFetch = (grant: Grant): boolean => grant.credential === "token" && grant.handedOverAt === null;
+export const awaitsTokenFetch = (grant: Grant): boolean => grant.credential === "token" && grant.handedOverAt === null;
 
 /** Reports the grant as revoked only if its removal was read back. */
-export function endedMessage(grant: Grant): Message {
+export function grantEndedMessage(grant: Grant): Message {
   const isGone = grant.state === "ended";
   const access = `${grant.role} in ${grant.where}`;
   const summary = isGone ? `${grant.id} is revoked: ${access}.` : `${grant.id} is ending: ${access}.`;

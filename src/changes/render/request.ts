@@ -16,7 +16,7 @@ import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import { isOnlyAnswered } from "../../core/records/http-call.ts";
+import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import {
   activeVotes,
@@ -34,7 +34,7 @@ import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
 import { changeDisplay } from "../display/index.ts";
-import { moreInDiff } from "../format.ts";
+import { moreInDiffNote } from "../format.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
@@ -176,7 +176,7 @@ export function linesParts(items: readonly Extract<ChangeCardContent, { readonly
   const shown = lines.slice(0, 40);
   hidden += lines.length - shown.length;
   const parts: Piece[] = [{ kind: "code", text: shown.join("\n") }];
-  if (hidden > 0) parts.push(moreInDiff(hidden));
+  if (hidden > 0) parts.push(moreInDiffNote(hidden));
   return parts;
 }
 
@@ -286,7 +286,7 @@ export function lookingParts({ looking = [] }: Request): readonly Piece[] {
 export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
-  if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
+  if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined) return stateLabels.executing;
   if (request.state === "verifying" && awaitsMerge(request)) return "waits for its pull request";

@@ -15,7 +15,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { keysToAccept } from "../doctor/keys.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
+import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptance } from "./submit.ts";
 
 export async function acceptKeys(
   context: AcceptContext,
@@ -60,7 +60,7 @@ function checkSelection(
   }
   const unnamed = waiting.filter((name) => !names.includes(name));
   if (unnamed.length > 0)
-    return notWaiting(`The store also needs ${unnamed.join(", ")}: put that back, or name it too.`);
+    return nothingToAcceptRefusal(`The store also needs ${unnamed.join(", ")}: put that back, or name it too.`);
   // A store without requests does not need one of the keys, but `restore` still names it.
   const missing = missingKeys(config.dataDirectory, names);
   const intact = names.filter((name) => !waiting.includes(name) && !missing.includes(name));

@@ -6,12 +6,12 @@ import { acceptValue, storedAuditChannel } from "../../app/stored-policy.ts";
 import { acceptanceLine, acceptanceValueFor } from "../../audit/acceptance.ts";
 import type { LogMismatch } from "../../audit/continuity.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
-import { formatLost, formatRestore, parseRestore, type StoreRestore } from "../../core/records/store-restore.ts";
+import { formatDataLoss, formatRestore, parseRestore, type StoreRestore } from "../../core/records/store-restore.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
 import { keysToAccept } from "../doctor/keys.ts";
 import { policyDifferences } from "./settings.ts";
 import { compareStoredLog } from "./stored-log.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
+import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptance } from "./submit.ts";
 
 export interface LogState {
   /** The restore that is waiting to be accepted. */
@@ -46,7 +46,7 @@ export function formatLogState({ restore, mismatch, isCompared }: LogState): str
   const isSameReason = restore?.isDetected === true && restore.loss?.why === mismatch?.why;
   return [
     ...(restore === null ? [] : [`${capitalize(formatRestore(restore))}.`]),
-    ...(restore === null || !isCompared ? [] : [formatLost(restore)]),
+    ...(restore === null || !isCompared ? [] : [formatDataLoss(restore)]),
     ...(mismatch === null || isSameReason ? [] : [`${capitalize(mismatch.why)}.`]),
     ...(mismatch === null ? [] : ["Accepting the log sets its checkpoints aside, and signs it as it is."]),
     ...(isCompared
@@ -65,7 +65,7 @@ export async function acceptLog(context: AcceptContext, input: string): Promise<
   const isNamed = mismatch !== null && acceptanceValueFor(mismatch.why) === value;
   if (restore !== null && (restore.id === value || (isNamed && restore.isDetected === true)))
     return acceptRestore(context, restore.id, { halts: false, keepsPolicy: false });
-  if (!isNamed) return notWaiting(`No audit log waits to be accepted as ${input}.`);
+  if (!isNamed) return nothingToAcceptRefusal(`No audit log waits to be accepted as ${input}.`);
   const nextStep = restore === null ? "" : ` The restore still waits: ${acceptCommand(`restore ${restore.id}`)}`;
   return submitLogAcceptance(context, state, {
     line: acceptanceLine(value),
@@ -80,8 +80,8 @@ export async function acceptRestore(
 ): Promise<Answer> {
   const state = await findLogState(context);
   const { restore } = state;
-  if (restore?.id !== id) return notWaiting(`No restore waits to be accepted as ${id}.`);
-  if (!state.isCompared) return notWaiting("Keys are missing, and must be dealt with first.");
+  if (restore?.id !== id) return nothingToAcceptRefusal(`No restore waits to be accepted as ${id}.`);
+  if (!state.isCompared) return nothingToAcceptRefusal("Keys are missing, and must be dealt with first.");
   // The policy may have been tightened after the backup, and then only the file has that change.
   const differences = keepsPolicy ? [] : await policyDifferences(context);
   if (differences.length > 0)
@@ -93,7 +93,7 @@ export async function acceptRestore(
   const nextStep = halts
     ? "All changes are halted. To continue, type in Slack: /ops unhalt because …"
     : "Set the halts and freezes of that time again.";
-  const accepted = `Accepted the restore ${id}. ${formatLost(restore)} ${nextStep}`;
+  const accepted = `Accepted the restore ${id}. ${formatDataLoss(restore)} ${nextStep}`;
   return submitLogAcceptance(context, state, { line: acceptanceLine(id, { halts }), accepted });
 }
 
@@ -102,7 +102,7 @@ async function submitLogAcceptance(
   state: LogState,
   { line, accepted }: { readonly line: string; readonly accepted: string },
 ): Promise<Answer> {
-  if (state.mismatch !== null && state.mismatch.kind !== "forked") return notWaiting(formatLogState(state));
+  if (state.mismatch !== null && state.mismatch.kind !== "forked") return nothingToAcceptRefusal(formatLogState(state));
   return submitAcceptance(context, {
     file: acceptLogFile(context.config),
     line,

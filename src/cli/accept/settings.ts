@@ -4,15 +4,15 @@ import { rename } from "node:fs/promises";
 import { acceptAtStart } from "../../app/accept-at-start.ts";
 import { configDifferences } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
-import { byAdmin } from "../../app/restores.ts";
+import { machineAdmin } from "../../app/restores.ts";
 import {
   acceptFile,
   acceptLine,
   acceptValue,
+  fullAcceptedSource,
   readAcceptFile,
   storedAuditChannel,
   toAccepted,
-  wholeSource,
 } from "../../app/stored-policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
 import { findReplacedCluster } from "../../core/policy/replaced-cluster.ts";
@@ -20,7 +20,7 @@ import { parseIdentities, type ReplacedCluster } from "../../core/records/cluste
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
-import { type AcceptContext, type Answer, notWaiting, submitAcceptance } from "./submit.ts";
+import { type AcceptContext, type Answer, nothingToAcceptRefusal, submitAcceptance } from "./submit.ts";
 
 const later = "It takes effect, and is recorded, when the bot starts again. Restart the bot.";
 
@@ -32,14 +32,17 @@ export async function policyDifferences(context: AcceptContext): Promise<readonl
     await readStoredSetting(context, "adopted-settings"),
   );
   if (stored === null) return [];
-  return configDifferences(normalizeApprovedParts(wholeSource(stored, file)), normalizeApprovedParts(policySource));
+  return configDifferences(
+    normalizeApprovedParts(fullAcceptedSource(stored, file)),
+    normalizeApprovedParts(policySource),
+  );
 }
 
 export async function acceptPolicy(context: AcceptContext, input: string): Promise<Answer> {
   const { config } = context;
   const { digest } = config.policy;
   if (input.toLowerCase().replace(/^sha256:/, "") !== acceptValue(digest))
-    return notWaiting(`${input} is not the whole digest of the configuration file as it is now.`);
+    return nothingToAcceptRefusal(`${input} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
   if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
   const pendingRefusal = await checkNonePending(context, "policy");
@@ -70,10 +73,10 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
   const { config } = context;
   const uid = input.toLowerCase();
   const identity = parseIdentities(await readStoredSetting(context, "cluster-identities")).get(cluster);
-  if (identity === undefined) return notWaiting(`The bot knows no cluster ${cluster}.`);
+  if (identity === undefined) return nothingToAcceptRefusal(`The bot knows no cluster ${cluster}.`);
   if (identity.uid === uid) return { kind: "done", message: `That is the accepted cluster ${cluster} already.` };
   if (uid !== identity.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
-    return notWaiting(`${input} is not the uid of a namespace kube-system.`);
+    return nothingToAcceptRefusal(`${input} is not the uid of a namespace kube-system.`);
   const pendingRefusal = await checkNonePending(context, `cluster ${cluster}`);
   if (pendingRefusal !== null) return pendingRefusal;
   const file = acceptFile(config);
@@ -85,7 +88,7 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
     async apply({ store }) {
       const channel = await storedAuditChannel(store, config);
       await store.transact((tx) =>
-        acceptCluster(tx, { cluster, uid, by: `${byAdmin}, without approval` }, (event) =>
+        acceptCluster(tx, { cluster, uid, by: `${machineAdmin}, without approval` }, (event) =>
           channel === null ? tx.audit.append(event) : appendAudit(tx, event, channel),
         ),
       );

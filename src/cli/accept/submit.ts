@@ -29,7 +29,7 @@ export type Answer =
   | { readonly kind: "done"; readonly message: string }
   | { readonly kind: "refused"; readonly message: string; readonly hint: string };
 
-export const notWaiting = (message: string): Answer => ({
+export const nothingToAcceptRefusal = (message: string): Answer => ({
   kind: "refused",
   message,
   hint: `To see what waits: ${acceptCommand("")}`,

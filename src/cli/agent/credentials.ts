@@ -5,9 +5,9 @@ import { UsageError } from "../args.ts";
 import { ActionableError, parseOrigin } from "./bot-client.ts";
 import {
   clientSettings,
+  findOnlyOrigin,
   type Login,
   loginsFolder,
-  onlyOrigin,
   readLogin,
   toStoredTokens,
   withLoginLock,
@@ -62,7 +62,7 @@ function loginCredentials(folder: string, givenOrigin: string | null): Credentia
   };
   return {
     async current() {
-      origin ??= await onlyOrigin(folder, "mcp");
+      origin ??= await findOnlyOrigin(folder, "mcp");
       const login = await requireLogin(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
       // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.

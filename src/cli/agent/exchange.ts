@@ -51,7 +51,7 @@ export interface McpCall {
   readonly heard: (message: JsonObject) => void;
 }
 
-export function post(
+export function postMcpMessage(
   { origin, token }: Credential,
   { message, handshake, signal, heard }: McpCall,
 ): Promise<BotResponse> {

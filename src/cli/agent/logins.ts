@@ -51,7 +51,7 @@ const loginFileName = (origin: string): string => `${encodeURIComponent(origin)}
 export const loginFile = (folder: string, origin: string): string => join(folder, loginFileName(origin));
 
 /** Returns the one bot that this user is signed in at, or null for none. Throws `ActionableError` for several. */
-export async function onlyOrigin(folder: string, subcommand: string): Promise<string | null> {
+export async function findOnlyOrigin(folder: string, subcommand: string): Promise<string | null> {
   const names = (await readdir(folder).catch(nullIfMissing)) ?? [];
   const origins = names.flatMap((name) =>
     /^https?%3A.*\.json$/.test(name) ? [decodeURIComponent(name.slice(0, -5))] : [],

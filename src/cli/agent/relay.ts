@@ -4,7 +4,7 @@ import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelconte
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { ActionableError } from "./bot-client.ts";
 import type { Credential, Credentials } from "./credentials.ts";
-import { type Handshake, type McpCall, post } from "./exchange.ts";
+import { type Handshake, type McpCall, postMcpMessage } from "./exchange.ts";
 import { errorFromResponse } from "./http-errors.ts";
 
 /** Resolves when the client has disconnected. `log` writes a line to the client's log. */
@@ -69,7 +69,7 @@ async function exchange({ heard, ...call }: McpCall, credentials: Credentials): 
     heard(answer);
   };
   const send = (credential: Credential) =>
-    post(credential, { ...call, heard: onMessage }).catch((error: unknown) =>
+    postMcpMessage(credential, { ...call, heard: onMessage }).catch((error: unknown) =>
       isAnswered ? null : Promise.reject(error),
     );
   const first = await credentials.current();

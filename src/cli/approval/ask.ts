@@ -13,7 +13,7 @@ import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { printRefusal } from "../output.ts";
 import { type Answer, type Service, send } from "./client.ts";
-import { readKeys, readParameters, reportVerdict, requireOptions, say } from "./inputs.ts";
+import { printLine, readKeys, readParameters, reportVerdict, requireOptions } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const texts = { type: "string", multiple: true } as const;
@@ -55,7 +55,7 @@ export const ask: CliRun = async (argv, env) => {
     if ("why" in answer) return reportFailure(answer.why);
     const jws = textAt(answer.body, "statement");
     const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
-    if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
+    if (answer.body.state !== "approved") printLine(`The bot says: ${textAt(answer.body, "says")}`);
     if (verdict.kind === "approved") process.stdout.write(`${jws}\n`);
     return reportVerdict(verdict);
   });
@@ -66,7 +66,7 @@ function buildService(url: string, env: NodeJS.ProcessEnv): Service {
     throw new UsageError("--url is not an address. Example: --url https://countersign.example.com");
   const token = env.COUNTERSIGN_CALLER_TOKEN?.trim() ?? "";
   if (!/^[\x21-\x7e]+$/.test(token)) throw new UsageError("Set COUNTERSIGN_CALLER_TOKEN to the caller's token.");
-  return { url, token, clock, retries: (why) => say(`${why} Trying again.`) };
+  return { url, token, clock, retries: (why) => printLine(`${why} Trying again.`) };
 }
 
 /** The signal aborts at the timeout, and when a person or a runner stops the program. */
@@ -101,16 +101,18 @@ async function waitForDecision(service: Service, first: Answer, signal: AbortSig
   const path = `/approvals/${encodeURIComponent(id)}`;
   let [answer, lastMessage]: [Answer, string] = [first, ""];
   while ("body" in answer && answer.body.state === "pending") {
-    if (lastMessage !== textAt(answer.body, "says")) say(`${id}: ${textAt(answer.body, "says")}`);
+    if (lastMessage !== textAt(answer.body, "says")) printLine(`${id}: ${textAt(answer.body, "says")}`);
     lastMessage = textAt(answer.body, "says");
     answer = await send(service, { method: "GET", path: `${path}?wait=25` }, signal);
   }
   if ("body" in answer) return answer;
-  say(`${signal.aborted ? `No decision on ${id} before the timeout or the signal.` : answer.why} Withdrawing it.`);
+  printLine(
+    `${signal.aborted ? `No decision on ${id} before the timeout or the signal.` : answer.why} Withdrawing it.`,
+  );
   return send(service, { method: "POST", path: `${path}/withdraw` }, AbortSignal.timeout(5_000));
 }
 
 function reportFailure(why: string): 1 {
-  say(why);
+  printLine(why);
   return 1;
 }

@@ -4,7 +4,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Verdict } from "../../features/approval-service/model/check.ts";
 import { approvalBodyLimits } from "../../features/approval-service/model/request-body.ts";
-import { type Read, readStrictJson, refuseJson } from "../../features/approval-service/model/strict-json.ts";
+import { type ParsedJson, readStrictJson, refuseJson } from "../../features/approval-service/model/strict-json.ts";
 import { UsageError } from "../args.ts";
 import { readInput } from "../input.ts";
 
@@ -14,7 +14,7 @@ export async function readText(file: string): Promise<string | Refusal> {
   );
 }
 
-async function readJsonFile(file: string): Promise<Read | Refusal> {
+async function readJsonFile(file: string): Promise<ParsedJson | Refusal> {
   const text = await readText(file);
   return isRefusal(text)
     ? text
@@ -50,12 +50,12 @@ export function requireOptions(values: Readonly<Record<string, unknown>>, names:
   if (missing.length > 0) throw new UsageError(`It needs ${missing.map((name) => `--${name}`).join(", ")}.`);
 }
 
-export const say = (line: string): void => void process.stderr.write(`${visible(line)}\n`);
+export const printLine = (line: string): void => void process.stderr.write(`${visible(line)}\n`);
 
 /** Prints the verdict and returns the exit status. */
 export function reportVerdict(verdict: Verdict): 0 | 1 | 3 {
   if (verdict.kind === "invalid") {
-    say(`The statement is not valid. ${verdict.why}`);
+    printLine(`The statement is not valid. ${verdict.why}`);
     return 1;
   }
   const { claims } = verdict;
@@ -63,6 +63,6 @@ export function reportVerdict(verdict: Verdict): 0 | 1 | 3 {
     textAt(person, "name"),
   );
   const byPeople = people.length === 0 ? "" : ` by ${people.join(", ")}`;
-  say(`${verdict.kind === "approved" ? "" : "Not approved. "}${claims.jti}: ${claims.decision}${byPeople}.`);
+  printLine(`${verdict.kind === "approved" ? "" : "Not approved. "}${claims.jti}: ${claims.decision}${byPeople}.`);
   return verdict.kind === "approved" ? 0 : 3;
 }

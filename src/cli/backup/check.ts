@@ -3,8 +3,8 @@ import { openCheckpoint } from "../../audit/checkpoint.ts";
 import { prunedLeaf } from "../../audit/entry.ts";
 import { parseVkey, type Verifier } from "../../audit/note.ts";
 import { leafHash } from "../../audit/tree.ts";
-import { Walk } from "../../audit/verify.ts";
-import { type Backup, type BackupRefused, damaged, type Header, type Item } from "../../store/backup/format.ts";
+import { LogWalker } from "../../audit/verify.ts";
+import { type Backup, type BackupRefused, damagedBackup, type Header, type Item } from "../../store/backup/format.ts";
 import type { Row } from "../../store/worker-messages.ts";
 
 export interface CheckedBackup {
@@ -23,7 +23,7 @@ export class BackupCheck {
   readonly #header: Header;
   readonly #refusal: (why: string) => BackupRefused;
   readonly #verifier: Verifier;
-  readonly #walk: Walk;
+  readonly #walk: LogWalker;
   readonly #settings = new Map<string, string>();
   #entries = 0;
   #checkpoints = 0;
@@ -32,7 +32,7 @@ export class BackupCheck {
   #head: Row | null = null;
 
   /** The constructor and each method throw at the first problem. `refusal` builds the error. */
-  constructor(header: Header, refusal = damaged) {
+  constructor(header: Header, refusal = damagedBackup) {
     this.#header = header;
     this.#refusal = refusal;
     const verifier = parseVkey(header.key);
@@ -40,7 +40,7 @@ export class BackupCheck {
     const newest = openCheckpoint(header.checkpoint, verifier);
     if (newest.kind === "bad") throw refusal(`The newest checkpoint is invalid: ${newest.why}.`);
     this.#verifier = verifier;
-    this.#walk = new Walk([newest.checkpoint], verifier);
+    this.#walk = new LogWalker([newest.checkpoint], verifier);
   }
 
   /** How many entries were read. */

@@ -24,7 +24,7 @@ export function requireRedirection(): void {
     );
 }
 
-export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<void> {
+export async function writeToStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<void> {
   // If the reader has closed the pipe, the write itself reports that.
   process.stdout.once("error", () => undefined);
   for await (const chunk of bytes)
@@ -33,7 +33,7 @@ export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<B
     });
 }
 
-export async function toFile(file: string, take: TakeBackup): Promise<WrittenBackup> {
+export async function writeBackupToFile(file: string, take: TakeBackup): Promise<WrittenBackup> {
   if (!existsSync(dirname(file)))
     throw new BackupRefused(`The directory ${dirname(file)} does not exist.`, "Create it, or use --to-directory DIR.");
   if (!(await mayReplace(file)))
@@ -51,7 +51,7 @@ async function mayReplace(file: string): Promise<boolean> {
   return isBackup || existing.size === 0;
 }
 
-export async function toDirectory(directory: string, take: TakeBackup): Promise<WrittenBackup> {
+export async function writeBackupToDirectory(directory: string, take: TakeBackup): Promise<WrittenBackup> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   return writeViaDraft(directory, take, (checked) => {
     const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
@@ -65,7 +65,7 @@ const fileSuffix = ({ logId }: CheckedBackup): string => `-${logId.slice(0, 8)}.
  * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
  * log, so it never deletes the backups that are needed then.
  */
-export async function keepNewest({ checked, file }: WrittenBackup, keep: number): Promise<readonly string[]> {
+export async function deleteOldBackups({ checked, file }: WrittenBackup, keep: number): Promise<readonly string[]> {
   const directory = dirname(file);
   const others = (await readdir(directory))
     .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(fileSuffix(checked)))

@@ -3,7 +3,7 @@ import { acceptCommand } from "../../core/files/accept-command.ts";
 import { type KeyName, keyNames } from "../../core/files/lost-keys.ts";
 import { counted } from "../../core/text/plural.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
-import { problem } from "../output.ts";
+import { formatProblem } from "../output.ts";
 import type { CheckedBackup } from "./check.ts";
 import type { KeyProblems } from "./keys.ts";
 
@@ -39,6 +39,6 @@ export function keyProblemsText(folder: string, { missing, different }: KeyProbl
 /** Prints a refusal and returns the exit status. Rethrows any other error. */
 export function printRefused(error: unknown): number {
   if (!(error instanceof BackupRefused)) throw error;
-  process.stderr.write(problem(error.message, `${error.hint}\nNothing was changed.`));
+  process.stderr.write(formatProblem(error.message, `${error.hint}\nNothing was changed.`));
   return 1;
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { findBot } from "../../app/server/control-client.ts";
 import { readVersion } from "../../app/version.ts";
 import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
-import { verifierFrom } from "../../audit/files.ts";
+import { loadVerifier } from "../../audit/files.ts";
 import { formatVkey } from "../../audit/note.ts";
 import type { Config } from "../../core/config/config.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
@@ -74,7 +74,7 @@ async function requireStore(installation: Installation): Promise<void> {
 
 async function readPublicKey(directory: string): Promise<string> {
   const file = join(directory, "keys", "audit.vkey");
-  const verifier = await verifierFrom(file);
+  const verifier = await loadVerifier(file);
   if (verifier === null) throw new Error(`${file} is missing, unreadable or not a public key. A backup needs it.`);
   return formatVkey(verifier);
 }

@@ -4,7 +4,7 @@
 import { configDifferences } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
 import { checkOpenable } from "../../app/openable.ts";
-import { acceptText, toAccepted, wholeSource } from "../../app/stored-policy.ts";
+import { formatAcceptInstructions, fullAcceptedSource, toAccepted } from "../../app/stored-policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
 import { isConfigErrors, withPolicy } from "../../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../../config/problem.ts";
@@ -41,7 +41,7 @@ export async function checkAccepted(
   const policy = await readStoredSetting(context, "policy");
   const stored = policy === null ? null : toAccepted(policy, await readStoredSetting(context, "adopted-settings"));
   if (stored === null) return { findings: [], inForce: config };
-  const source = wholeSource(stored, config.file);
+  const source = fullAcceptedSource(stored, config.file);
   const fields = configDifferences(normalizeApprovedParts(source), normalizeApprovedParts(config.policySource));
   if (fields.length === 0) return { findings: [ok(topic, "The file matches the accepted settings.")], inForce: config };
   const accepted = withPolicy(config, source, loadContext);
@@ -52,10 +52,11 @@ export async function checkAccepted(
     uses === "file"
       ? "The checks here use the file."
       : "Clusters and outside systems are asked by the accepted settings. To ask them by the file's, once you have read them: countersign doctor --unapproved";
-  if (why === null) return { findings: [warn(topic, `${differs} ${settingsNote}`, acceptText(config))], inForce };
+  if (why === null)
+    return { findings: [warn(topic, `${differs} ${settingsNote}`, formatAcceptInstructions(config))], inForce };
   const message = `${differs} The bot can't start with the accepted settings: ${why}`;
   return {
-    findings: [fail(topic, uses === "file" ? message : `${message} ${settingsNote}`, acceptText(config))],
+    findings: [fail(topic, uses === "file" ? message : `${message} ${settingsNote}`, formatAcceptInstructions(config))],
     inForce,
   };
 }

@@ -5,7 +5,7 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { shellWord } from "../output.ts";
 
-export interface Reviews {
+export interface AccessReviewer {
   allowed(accesses: readonly Access[]): Promise<readonly Access[]>;
   /** Includes the accesses for which the cluster gives no answer. */
   denied(accesses: readonly Access[]): Promise<readonly Access[]>;
@@ -15,7 +15,7 @@ export interface Reviews {
 const maxConcurrent = 8;
 
 /** Asks about each right once. */
-export function createReviews(cluster: InspectedCluster): Reviews {
+export function createReviews(cluster: InspectedCluster): AccessReviewer {
   const cache = new Map<string, Promise<boolean | null>>();
   const lanes: Promise<unknown>[] = [];
   const isAllowedTo = (access: Access): Promise<boolean | null> => {
@@ -63,7 +63,7 @@ export function formatShortList(names: readonly string[]): string {
 }
 
 /** Without the bot's name, the printed binding would move its rights to the chart's service account. */
-export function applyRbac({ name, user = "" }: Pick<InspectedCluster, "name" | "user">): string {
+export function applyRbacHint({ name, user = "" }: Pick<InspectedCluster, "name" | "user">): string {
   const account = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user)?.slice(1).join("/");
   const bot = account === undefined ? ` --bot-user ${shellWord(user)}` : ` --bot ${account}`;
   const command = `countersign rbac --cluster ${name}${user === "" || account === "countersign/countersign" ? "" : bot}`;

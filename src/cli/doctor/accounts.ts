@@ -3,7 +3,7 @@
 import type { Config } from "../../core/config/config.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { accountNames, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
-import { applyRbac } from "./access-reviews.ts";
+import { applyRbacHint } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 import { mayActAs } from "./impersonation.ts";
 
@@ -31,7 +31,7 @@ async function checkCluster(cluster: InspectedCluster, config: Config): Promise<
   return fail(
     topic,
     `The bot may not impersonate ${missing.join(", ")}, so what runs as an account is refused.`,
-    applyRbac(cluster),
+    applyRbacHint(cluster),
   );
 }
 

@@ -1,11 +1,11 @@
 // Checks that the bot can verify the tokens that the identity provider gives to agents.
 // The audience and subject can be checked only with a real sign-in.
 import { randomBytes } from "node:crypto";
-import { agentProviderClient } from "../../app/agent-tokens.ts";
+import { createAgentProviderClient } from "../../app/agent-tokens.ts";
 import { type AgentOAuth, agentScopes, resourceUrl } from "../../core/config/agent-oauth.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { introspect } from "../../integrations/oidc/access/introspection.ts";
-import { type ProviderClient, unanswered } from "../../integrations/oidc/access/provider-client.ts";
+import { type ProviderClient, providerUnavailable } from "../../integrations/oidc/access/provider-client.ts";
 import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
 import type { Endpoints } from "../../integrations/oidc/settings.ts";
 import { type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
@@ -26,8 +26,10 @@ export async function checkAgentTokens({
     return [
       fail(topic, `${clientSecretEnv} is not set.`, "Set it: agents.oauth.introspect needs the client's secret."),
     ];
-  const client = agentProviderClient({ identity, oauth, secret, clock: systemClock });
-  const problem = await checkVerifiable(client, oauth).catch((error: unknown) => unanswered(client, error).why);
+  const client = createAgentProviderClient({ identity, oauth, secret, clock: systemClock });
+  const problem = await checkVerifiable(client, oauth).catch(
+    (error: unknown) => providerUnavailable(client, error).why,
+  );
   if (problem !== null) return [fail(topic, problem, `Until this is fixed, no agent is let in. ${docsHint}`)];
   const method = oauth.introspect ? "by introspection at" : "with the keys of";
   const audience = oauth.audience ?? resourceUrl(identity.baseUrl);

@@ -1,7 +1,7 @@
 // Checks that the audit log is intact and continues its last checkpoint.
 
 import { join } from "node:path";
-import { linesIn, readCheckpoints, verifierFrom } from "../../audit/files.ts";
+import { loadVerifier, readCheckpoints, splitLines } from "../../audit/files.ts";
 import { verifyLog } from "../../audit/verify.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
 import { hasStore } from "../../store/offline.ts";
@@ -26,10 +26,10 @@ export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
         `Run countersign audit verify and \`${acceptCommand("")}\`, then follow docs/security/audit-log.md, “Recovery”.`,
       ),
     ];
-  const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));
+  const verifier = await loadVerifier(join(directory, "keys", "audit.vkey"));
   if (verifier === null) return [fail(topic, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
   const checkpoints = await readCheckpoints(config.audit.checkpoints).catch(() => []);
-  const lines = bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
+  const lines = bot === null ? readStoredAuditLines(config, env) : splitLines(bot.auditLog());
   const verdict = await verifyLog({ lines, checkpoints, verifier });
   if (verdict.ok) return [ok(topic, verdict.message)];
   if (verdict.checkpoints === 0 && verdict.firstBad === null)

@@ -9,7 +9,7 @@ import { approvedRoles } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import type { Rights } from "../rbac/options.ts";
-import { applyRbac, formatShortList } from "./access-reviews.ts";
+import { applyRbacHint, formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
 const authentication = "authentication.k8s.io";
@@ -38,7 +38,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
       fail(
         topic,
         `The bot can act as anybody: ${excessive.join(", ")}, without resourceNames.`,
-        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbac(cluster)}`,
+        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbacHint(cluster)}`,
       ),
     );
   if (missing.length > 0)
@@ -46,7 +46,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
       fail(
         topic,
         `The bot has no permission to ${formatShortList(missing)}.`,
-        `People's commands are refused. ${applyRbac(cluster)}`,
+        `People's commands are refused. ${applyRbacHint(cluster)}`,
       ),
     );
   const refused = unusable.flat().map((group) => group.slice(approvedGroupPrefix(rights.installation).length));
@@ -55,7 +55,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
       warn(
         topic,
         `The policy allows verbs that the cluster would refuse: ${formatShortList(refused)}.`,
-        applyRbac(cluster),
+        applyRbacHint(cluster),
       ),
     );
   if (mayActAsAnyUser)

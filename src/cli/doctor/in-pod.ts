@@ -4,7 +4,7 @@ import { botNamespaceName } from "../../core/kube/installation.ts";
 import { shellWord } from "../output.ts";
 import { rbacFileBeside, readSavedRbac } from "../rbac/saved.ts";
 
-export function doctorInPod(file: string, config: Config | null): string {
+export function doctorPodCommand(file: string, config: Config | null): string {
   const homeCluster = config?.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
   const namespace = savedNamespace(rbacFileBeside(file, homeCluster)) ?? botNamespaceName(config?.installation);
   return `kubectl -n ${shellWord(namespace)} exec deployment/countersign -- node /app/dist/src/cli.js doctor`;

@@ -12,7 +12,7 @@ import {
   missingKeys,
   putBackText,
 } from "../../core/files/lost-keys.ts";
-import { anotherKeyText, fingerprintOf } from "../../store/key-fingerprint.ts";
+import { fingerprintOf, wrongKeyText } from "../../store/key-fingerprint.ts";
 import { readKey } from "../../store/keys.ts";
 import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
 import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
@@ -85,7 +85,7 @@ function checkKeyFile(location: KeyLocation, name: KeyName): readonly Finding[] 
 function checkEncryptionKey(location: KeyLocation, stored: string | null): readonly Finding[] {
   const key = readKey(location.directory, "requests.key");
   if (key === null || stored === null || stored === fingerprintOf(key)) return [];
-  return [fail(topic, anotherKeyText(location), putBackText(location, ["requests.key"]))];
+  return [fail(topic, wrongKeyText(location), putBackText(location, ["requests.key"]))];
 }
 
 /** `stored` is the JSON of `NAME+ID`. */

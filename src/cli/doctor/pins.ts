@@ -1,6 +1,6 @@
 // Checks that the store is pinned outside the configuration file.
 import type { Config } from "../../core/config/config.ts";
-import { overriddenKeys, unpinnedKeys } from "../store-pins.ts";
+import { pinOverrideWarnings, unpinnedKeys } from "../store-pins.ts";
 import { type Finding, ok, warn } from "./finding.ts";
 
 const topic = "choice of the store";
@@ -8,7 +8,7 @@ const topic = "choice of the store";
 /** `file` is the configuration before the pins are applied. */
 export function checkPins(file: Config, env: NodeJS.ProcessEnv): readonly Finding[] {
   const unpinned = unpinnedKeys(env);
-  const overridden = overriddenKeys(file, env).map((message) =>
+  const overridden = pinOverrideWarnings(file, env).map((message) =>
     warn(topic, `${message}, as it is pinned.`, "Find out who changed the file, and correct it."),
   );
   if (unpinned.length === 0) return [ok(topic, "It is pinned outside the configuration file."), ...overridden];

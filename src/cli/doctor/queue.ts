@@ -36,9 +36,9 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
 
 /** The database check reports whether the database is reachable and accepts the user. */
 async function checkDatabaseQueue(database: NonNullable<CheckContext["database"]>): Promise<readonly Finding[]> {
-  const { inspectPostgresQueue, fits } = await import("../../jobs/bullmq/inspect-postgres.ts");
+  const { inspectPostgresQueue, compareSchemaVersion } = await import("../../jobs/bullmq/inspect-postgres.ts");
   const info = await inspectPostgresQueue(queueOptions(database));
-  return [schemaFinding(info, info.kind === "there" ? fits(info) : "yes")];
+  return [schemaFinding(info, info.kind === "there" ? compareSchemaVersion(info) : "yes")];
 }
 
 export function schemaFinding(info: QueueSchemaInfo, compatibility: "yes" | "older" | "newer"): Finding {

@@ -11,12 +11,12 @@ import { withClusters } from "../clusters.ts";
 import { narrowestRights } from "../rbac/manifest.ts";
 import { basicReads } from "../rbac/verbs.ts";
 import {
-  applyRbac,
+  type AccessReviewer,
+  applyRbacHint,
   createReviews,
   expandRules,
   formatAccess,
   formatShortList,
-  type Reviews,
 } from "./access-reviews.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -72,14 +72,14 @@ async function checkWatchRights(cluster: InspectedCluster): Promise<readonly Fin
       warn(
         topic,
         `The bot has rights that it does not need: ${unneeded.join(", ")}.`,
-        `Remove them. ${applyRbac(cluster)}`,
+        `Remove them. ${applyRbacHint(cluster)}`,
       ),
     );
   return findings.length > 0 ? findings : [ok(topic, "RBAC OK: watch permissions only.")];
 }
 
 /** `countersign rbac --watch-secrets` grants exactly list and watch, so that pair is deliberate. */
-async function watchesSecrets(reviews: Reviews, unneeded: readonly string[]): Promise<boolean> {
+async function watchesSecrets(reviews: AccessReviewer, unneeded: readonly string[]): Promise<boolean> {
   if (unneeded.join() !== "list secrets") return false;
   return (await reviews.allowed(expandRules([rule("", ["secrets"], ["watch"])], null))).length > 0;
 }
@@ -88,7 +88,7 @@ function missingRightsFinding(cluster: InspectedCluster, missing: readonly Acces
   return fail(
     `rights in ${cluster.name}`,
     `The bot has no permission to ${formatShortList(formatAccesses(missing))}.`,
-    applyRbac(cluster),
+    applyRbacHint(cluster),
   );
 }
 
@@ -124,7 +124,7 @@ async function checkOwnRights(config: Config, settings: ClusterConfig, cluster: 
         ? warn(
             topic,
             `The policy allows ${counted(restricted.length, "verb")} that the cluster would refuse in whole or in part: ${formatShortList(restricted.map(({ name }) => name))}. The bot has no permission to ${formatShortList(formatAccesses(restricted.flatMap(({ missing }) => missing)))}.`,
-            applyRbac(cluster),
+            applyRbacHint(cluster),
           )
         : ok(
             topic,
@@ -152,7 +152,7 @@ function isBasic({ verb, resource }: Access): boolean {
 async function configuredNamespaces(
   config: Config,
   settings: ClusterConfig,
-  reviews: Reviews,
+  reviews: AccessReviewer,
 ): Promise<readonly string[]> {
   const probe = (namespace: string | null) => expandRules([rule("apps", ["deployments"], ["get"])], namespace);
   if ((await reviews.denied(probe(null))).length === 0) return [];

@@ -7,12 +7,12 @@ import { watchesUserName } from "../../core/kube/installation.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { accessTo } from "../../features/watches/model/reads.ts";
-import { readRule } from "../../features/watches/model/setup.ts";
+import { resourceAccess } from "../../features/watches/model/reads.ts";
+import { formatReadRule } from "../../features/watches/model/setup.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { annotationRules } from "../../kubernetes/rbac-watches.ts";
 import { withClusters } from "../clusters.ts";
-import { applyRbac, createReviews, expandRules, formatAccess, formatShortList } from "./access-reviews.ts";
+import { applyRbacHint, createReviews, expandRules, formatAccess, formatShortList } from "./access-reviews.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
 
 /** At most this many namespaces are tried. An account that may read only in later ones gets a warning. */
@@ -36,7 +36,9 @@ export const checkWatchRules: Check = async ({ config }) => {
       : [warn("watches", "No rule names the verb watch, so nobody can begin one.", `Add the rule ${watchRule}`)]),
     ...accounts
       .filter((account) => !mayEverUse(config.policy, "diagnose", "read", accountPerson(account, "UTC")))
-      .map(({ name }) => warn("watches", `No rule lets the account ${name} read.`, `Add the rule ${readRule(name)}`)),
+      .map(({ name }) =>
+        warn("watches", `No rule lets the account ${name} read.`, `Add the rule ${formatReadRule(name)}`),
+      ),
   ];
 };
 
@@ -68,7 +70,7 @@ async function checkAccount(
 ): Promise<Finding> {
   const topic = `watches in ${inspected.name}`;
   const mayList = async (namespace: string | null): Promise<boolean> => {
-    const answer = await cluster.mayDo(account, accessTo("pods", namespace));
+    const answer = await cluster.mayDo(account, resourceAccess("pods", namespace));
     return !isRefusal(answer) && answer.allowed;
   };
   if (await mayList(null)) return ok(topic, `The account ${account.name} may read in all namespaces.`);
@@ -78,7 +80,7 @@ async function checkAccount(
     if (await mayList(namespace)) readable.push(namespace);
   if (readable.length > 0) return ok(topic, `The account ${account.name} may read in ${formatShortList(readable)}.`);
   const bindHint = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
-  const fix = account.user === watchesUserName(installation) ? applyRbac(inspected) : bindHint;
+  const fix = account.user === watchesUserName(installation) ? applyRbacHint(inspected) : bindHint;
   return warn(topic, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
 }
 
@@ -105,5 +107,5 @@ async function checkAnnotations(cluster: InspectedCluster, { watches }: Config):
     watches.channels.length === 0 ? [] : await createReviews(cluster).denied(expandRules(annotationRules, null));
   if (missing.length === 0) return [];
   const message = `The bot may not ${missing.map(formatAccess).join(", ")}, so their annotations begin no watch.`;
-  return [warn(`annotations in ${cluster.name}`, message, applyRbac(cluster))];
+  return [warn(`annotations in ${cluster.name}`, message, applyRbacHint(cluster))];
 }

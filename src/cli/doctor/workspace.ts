@@ -84,7 +84,7 @@ export const checkUploads: Check = async ({ slack }) => {
   ];
 };
 
-export const checkPlan: Check = async ({ slack, config }) => {
+export const checkWorkspacePlan: Check = async ({ slack, config }) => {
   const api = slack?.open?.api;
   if (api === undefined) return [];
   const groupNames = config.policy.groups

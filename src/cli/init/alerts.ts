@@ -10,8 +10,8 @@ import { UsageError } from "../args.ts";
 import { envFileBeside } from "../env-file.ts";
 import { shellWord } from "../output.ts";
 import { checkHttpUrl } from "./answers.ts";
-import { applySecret, botNamespace, commandFor } from "./cluster-setup.ts";
-import { addSecret, beside, type Draft, installationOf } from "./draft.ts";
+import { applySecretCommand, botNamespace, commandPrefix } from "./cluster-setup.ts";
+import { addSecret, type Draft, installationOf, pathBesideConfig } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import { askPeople, type Workspace } from "./slack.ts";
 
@@ -49,9 +49,9 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const { hostname, port } = new URL(url);
   const isLocal = values === null && ["127.0.0.1", "localhost"].includes(hostname);
   if (isLocal && !["", "8080"].includes(port)) config.set(["http", "port"], Number(port));
-  const file = beside(draft, "alertmanager-receiver.yaml");
+  const file = pathBesideConfig(draft, "alertmanager-receiver.yaml");
   const tokenFile = isLocal
-    ? resolve(beside(draft, tokenFileName))
+    ? resolve(pathBesideConfig(draft, tokenFileName))
     : `/etc/alertmanager/secrets/${formatTokenSecret(draft)}/token`;
   draft.otherFiles.set(file, receiverText(draft, url, tokenFile));
   draft.manualSteps.push(
@@ -65,10 +65,10 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
 }
 
 /** Returns the manual step that gives Alertmanager the token. By default it is local if a token file already exists. */
-export function alertTokenStep(draft: Draft, isLocal = existsSync(beside(draft, tokenFileName))): string {
+export function alertTokenStep(draft: Draft, isLocal = existsSync(pathBesideConfig(draft, tokenFileName))): string {
   const readCommand = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(draft.config.file))}`;
   return isLocal
-    ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${readCommand} >${shellWord(resolve(beside(draft, tokenFileName)))})`
+    ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${readCommand} >${shellWord(resolve(pathBesideConfig(draft, tokenFileName)))})`
     : `Give Alertmanager the token, in its namespace:\n  ${readCommand} | ${createSecretCommand(draft)}`;
 }
 
@@ -77,8 +77,8 @@ function createSecretCommand(draft: Draft): string {
   const { json } = draft.config;
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
   const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";
-  const kubectl = `${commandFor("kubectl", draft, cluster)} -n ${namespace}`;
-  return applySecret(kubectl, formatTokenSecret(draft), "--from-file=token=/dev/stdin");
+  const kubectl = `${commandPrefix("kubectl", draft, cluster)} -n ${namespace}`;
+  return applySecretCommand(kubectl, formatTokenSecret(draft), "--from-file=token=/dev/stdin");
 }
 
 /** Without a schedule an incident invites nobody. */

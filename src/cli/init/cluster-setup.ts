@@ -7,9 +7,10 @@ import { tryJson } from "../../core/json/read-json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { shellWord } from "../output.ts";
 import { initMarker, rbacFileName } from "../rbac/saved.ts";
-import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
+import { type ClusterSetup, type Draft, pathBesideConfig, readText } from "./draft.ts";
 
-export const clusterRbacFile = (draft: Draft, cluster: string): string => beside(draft, rbacFileName(cluster));
+export const clusterRbacFile = (draft: Draft, cluster: string): string =>
+  pathBesideConfig(draft, rbacFileName(cluster));
 
 /** Returns null for a cluster that `init` did not add. */
 export function clusterSetup(draft: Draft, cluster: string): ClusterSetup | null {
@@ -51,7 +52,7 @@ export function botNamespace(draft: Draft, placeholder = "BOT_NAMESPACE"): strin
 export const adminPlaceholder = "ADMIN_CONTEXT";
 
 /** Returns the start of a command for that cluster. It names a context only if the cluster answered through it in this run. */
-export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: string): string {
+export function commandPrefix(program: "kubectl" | "helm", draft: Draft, cluster: string): string {
   const { context = adminPlaceholder, kubeconfig = null } = draft.knownClusters.get(cluster)?.admin ?? {};
   const isDefaultFile = kubeconfig === join(homedir(), ".kube", "config") && !process.env.KUBECONFIG;
   const file = kubeconfig === null || isDefaultFile ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
@@ -59,5 +60,5 @@ export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: s
 }
 
 /** Works whether or not the Secret exists. A client-side apply would copy the secrets into an annotation. */
-export const applySecret = (kubectl: string, name: string, sourceFlag: string): string =>
+export const applySecretCommand = (kubectl: string, name: string, sourceFlag: string): string =>
   `${kubectl} create secret generic ${name} ${sourceFlag} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`;

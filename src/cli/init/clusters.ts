@@ -14,15 +14,15 @@ import { execKey } from "./exec-key.ts";
 import { warnOfPlaceholder } from "./known-clusters.ts";
 import { askNamespace, avoidOtherBots } from "./other-bots.ts";
 import { type PickedContext, pickContext } from "./pick-context.ts";
-import { reachFromPod } from "./pod-access.ts";
+import { setUpPodAccess } from "./pod-access.ts";
 import { type Approvals, addClusterRules } from "./policies.ts";
 import type { Questions } from "./questions.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 import { askStorageClass } from "./storage.ts";
 import { detectTools, type Tool } from "./tools.ts";
 
 /** Without `approvals`, the rules are left alone. */
-export async function addCluster(run: Run, approvals: Approvals | undefined): Promise<void> {
+export async function addCluster(run: InitContext, approvals: Approvals | undefined): Promise<void> {
   const { questions, draft, kubeconfig } = run;
   const { config, values } = draft;
   const others = listAt(config.json, "clusters");
@@ -55,7 +55,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
     ? await runInCluster(run, survey)
     : values === null
       ? reachFromMachine(run, picked)
-      : await reachFromPod(questions, draft, { ...picked, name, kubeconfig });
+      : await setUpPodAccess(questions, draft, { ...picked, name, kubeconfig });
   // While there was one cluster, commands without a cluster meant that one, so it becomes the default.
   if (others.length === 1 && at(others[0], "default") === undefined) config.set(["clusters", 0, "default"], true);
   const impersonation = others.map((other) => at(other, "impersonation")).find((other) => other !== undefined);
@@ -71,7 +71,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
 }
 
 function rememberCluster(
-  run: Run,
+  run: InitContext,
   { context, survey, admin }: PickedContext,
   { name, bot }: { name: string; bot: BotAccount },
 ): void {
@@ -94,13 +94,16 @@ interface ClusterAccess {
   readonly bot: BotAccount;
 }
 
-async function runInCluster(run: Run, survey: Survey): Promise<ClusterAccess> {
+async function runInCluster(run: InitContext, survey: Survey): Promise<ClusterAccess> {
   const namespace = await askNamespace(run, survey);
   await askStorageClass(run, survey);
   return { access: { inCluster: true }, bot: { kind: "ServiceAccount", namespace, name: "countersign" } };
 }
 
-function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: PickedContext): ClusterAccess {
+function reachFromMachine(
+  { questions, kubeconfig }: InitContext,
+  { context, survey, plugin }: PickedContext,
+): ClusterAccess {
   if (plugin !== null && plugin.variables.length > 0)
     questions.warn(
       `The context's plugin needs ${plugin.variables.join(", ")}. Set each wherever the bot starts, or add it to ${envFileName}.`,

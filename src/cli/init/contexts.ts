@@ -7,7 +7,7 @@ import { type KubeContext, listContexts } from "../../integrations/kubernetes/co
 import type { ShellLogin } from "../../integrations/kubernetes/credentials/sign-in.ts";
 import { type Survey, surveyCluster } from "../../integrations/kubernetes/survey/survey.ts";
 import type { Visit } from "../../integrations/kubernetes/survey/visit.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 export function readContexts(kubeconfig: string | null): readonly KubeContext[] {
   try {
@@ -36,15 +36,20 @@ export function onlyKubeconfigFile({ file }: KubeContext, kubeconfigFlag: string
   return kubeconfigFlag === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
 
-export function toVisit({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
+export function surveyOptions({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
   const access = { kind: "kubeconfig", file, context: name } as const;
   return { name, access, login, clock: systemClock, version: readVersion() };
 }
 
 /** Use it only for a context of the admin's own kubeconfig, because it runs whichever plugin the context names. */
-export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, context: KubeContext): Promise<Survey> {
+export async function surveyAsKubectl(
+  { questions, kubeconfig, shell }: InitContext,
+  context: KubeContext,
+): Promise<Survey> {
   try {
-    return await surveyCluster(toVisit(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig));
+    return await surveyCluster(
+      surveyOptions(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig),
+    );
   } catch (cause) {
     if (!(cause instanceof CredentialError) || shell.hidden.length === 0) throw cause;
     const hidden = `It got all variables of your shell except the bot's own: ${shell.hidden.toSorted().join(", ")}.`;
@@ -54,4 +59,4 @@ export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, con
 
 /** Signs in with the kubeconfig's credentials, or with the built-in sign-in for a cloud. */
 export const surveyWithoutPlugin = (context: KubeContext, file: string | null): Promise<Survey> =>
-  surveyCluster(toVisit(context, null, file));
+  surveyCluster(surveyOptions(context, null, file));

@@ -4,12 +4,12 @@ import { tryJson } from "../../core/json/read-json.ts";
 import { parseCertificate } from "../../integrations/kubernetes/certificate.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { kubeconfigEntries, userTokenFile, withFilesInline } from "./kubeconfig-entries.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 export const ownContextHint =
   "To give the bot a context that lasts, see docs/operate/cluster-credentials.md#a-context-for-the-bot-without-a-cloud.";
 
-export function warnOfExpiry({ questions, draft, kubeconfig }: Run, context: KubeContext): void {
+export function warnOfExpiry({ questions, draft, kubeconfig }: InitContext, context: KubeContext): void {
   const { user } = kubeconfigEntries(context, kubeconfig);
   const [file, expiry] = [userTokenFile(user?.written ?? {}), credentialExpiry(withFilesInline(user))];
   const isCopied = draft.values !== null;

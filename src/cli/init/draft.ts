@@ -105,7 +105,7 @@ export interface ClusterSetup {
 }
 
 /** A context that answered in this run, and that the printed commands for its cluster may use. */
-export interface Admin {
+export interface AdminContext {
   readonly context: string;
   readonly kubeconfig: string | null;
   readonly survey: Survey;
@@ -115,7 +115,7 @@ export interface Admin {
 export interface KnownCluster {
   readonly fingerprint: Fingerprint | null;
   readonly route: string | null;
-  readonly admin: Admin | null;
+  readonly admin: AdminContext | null;
   /** The contexts that lead to the cluster. */
   readonly contexts: readonly string[];
 }
@@ -143,7 +143,8 @@ export interface Draft {
 }
 
 /** The path of a file in the configuration's folder. */
-export const beside = ({ config }: Pick<Draft, "config">, name: string): string => join(dirname(config.file), name);
+export const pathBesideConfig = ({ config }: Pick<Draft, "config">, name: string): string =>
+  join(dirname(config.file), name);
 
 export const casesFileName = (configFile: string): string =>
   join(dirname(configFile), `${basename(configFile).replace(/\.ya?ml$/i, "")}.test.yaml`);

@@ -4,20 +4,20 @@ import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Fingerprint, isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
 import { adminPlaceholder, clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
 import { onlyKubeconfigFile, readContexts, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
-import { type Admin, beside, type ClusterSetup, type Draft, type KnownCluster } from "./draft.ts";
-import { otherBotIn } from "./other-bots.ts";
+import { type AdminContext, type ClusterSetup, type Draft, type KnownCluster, pathBesideConfig } from "./draft.ts";
+import { findOtherBot } from "./other-bots.ts";
 import { podKubeconfigName } from "./pod-access.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 /** Each candidate may start a login, and one gateway can serve hundreds of clusters. */
 const maxCandidates = 8;
 
 /** Tries the contexts with the cluster's address, likeliest first. Returns null unless an admin's context leads there. */
-export async function findAdmin(
-  run: Run,
+export async function findAdminContext(
+  run: InitContext,
   fingerprint: Fingerprint,
   likely: { readonly server: string; readonly route?: string; readonly name?: string },
-): Promise<Admin | null> {
+): Promise<AdminContext | null> {
   const rank = ({ name, route, isCurrent }: KubeContext): number =>
     4 * Number(name === likely.name) + 2 * Number(route === likely.route) + Number(isCurrent);
   const candidates = readableContexts(run.kubeconfig)
@@ -36,7 +36,11 @@ export async function findAdmin(
  * Returns why the context can't be added as a cluster, or null. A second name with another environment would bypass the
  * first one's approvals.
  */
-export function checkIsNew({ questions, draft }: Run, context: KubeContext, fingerprint: Fingerprint): string | null {
+export function checkIsNew(
+  { questions, draft }: InitContext,
+  context: KubeContext,
+  fingerprint: Fingerprint,
+): string | null {
   const comparisons = [...draft.knownClusters].map(([name, known]) => ({
     name,
     isSame: known.fingerprint && isSameCluster(known.fingerprint, fingerprint),
@@ -57,12 +61,12 @@ export function checkIsNew({ questions, draft }: Run, context: KubeContext, fing
 }
 
 /** Identifies a configured cluster again: on another machine, or later, its saved context may lead to another cluster. */
-export async function recallCluster(run: Run, cluster: Json): Promise<void> {
+export async function reidentifyCluster(run: InitContext, cluster: Json): Promise<void> {
   const { questions, draft } = run;
   const name = textAt(cluster, "name");
   const setup = clusterSetup(draft, name);
   const known = await identifyCluster(run, cluster, setup);
-  const otherBot = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
+  const otherBot = setup && known.admin && findOtherBot(draft, known.admin.survey, setup.bot);
   draft.knownClusters.set(name, otherBot ? { ...known, admin: null } : known);
   if (otherBot)
     questions.warn(
@@ -71,13 +75,13 @@ export async function recallCluster(run: Run, cluster: Json): Promise<void> {
   else if (setup !== null && known.admin === null) warnOfPlaceholder(run, name);
 }
 
-export function warnOfPlaceholder({ questions }: Run, cluster: string): void {
+export function warnOfPlaceholder({ questions }: InitContext, cluster: string): void {
   questions.warn(
     `No context of your kubeconfig answered as an admin of ${cluster}. In the commands for it, replace ${adminPlaceholder}. For another kubeconfig, add --kubeconfig FILE.`,
   );
 }
 
-async function identifyCluster(run: Run, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
+async function identifyCluster(run: InitContext, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
   const botContext = findBotContext(run.draft, cluster);
   const saved = setup?.uid === undefined ? null : { uid: setup.uid, flowSchema: null, allFlowSchemas: null };
   const usesAdminContext =
@@ -97,7 +101,8 @@ async function identifyCluster(run: Run, cluster: Json, setup: ClusterSetup | nu
   const liveFingerprint =
     saved !== null && usesAdminContext ? null : ((await surveyContext().catch(() => null))?.fingerprint ?? null);
   const expected = saved ?? liveFingerprint;
-  const found = setup && expected && (await findAdmin(run, expected, { server: setup.server, name: setup.context }));
+  const found =
+    setup && expected && (await findAdminContext(run, expected, { server: setup.server, name: setup.context }));
   const fileFingerprint = found?.survey.fingerprint ?? expected;
   // The RBAC file is named after the cluster, and the configuration may have given that name to another cluster since.
   const isOtherCluster =
@@ -118,7 +123,8 @@ async function identifyCluster(run: Run, cluster: Json, setup: ClusterSetup | nu
 /** The bot's context for a configured cluster, if this machine has it. */
 function findBotContext(draft: Draft, cluster: Json): KubeContext | null {
   if (at(cluster, "inCluster") === true) return null;
-  const file = draft.values === null ? textAt(cluster, "kubeconfig") || null : beside(draft, podKubeconfigName);
+  const file =
+    draft.values === null ? textAt(cluster, "kubeconfig") || null : pathBesideConfig(draft, podKubeconfigName);
   const name = textAt(cluster, "context");
   return readableContexts(file).find((context) => (name === "" ? context.isCurrent : context.name === name)) ?? null;
 }

@@ -5,10 +5,10 @@ import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
 import { type Draft, installationOf } from "./draft.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 /** The release, its account and its Secret have the same names for every bot, so each bot needs its own namespace. */
-export function askNamespace({ questions, draft }: Run, { botNamespaces }: Survey): Promise<string> {
+export function askNamespace({ questions, draft }: InitContext, { botNamespaces }: Survey): Promise<string> {
   return questions.text({
     flag: "namespace",
     message: "In which namespace will the bot run?",
@@ -23,7 +23,7 @@ export function askNamespace({ questions, draft }: Run, { botNamespaces }: Surve
   });
 }
 
-export async function askInstallation({ questions, draft }: Run, why = ""): Promise<void> {
+export async function askInstallation({ questions, draft }: InitContext, why = ""): Promise<void> {
   const installation = await questions.text({
     flag: "installation",
     message: `${why}Under which name does this bot keep its roles apart? Such as team-b`,
@@ -35,7 +35,7 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
 }
 
 /** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
-export async function avoidOtherBots(run: Run, addedCluster: string): Promise<void> {
+export async function avoidOtherBots(run: InitContext, addedCluster: string): Promise<void> {
   const { questions, draft } = run;
   for (let conflict = checkNamesFree(draft); conflict !== null; conflict = checkNamesFree(draft)) {
     if (!draft.config.isNew)
@@ -56,7 +56,7 @@ export async function avoidOtherBots(run: Run, addedCluster: string): Promise<vo
 function checkNamesFree(draft: Draft): string | null {
   for (const [name, { bot }] of draft.addedClusters) {
     const survey = draft.knownClusters.get(name)?.admin?.survey;
-    const other = survey && otherBotIn(draft, survey, bot);
+    const other = survey && findOtherBot(draft, survey, bot);
     if (other)
       return `Another bot, ${other}, has the ClusterRoleBinding ${botObjectName(installationOf(draft))} in ${name}. If that bot is gone, remove its RBAC first.`;
   }
@@ -64,7 +64,7 @@ function checkNamesFree(draft: Draft): string | null {
 }
 
 /** The user name of whoever else is bound to the role that this bot would get, or null. */
-export function otherBotIn(draft: Draft, survey: Survey, bot: BotAccount): string | null {
+export function findOtherBot(draft: Draft, survey: Survey, bot: BotAccount): string | null {
   const users = listAt(findBotBinding(draft, survey), "subjects").map(subjectUserName);
   return users.find((user) => user !== subjectUserName({ ...bot })) ?? null;
 }

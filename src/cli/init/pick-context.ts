@@ -6,11 +6,11 @@ import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { UsageError } from "../args.ts";
 import { onlyKubeconfigFile, readContexts, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
 import { ownContextHint } from "./credential-end.ts";
-import type { Admin } from "./draft.ts";
+import type { AdminContext } from "./draft.ts";
 import type { BotPlugin } from "./exec-key.ts";
-import { checkIsNew, findAdmin } from "./known-clusters.ts";
+import { checkIsNew, findAdminContext } from "./known-clusters.ts";
 import { neededVariables } from "./plugin-variables.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 export interface PickedContext {
   readonly context: KubeContext;
@@ -19,11 +19,11 @@ export interface PickedContext {
   readonly isForBot: boolean;
   /** The program that the bot must run for that, if any. */
   readonly plugin: BotPlugin | null;
-  readonly admin: Admin | null;
+  readonly admin: AdminContext | null;
 }
 
 /** In a terminal, a context that does not work leads back to the list. Returns null if the admin picks none. */
-export async function pickContext(run: Run): Promise<PickedContext | null> {
+export async function pickContext(run: InitContext): Promise<PickedContext | null> {
   const { questions, draft, kubeconfig } = run;
   const contexts = readContexts(kubeconfig);
   if (contexts.length === 0)
@@ -51,11 +51,11 @@ export async function pickContext(run: Run): Promise<PickedContext | null> {
   }
 }
 
-async function tryContext(run: Run, context: KubeContext, isForBot: boolean): Promise<PickedContext> {
+async function tryContext(run: InitContext, context: KubeContext, isForBot: boolean): Promise<PickedContext> {
   const { survey, plugin } = await signIn(run, context, isForBot);
   const admin =
     isForBot && !survey.isAdmin
-      ? await findAdmin(run, survey.fingerprint, { server: context.server, route: context.route })
+      ? await findAdminContext(run, survey.fingerprint, { server: context.server, route: context.route })
       : { context: context.name, kubeconfig: onlyKubeconfigFile(context, run.kubeconfig), survey };
   const duplicate = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
   if (duplicate !== null) throw new Error(duplicate);
@@ -67,7 +67,7 @@ async function tryContext(run: Run, context: KubeContext, isForBot: boolean): Pr
 }
 
 /** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
-async function signIn(run: Run, context: KubeContext, isForBot: boolean) {
+async function signIn(run: InitContext, context: KubeContext, isForBot: boolean) {
   const { signIn: method } = context;
   if (method.kind === "unsupported") throw new Error(method.why);
   const plugin = method.kind === "static" ? null : method.kind === "cloud" ? method.plugin : method;

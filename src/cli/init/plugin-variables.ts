@@ -4,18 +4,22 @@ import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { isInherited } from "../../integrations/kubernetes/credentials/approved-plugin.ts";
 import { isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
 import { askCaller, type Caller } from "../../integrations/kubernetes/survey/survey.ts";
-import { toVisit } from "./contexts.ts";
-import type { Run } from "./run.ts";
+import { surveyOptions } from "./contexts.ts";
+import type { InitContext } from "./run.ts";
 
 /**
  * Signs in with fewer and fewer variables. Success is not enough: without its profile, a plugin may sign in as somebody
  * else. `expected` is the result with the whole shell. Throws if the bot can't run the plugin at all.
  */
-export async function neededVariables(run: Run, context: KubeContext, expected: Caller): Promise<readonly string[]> {
+export async function neededVariables(
+  run: InitContext,
+  context: KubeContext,
+  expected: Caller,
+): Promise<readonly string[]> {
   const shell = Object.entries(run.shell.env);
   const signIn = (names: readonly string[]): Promise<Caller> => {
     const env = Object.fromEntries(shell.filter(([name, value]) => isInherited(name, value) || names.includes(name)));
-    return askCaller(toVisit(context, { env, hasTerminal: false }, run.kubeconfig));
+    return askCaller(surveyOptions(context, { env, hasTerminal: false }, run.kubeconfig));
   };
   const signsInAs = async (names: readonly string[], user: string | null): Promise<boolean> => {
     const caller = await signIn(names).catch(() => null);

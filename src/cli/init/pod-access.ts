@@ -6,7 +6,7 @@ import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
-import { beside, type Draft, YamlFile } from "./draft.ts";
+import { type Draft, pathBesideConfig, YamlFile } from "./draft.ts";
 import { type BotPlugin, execKey } from "./exec-key.ts";
 import { kubeconfigEntries, withFilesInline } from "./kubeconfig-entries.ts";
 import type { Questions } from "./questions.ts";
@@ -41,7 +41,7 @@ interface AddedCluster {
   readonly kubeconfig: string | null;
 }
 
-export async function reachFromPod(
+export async function setUpPodAccess(
   questions: Questions,
   draft: Draft,
   added: AddedCluster,
@@ -110,7 +110,7 @@ async function askCloudIdentity(
 function copyContext(draft: Draft, { context, name, kubeconfig }: AddedCluster): void {
   const entries = kubeconfigEntries(context, kubeconfig);
   const [cluster, user] = [withFilesInline(entries.cluster), withFilesInline(entries.user)];
-  const file = beside(draft, podKubeconfigName);
+  const file = pathBesideConfig(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
   const podClusters = listAt(draft.config.json, "clusters").filter((entry) => at(entry, "kubeconfig") === pathInPod);

@@ -52,7 +52,7 @@ export function addBaseRules(draft: Draft, approvals: Approvals): void {
 }
 
 /** The starting policy of an existing configuration; undefined if its rules differ from those that `init` wrote. */
-export function startingPolicy({ config }: Draft): Approvals | undefined {
+export function detectStartingPolicy({ config }: Draft): Approvals | undefined {
   const found = config.find(rulesPath, "policy-changes");
   if (found === null || allGroups.some((group) => config.find(["groups"], group) === null)) return undefined;
   if (config.find(rulesPath, "halt-and-freeze") === null) return null;

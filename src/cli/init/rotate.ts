@@ -7,13 +7,13 @@ import { checkEnvValue, envFileBeside, envFileName, readEnvFile } from "../env-f
 import { nonEmpty } from "../settings.ts";
 import { alertTokenStep } from "./alerts.ts";
 import { addSecret, type Draft, rotatedVariables, secretName } from "./draft.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 import { askToken } from "./slack.ts";
 
 const slackTokens = ["SLACK_BOT_TOKEN", "SLACK_APP_TOKEN"] as const;
 
 /** `env` has the file's values wherever the shell set none. */
-export async function takeRotatedSecrets({ questions, draft }: Run, env: NodeJS.ProcessEnv): Promise<void> {
+export async function takeRotatedSecrets({ questions, draft }: InitContext, env: NodeJS.ProcessEnv): Promise<void> {
   const fileVariables = readEnvFile(envFileBeside(draft.config.file));
   const differs = (name: string): boolean => (env[name]?.trim() ?? "") !== (fileVariables.get(name) ?? "");
   if (draft.isRotation && ![...fileVariables.keys()].some(differs))

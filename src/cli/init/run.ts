@@ -3,7 +3,7 @@ import type { Draft } from "./draft.ts";
 import type { Shell } from "./plugin-shell.ts";
 import type { Questions } from "./questions.ts";
 
-export interface Run {
+export interface InitContext {
   readonly questions: Questions;
   readonly draft: Draft;
   /** The admin's kubeconfig file; null means KUBECONFIG or ~/.kube/config. */

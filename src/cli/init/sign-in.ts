@@ -6,7 +6,7 @@ import { checkEnvValue } from "../env-file.ts";
 import { shellWord } from "../output.ts";
 import { nonEmpty } from "../settings.ts";
 import { checkHttpsUrl, checkLine } from "./answers.ts";
-import { commandFor } from "./cluster-setup.ts";
+import { commandPrefix } from "./cluster-setup.ts";
 import { addSecret, type Draft, installationOf } from "./draft.ts";
 import { requireSignedInApprovers } from "./policies.ts";
 import type { Questions } from "./questions.ts";
@@ -59,7 +59,7 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   else addIngress(draft, new URL(baseUrl).hostname);
   const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
   const bindCommand = (cluster: Json): string =>
-    `\n  ${commandFor("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${botObjectName(installationOf(draft))}-people --clusterrole view${groups}`;
+    `\n  ${commandPrefix("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${botObjectName(installationOf(draft))}-people --clusterrole view${groups}`;
   draft.manualSteps.push(
     `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bindCommand).join("")}`,
   );

@@ -4,8 +4,8 @@ import type { Config } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import { envFileName } from "../env-file.ts";
 import { shellWord } from "../output.ts";
-import { applySecret, botNamespace, clusterRbacFile, commandFor, homeCluster } from "./cluster-setup.ts";
-import { beside, type Draft, secretName } from "./draft.ts";
+import { applySecretCommand, botNamespace, clusterRbacFile, commandPrefix, homeCluster } from "./cluster-setup.ts";
+import { type Draft, pathBesideConfig, secretName } from "./draft.ts";
 import { type Build, chartReference, imageSteps } from "./image.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
 import { storageSteps } from "./storage.ts";
@@ -23,7 +23,9 @@ const needsApplying = ({ draft, changed }: InitResult, file: string): boolean =>
 
 function changesOnlySecrets({ draft, changed, build }: InitResult): boolean {
   const mayUpgrade = draft.values !== null && build.release !== null;
-  return draft.isRotation || (!draft.config.isNew && !mayUpgrade && changed.join() === beside(draft, envFileName));
+  return (
+    draft.isRotation || (!draft.config.isNew && !mayUpgrade && changed.join() === pathBesideConfig(draft, envFileName))
+  );
 }
 
 /**
@@ -35,7 +37,7 @@ export function rbacSteps(result: InitResult): readonly string[] {
   const commands = config.clusters.flatMap(({ name }) => {
     const file = clusterRbacFile(draft, name);
     if (!needsApplying(result, file)) return [];
-    if (name !== homeCluster(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
+    if (name !== homeCluster(draft)) return [`${commandPrefix("kubectl", draft, name)} apply -f ${shellWord(file)}`];
     return draft.addsSignIn ? [helmCommand(result, true)] : [];
   });
   const message = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
@@ -46,7 +48,7 @@ export function rbacSteps(result: InitResult): readonly string[] {
 export function startSteps(result: InitResult, env: NodeJS.ProcessEnv): readonly string[] {
   const { config, values } = result.draft;
   if (values !== null) return chartSteps(result);
-  return [formatStep(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
+  return [formatStep(`${config.isNew ? "Start" : "Restart"} the bot:`, [formatCliCommand("start", config.file, env)])];
 }
 
 export function firstCommand(result: InitResult): string {
@@ -61,7 +63,7 @@ function helmCommand({ draft, build }: InitResult, hasRbac: boolean): string {
   const rbac = clusterRbacFile(draft, homeCluster(draft));
   const action = draft.config.isNew ? "install --create-namespace" : "upgrade --reset-then-reuse-values";
   return [
-    `${commandFor("helm", draft, homeCluster(draft))} ${action} -n ${shellWord(botNamespace(draft))} countersign ${chartReference(build)}`,
+    `${commandPrefix("helm", draft, homeCluster(draft))} ${action} -n ${shellWord(botNamespace(draft))} countersign ${chartReference(build)}`,
     `-f ${shellWord(draft.values?.file ?? "")} --set-file config=${shellWord(draft.config.file)}`,
     ...(hasRbac && existsSync(rbac) ? [`--set-file rbac.objects=${shellWord(rbac)}`] : []),
   ].join(" ");
@@ -69,11 +71,11 @@ function helmCommand({ draft, build }: InitResult, hasRbac: boolean): string {
 
 function chartSteps(result: InitResult): readonly string[] {
   const { draft, build, changed } = result;
-  const kubectl = `${commandFor("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
+  const kubectl = `${commandPrefix("kubectl", draft, homeCluster(draft))} -n ${shellWord(botNamespace(draft))}`;
   const secretCommands = (name: string, fileName: string, sourceFlag: string): readonly string[] => {
-    const file = beside(draft, fileName);
+    const file = pathBesideConfig(draft, fileName);
     const isReplaced = draft.isRotation ? existsSync(file) : needsApplying(result, file);
-    return isReplaced ? [applySecret(kubectl, name, `${sourceFlag}=${shellWord(file)}`)] : [];
+    return isReplaced ? [applySecretCommand(kubectl, name, `${sourceFlag}=${shellWord(file)}`)] : [];
   };
   const secrets = [
     ...secretCommands(secretName, envFileName, "--from-env-file"),
@@ -97,7 +99,7 @@ function chartSteps(result: InitResult): readonly string[] {
 const formatStep = (message: string, commands: readonly string[]): string => [message, ...commands].join("\n  ");
 
 /** Formats a command the way the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
-export function ownCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {
+export function formatCliCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {
   const npmProgram = env.npm_command === "exec" ? "npx --no-install countersign" : "countersign";
   const program = env.npm_lifecycle_event === "countersign" ? "npm run -s countersign --" : npmProgram;
   return `${program} ${command}${configFile === "countersign.yaml" ? "" : ` --config ${shellWord(configFile)}`}`;

@@ -3,7 +3,7 @@ import { type Json, textAt } from "../../core/json/json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { homeSurvey } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
-import type { Run } from "./run.ts";
+import type { InitContext } from "./run.ts";
 
 const className = (storageClass: Json): string => textAt(storageClass, "metadata", "name");
 
@@ -20,7 +20,7 @@ function volumesWithoutClass({ values }: Draft): readonly string[] {
   );
 }
 
-export async function askStorageClass({ questions, draft }: Run, { storageClasses }: Survey): Promise<void> {
+export async function askStorageClass({ questions, draft }: InitContext, { storageClasses }: Survey): Promise<void> {
   const volumes = volumesWithoutClass(draft);
   const mustChoose = storageClasses !== null && storageClasses.length > 0 && !storageClasses.some(isDefault);
   if (volumes.length === 0 || !(questions.has("storage-class") || (mustChoose && questions.isInteractive))) return;

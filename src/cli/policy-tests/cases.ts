@@ -4,7 +4,7 @@ import { prefixProblemPaths } from "../../config/checks.ts";
 import { compileSchema } from "../../config/compile-schema.ts";
 import { parseConfigText } from "../../config/document.ts";
 import { type ConfigErrors, errorsAt, errorText, type Path, type Problem } from "../../config/problem.ts";
-import { unlessKnown, withSuggestion } from "../../config/suggestion.ts";
+import { checkKnownName, withSuggestion } from "../../config/suggestion.ts";
 import { shapeProblems } from "../../config/validate.ts";
 import { findProblems } from "../../config/walk-schema.ts";
 import { findSlips, withCauses } from "../../config/yaml-mistakes.ts";
@@ -23,7 +23,7 @@ export interface CasesContext extends GivenContext {
   readonly check: (given: SimulatedRequest) => readonly PolicyProblem[];
 }
 
-export interface ReadCases {
+export interface ParsedCases {
   readonly cases: readonly PolicyCase[];
   /** Each warning includes its file and line. */
   readonly warnings: readonly string[];
@@ -32,7 +32,7 @@ export interface ReadCases {
 export interface CasesFile {
   /** The configuration file that it names; null if it names none. */
   readonly policy: string | null;
-  readonly casesUnder: (context: CasesContext) => ReadCases | ConfigErrors;
+  readonly casesUnder: (context: CasesContext) => ParsedCases | ConfigErrors;
 }
 
 /** Loads in two steps, because the file itself names the configuration that its cases are checked against. */
@@ -81,14 +81,14 @@ function expectProblems(expect: Expected, { policy }: CasesContext): readonly Pr
   const groups = policy.groups.map((group) => String(group.name));
   const checkNames = (label: string, key: "rules" | "veto", known: readonly string[]) =>
     (expect.approvals?.[key] ?? []).flatMap((word, index) =>
-      unlessKnown(["approvals", key, index], label, word, known),
+      checkKnownName(["approvals", key, index], label, word, known),
     );
   const denialNames = [...names, "breakglass", ...denialCodes];
   const { deny } = expect;
   return [
     ...checkNames("rule", "rules", policy.agents === undefined ? names : [...names, agentsRule]),
     ...checkNames("group", "veto", groups),
-    ...(deny === undefined ? [] : unlessKnown(["deny"], "rule", deny, denialNames)),
+    ...(deny === undefined ? [] : checkKnownName(["deny"], "rule", deny, denialNames)),
   ];
 }
 

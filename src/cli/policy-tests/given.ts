@@ -2,15 +2,15 @@
 
 import { exactlyOne } from "../../config/checks.ts";
 import type { Path, Problem } from "../../config/problem.ts";
-import { unknownNameProblem, unlessKnown } from "../../config/suggestion.ts";
+import { checkKnownName, unknownNameProblem } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import type { SimulatedIncident, SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
-import { readTypedPlace, type Scope, type TargetContext } from "./typed-place.ts";
+import { parseCommandTarget, type Scope, type TargetContext } from "./typed-place.ts";
 
 /** A parsed command. */
-export interface ReadCommand {
+export interface ParsedCaseCommand {
   readonly verb: string;
   readonly args: Readonly<Record<string, string>>;
   readonly typedWord?: string;
@@ -22,7 +22,7 @@ export interface ReadCommand {
 export interface GivenContext extends PlaceContext {
   readonly verbs: readonly string[];
   readonly channels: readonly { readonly channel: string; readonly cluster?: string; readonly namespace?: string }[];
-  readonly readCommand: (text: string) => ReadCommand | { readonly message: string };
+  readonly readCommand: (text: string) => ParsedCaseCommand | { readonly message: string };
   /** The parameters of a verb that are places, such as a grant's `on`. */
   readonly targetsOf: (verb: string) => readonly { readonly name: string; readonly spec: TargetContext["spec"] }[];
 }
@@ -30,14 +30,14 @@ export interface GivenContext extends PlaceContext {
 /** The default time: within most people's working hours, and on no holiday. */
 const defaultNow = Date.parse("2026-11-18T12:00:00Z");
 
-export interface ReadGiven {
+export interface ParsedGiven {
   /** The parts that could be read. */
   readonly given: SimulatedRequest;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
 }
 
-export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
+export function readGiven(given: Given, path: Path, context: GivenContext): ParsedGiven {
   const parsed = readGivenCommand(given, path, context);
   const parsedCommand = "message" in parsed ? emptyCommand : parsed;
   const peopleProblems = (["who", "beneficiary"] as const).flatMap((role) =>
@@ -72,7 +72,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...peopleProblems,
       ...(given.channel === undefined
         ? []
-        : unlessKnown(
+        : checkKnownName(
             [...path, "channel"],
             "channel with defaults",
             given.channel,
@@ -86,9 +86,9 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
 }
 
 const noScope: Scope = { cluster: null, namespace: null };
-const emptyCommand: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false, flags: noScope };
+const emptyCommand: ParsedCaseCommand = { verb: "", args: {}, reason: null, dryRun: false, flags: noScope };
 
-function readGivenCommand(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
+function readGivenCommand(given: Given, path: Path, { verbs, readCommand }: GivenContext): ParsedCaseCommand | Problem {
   const { command, verb, args } = given;
   const [problem] = exactlyOne("A question", ["verb", "command"])({
     ...(command && { command }),
@@ -118,7 +118,7 @@ interface ParsedPlaces {
 }
 
 /** The listed places, or else those that the command names. */
-function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadContext): ParsedPlaces {
+function readPlaces(given: Given, command: ParsedCaseCommand, { path, context }: ReadContext): ParsedPlaces {
   if (given.places !== undefined) {
     const places = given.places.flatMap((place, index) =>
       parsePlaces(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
@@ -139,7 +139,7 @@ function readPlaces(given: Given, command: ReadCommand, { path, context }: ReadC
   };
   const parsed = targets.map(({ name, spec }) => ({
     path: given.command === undefined ? [...path, "args", name] : [...path, "command"],
-    ...readTypedPlace(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
+    ...parseCommandTarget(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
   }));
   return {
     places: parsed.map((entry) => ("message" in entry ? entry : entry.place)),

@@ -1,7 +1,7 @@
 // Parses a place written as cluster:namespace/kind/name, in policy test cases and on the command line.
 
-import { spelledKind } from "../../approvals/lint/kinds.ts";
-import { suggestion } from "../../config/suggestion.ts";
+import { canonicalKind } from "../../approvals/lint/kinds.ts";
+import { formatSuggestion } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
 
 export interface PlaceContext {
@@ -19,7 +19,7 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
   const configured = context.clusters.find((entry) => entry.name === cluster);
   if (configured === undefined) {
     const names = context.clusters.map((entry) => entry.name);
-    return { message: `“${text}” names no cluster that is configured; ${suggestion(cluster, names)}` };
+    return { message: `“${text}” names no cluster that is configured; ${formatSuggestion(cluster, names)}` };
   }
   const [namespace = "", kind = "", name = "", ...more] = path.split("/");
   if (more.length > 0 || (kind === "" && name !== "") || (kind !== "" && name === ""))
@@ -28,7 +28,7 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
     cluster,
     environment: configured.environment,
     namespace: namespace === "" ? null : namespace,
-    kind: kind === "" ? "" : spelledKind(kind.toLowerCase()),
+    kind: kind === "" ? "" : canonicalKind(kind.toLowerCase()),
     name,
     labels: {},
   };

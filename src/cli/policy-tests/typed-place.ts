@@ -1,6 +1,6 @@
 // Parses a test case's place from a command as people type it. No cluster is queried, so names are not looked up.
 
-import { spelledKind } from "../../approvals/lint/kinds.ts";
+import { canonicalKind } from "../../approvals/lint/kinds.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -21,14 +21,14 @@ export interface TargetContext {
   readonly channel: Scope;
 }
 
-export type TypedPlace = { readonly place: Place; readonly warning?: string } | { readonly message: string };
+export type ParsedTarget = { readonly place: Place; readonly warning?: string } | { readonly message: string };
 
 /** `text` is "" for a command without a target, which is then about its namespace or cluster. */
-export function readTypedPlace(
+export function parseCommandTarget(
   text: string,
   { spec, flags, channel }: TargetContext,
   context: PlaceContext,
-): TypedPlace {
+): ParsedTarget {
   const kinds = spec.kinds.map(singularOf);
   const findVerbKind = (word: string) =>
     kinds.find((kind) => [word, singularOf(word)].includes(kind.split(".")[0] ?? ""));
@@ -50,7 +50,7 @@ export function readTypedPlace(
   // A verb that takes a namespace or any object, like `diagnose`, is mostly asked about a workload.
   const defaultKind = kinds[0] ?? (spec.scope === "object" ? undefined : "deployment.apps");
   const typedKind = parts.kind?.toLowerCase();
-  const kind = typedKind === undefined ? defaultKind : (findVerbKind(typedKind) ?? spelledKind(typedKind));
+  const kind = typedKind === undefined ? defaultKind : (findVerbKind(typedKind) ?? canonicalKind(typedKind));
   if (kind !== undefined && isClusterWide(kind)) return placeAt(`${parts.namespace ?? ""}/${kind}/${parts.name}`);
   if (kind !== undefined && namespace !== null) return placeAt(`${namespace}/${kind}/${parts.name}`);
   const message = `“${text}” names no ${namespace === null ? "namespace" : "kind"}, and no cluster is asked here. Write it as NAMESPACE/KIND/NAME.`;
@@ -59,7 +59,7 @@ export function readTypedPlace(
   return "message" in asNamespace ? asNamespace : { ...asNamespace, warning: `${message} It is read as a namespace.` };
 }
 
-const toParsedTarget = (parsed: Place | { readonly message: string }): TypedPlace =>
+const toParsedTarget = (parsed: Place | { readonly message: string }): ParsedTarget =>
   "message" in parsed ? parsed : { place: parsed };
 
 const isClusterWide = (kind: string): boolean =>

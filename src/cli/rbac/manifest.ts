@@ -20,7 +20,7 @@ import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import type { RbacOptions, Rights } from "./options.ts";
 import { rbacSummary } from "./summary.ts";
-import { basicReads, verbRightsIn, watchReads } from "./verbs.ts";
+import { basicReads, clusterVerbRights, watchReads } from "./verbs.ts";
 
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
@@ -73,7 +73,7 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
   const mapping = cluster.impersonation;
   const listed = (options.kinds ?? []).map(parseKind);
   const allVerbs = options.allVerbs === true;
-  const verbs = verbRightsIn(config, cluster, { listed, allVerbs });
+  const verbs = clusterVerbRights(config, cluster, { listed, allVerbs });
   const unlinked = mapping?.unlinked ?? null;
   return {
     installation: config.installation,

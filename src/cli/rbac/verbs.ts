@@ -3,12 +3,12 @@
 import { allowingRules } from "../../approvals/policy/may-ever.ts";
 import { verbs } from "../../commands/index.ts";
 import {
-  alwaysRead,
+  baseReadResources,
   isClusterScoped,
   isHelmVerb,
-  readByWatches,
-  readsListed,
+  readsListedKinds,
   verbReads,
+  watchReadResources,
 } from "../../commands/reads.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { listAt } from "../../core/json/json.ts";
@@ -34,7 +34,7 @@ export interface VerbChoice {
 }
 
 /** A verb is in the list unless it is certain that it can't run. */
-export function verbRightsIn(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
+export function clusterVerbRights(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
   return [...verbs.values()].flatMap((verb) => {
     const rules = isConfigured(config, verb) ? rulesAllowingVerb(config, cluster, verb) : [];
     const isNeeded = rules.length > 0 || choice.allVerbs || isNeededByQualityGate(config, verb);
@@ -82,7 +82,7 @@ function verbRights(verb: AnyAction, listed: readonly ListedKind[], isVerbNamed:
   );
   const resources = [
     ...verbReads(verb).filter((resource) => isVerbNamed || resource !== "secrets"),
-    ...(readsListed(verb) ? listed.map(kindText) : []),
+    ...(readsListedKinds(verb) ? listed.map(kindText) : []),
   ];
   return { name: verb.name, role: roleForVerb(verb.name), access, reads: resources.map(toReadRule) };
 }
@@ -104,6 +104,7 @@ function toReadRule(text: string): ReadRule {
 }
 
 /** The resources that the topics of watches read. They include no Secrets. */
-export const watchReads = (): readonly ReadRule[] => [...new Set([...alwaysRead, ...readByWatches])].map(toReadRule);
+export const watchReads = (): readonly ReadRule[] =>
+  [...new Set([...baseReadResources, ...watchReadResources])].map(toReadRule);
 
-export const basicReads: readonly ReadRule[] = alwaysRead.map(toReadRule);
+export const basicReads: readonly ReadRule[] = baseReadResources.map(toReadRule);

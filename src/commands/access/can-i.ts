@@ -12,7 +12,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { flag, scope, type Target, targetCluster, withKeyword, word } from "../../core/verbs/params.ts";
-import { verbNamed as withoutAlias } from "../../core/verbs/verb-aliases.ts";
+import { resolveVerbName as withoutAlias } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 

@@ -1,6 +1,6 @@
 // `done`: lets the holder of a grant end it early. Like `revoke`, but only for the holder.
 
-import { endedMessage } from "../../changes/render/grant.ts";
+import { grantEndedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
@@ -15,6 +15,6 @@ export const done = defineOwn({
   needs: ["grants"],
   run: async ({ grants }, args, commandContext) => {
     const ended = await grants.end(args.grant, commandContext.person, { how: "done", reason: null });
-    return isRefusal(ended) ? ended : endedMessage(ended);
+    return isRefusal(ended) ? ended : grantEndedMessage(ended);
   },
 });

@@ -2,7 +2,7 @@
 // It needs the same approvals as a new grant.
 
 import { draft, mergePatch } from "../../changes/drafts/change.ts";
-import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { findAccessRole, readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { expiresAfter } from "../../changes/grants/grant-objects.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { expandRules } from "../../core/kube/compare-rules.ts";
@@ -64,7 +64,7 @@ export const extend = defineChange({
         `${grant.id} can't be extended, it is ${grant.state}: ${grant.says}`,
         formatRegrantHint(grant),
       );
-    const role = roleNamed(grants.catalogue, grant.role);
+    const role = findAccessRole(grants.catalogue, grant.role);
     if (isRefusal(role)) return role;
     const request = await findRequest(requests, grant.id);
     if (isRefusal(request)) return request;
@@ -147,7 +147,7 @@ async function currentRules(
   role: RoleConfig,
 ): Promise<readonly RightsRule[] | Refusal> {
   const cluster = requireCluster(clusters, grant.objects.at(-1)?.cluster ?? "");
-  return isRefusal(cluster) ? cluster : boundRules(cluster, role, grantNamespace(grant));
+  return isRefusal(cluster) ? cluster : readRoleRules(cluster, role, grantNamespace(grant));
 }
 
 function grantNamespace(grant: Grant): string | null {

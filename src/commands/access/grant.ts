@@ -2,9 +2,9 @@
 // The access needs approval, and a component other than the bot ends it in the cluster.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { findAccessRole, readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { grantKinds } from "../../changes/grants/grant-objects.ts";
-import { checkGrantLength, credentialFor, parseGrantStart } from "../../changes/grants/grant-time.ts";
+import { checkGrantLength, chooseCredential, parseGrantStart } from "../../changes/grants/grant-time.ts";
 import { type Person, toPersonRef } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -13,7 +13,7 @@ import { formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, parsedFlag, parsedWord, place, type Target, withKeyword, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { type GrantFacts, grantDraft, whereText } from "../../features/access/model/grant-draft.ts";
+import { formatGrantScope, type GrantFacts, grantDraft } from "../../features/access/model/grant-draft.ts";
 import {
   type MembershipFacts,
   membershipDraft,
@@ -60,12 +60,12 @@ export const grant = defineChange({
     args,
     commandContext,
   ): Promise<GrantFacts | MembershipFacts | Refusal> => {
-    const role = roleNamed(grants.catalogue, args.role);
+    const role = findAccessRole(grants.catalogue, args.role);
     if (isRefusal(role)) return role;
     const isMembership = role.bound.kind === "membership";
     const place = isMembership ? null : grantPlace(role, args);
     if (isRefusal(place)) return place;
-    const credential = credentialFor(role, args.as);
+    const credential = chooseCredential(role, args.as);
     if (isRefusal(credential)) return credential;
     const commandFor = (lengthMs: number) => formatGrantCommand(role, { ...args, for: lengthMs }, placeText(args.on));
     const lengthRefusal = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
@@ -82,9 +82,9 @@ export const grant = defineChange({
     if (isRefusal(cluster)) return cluster;
     const kinds = await grantKinds(cluster);
     if (isRefusal(kinds)) return kinds;
-    const rules = await boundRules(cluster, role, place.namespace);
+    const rules = await readRoleRules(cluster, role, place.namespace);
     if (isRefusal(rules)) return rules;
-    const where = whereText(place.cluster, place.namespace);
+    const where = formatGrantScope(place.cluster, place.namespace);
     const same = held.lasting.find((other) => isSameBindingGrant(other, { role: role.name, where })) ?? null;
     const gained = await findGainedRights(cluster, names, {
       rules,

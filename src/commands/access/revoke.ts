@@ -1,6 +1,6 @@
 // `revoke`: ends a grant at once, and confirms only after the removal was read back.
 
-import { endedMessage } from "../../changes/render/grant.ts";
+import { grantEndedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
@@ -22,6 +22,6 @@ export const revoke = defineOwn({
       how: "revoked",
       reason: parseReason(args.reason),
     });
-    return isRefusal(ended) ? ended : endedMessage(ended);
+    return isRefusal(ended) ? ended : grantEndedMessage(ended);
   },
 });

@@ -1,7 +1,7 @@
 // `temporary`: lists everything that starts or ends by itself, such as grants, planned starts and freezes.
 
 import { code, message, type Piece, personName, type Span, time } from "../../core/messages/message.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 
@@ -31,7 +31,7 @@ export const temp = defineRead({
   },
 });
 
-function renderEntry({ id, what, userId, from, until }: TemporaryThing): Piece {
+function renderEntry({ id, what, userId, from, until }: ExpiringItem): Piece {
   const holder: readonly Span[] = userId === null ? [] : [", ", personName(userId)];
   const begins: readonly Span[] = from === null ? [] : [", from ", time(from)];
   const ends: readonly Span[] = until === null ? [] : [", until ", time(until)];

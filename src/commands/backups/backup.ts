@@ -12,7 +12,7 @@ import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { postgresBackup } from "../../kubernetes/backups/cloudnative-pg.ts";
 import { backupLabel, sourceKinds, systemLabel } from "../../kubernetes/backups/system.ts";
 import { veleroBackup } from "../../kubernetes/backups/velero.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
+import { buildCreation, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
 
 /** Kubernetes' role `view` covers no custom resources, so watching one needs rights too. */
 const createAndWatch = ["create", "get", "list", "watch"];
@@ -56,7 +56,7 @@ function draftJobBackup(origin: Origin, commandContext: CommandContext): Draft |
 function draftOperatorBackup(origin: Origin, commandContext: CommandContext): Draft | Refusal {
   const content = origin.makes.group === "velero.io" ? veleroBackup(origin) : postgresBackup(origin);
   if (isRefusal(content)) return content;
-  const change = creationFrom(origin, content, commandContext);
+  const change = buildCreation(origin, content, commandContext);
   return draft({
     title: `Back up ${formatObjectInProse(origin.ref)}, as Backup ${change.object.name}`,
     changes: [change],

@@ -8,7 +8,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { flag, optionalParsedWord, parsedFlag, scope, wholeNumber } from "../../core/verbs/params.ts";
 import { buildDigest, shortHash } from "./findings/digest.ts";
 import { placeText } from "./findings/fixes.ts";
-import { render, type Shown } from "./findings/render.ts";
+import { type FindingFilter, render } from "./findings/render.ts";
 import { allChecks } from "./topics/index.ts";
 
 const checkNamesText = [...checkSets, ...allChecks.map(({ name }) => name)].join(", ");
@@ -86,7 +86,7 @@ function readSet(text: string): string | Refusal {
   );
 }
 
-function readShown(text: string): Shown | Refusal {
+function readShown(text: string): FindingFilter | Refusal {
   if (text === "new" || text === "known") return text;
   return refuse(
     "bad-argument",

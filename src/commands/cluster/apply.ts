@@ -16,7 +16,7 @@ import { appliedGoal } from "../spark/applications/plan.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";
-import { formatReadAs } from "./rights/read-as.ts";
+import { yamlCoercionNotes } from "./rights/read-as.ts";
 
 interface Facts {
   readonly cluster: string;
@@ -78,7 +78,7 @@ export const apply = defineChange({
     const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
     const objects = await prepareAll(cluster, parsedManifest, options);
     if (isRefusal(objects)) return objects;
-    const readAs = stages.now.flatMap(formatReadAs);
+    const readAs = stages.now.flatMap(yamlCoercionNotes);
     return { cluster: cluster.info.name, objects, readAs, later: stages.laterText, laterCount: stages.laterCount };
   },
   decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {

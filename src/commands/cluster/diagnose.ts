@@ -22,8 +22,8 @@ import type { Facts } from "../diagnose/facts.ts";
 import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
 import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
-import { gatherAlone, gatherShared, judge } from "../diagnose/gather/shared-work.ts";
-import { withinPolicy } from "../diagnose/gather/within-policy.ts";
+import { diagnoseCached, gatherShared, gatherUnshared } from "../diagnose/gather/shared-work.ts";
+import { restrictByPolicy } from "../diagnose/gather/within-policy.ts";
 
 export interface DiagnosisResult {
   readonly cluster: string;
@@ -63,7 +63,12 @@ export const diagnose = defineRead({
   },
   needs: ["clusters", "clock", "systems", "policy", "checks"],
   observe: async (ports, { target }, { person }) =>
-    runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone, gatherShared),
+    runDiagnosis(
+      { ...ports, clusters: await restrictByPolicy(ports, target, person) },
+      target,
+      person.zone,
+      gatherShared,
+    ),
   answer: ({ cluster, diagnosis, pictures, releases, symptoms, pages }, { why }, { isForProgram = false }) => {
     const rendered = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
     const cause = diagnosis.causes[0]?.message ?? null;
@@ -86,7 +91,7 @@ export async function runDiagnosis(
   { clusters, clock, systems }: Pick<Ports, "clusters" | "clock" | "systems">,
   target: Target,
   zone: string,
-  gather = gatherAlone,
+  gather = gatherUnshared,
 ): Promise<DiagnosisResult | Refusal> {
   const cluster =
     target.kind === "everything"
@@ -100,7 +105,7 @@ export async function runDiagnosis(
   ]);
   if (isRefusal(facts)) return facts;
   await yieldToEventLoop();
-  const diagnosis = judge(facts, external);
+  const diagnosis = diagnoseCached(facts, external);
   const signalPictures = diagnosis.causes.length === 0 ? [] : external.signals.flatMap(({ picture }) => picture ?? []);
   const releases = target.kind === "object" ? releaseMarkers(facts, target.object.name) : [];
   const pictures = signalPictures

@@ -12,10 +12,10 @@ import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
-import { locate } from "./manifests/apply-object.ts";
+import { locateDocument } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { splitStages } from "./manifests/stages.ts";
-import { formatReadAs } from "./rights/read-as.ts";
+import { yamlCoercionNotes } from "./rights/read-as.ts";
 
 interface Facts {
   readonly diffs: readonly ObjectDiff[];
@@ -68,7 +68,7 @@ export const diff = defineRead({
       const { before, after } = withZeros({ before: shown[2 * index] ?? null, after: shown[2 * index + 1] ?? null });
       diffs.push({ name, text: textDiff(name, before, after) });
     }
-    return { diffs, readAs: stages.now.flatMap(formatReadAs), laterCount: stages.laterCount };
+    return { diffs, readAs: stages.now.flatMap(yamlCoercionNotes), laterCount: stages.laterCount };
   },
   answer: ({ diffs, readAs, laterCount }) => {
     const notes: Part[] = readAs.map((text) => ({ kind: "small", text: [text] }));
@@ -126,7 +126,7 @@ async function documentTargets(
   const definesKinds = documents.some(({ content }) => content.kind === "CustomResourceDefinition");
   const targets: Target[] = [];
   for (const manifest of documents) {
-    const place = await locate(cluster, manifest, namespace);
+    const place = await locateDocument(cluster, manifest, namespace);
     if (!isRefusal(place)) targets.push({ kind: "object", object: { ...place, uid: "" } });
     else if (place.code === "no-such-kind" && definesKinds) targets.push(scopeIn(cluster, null));
     else return place;

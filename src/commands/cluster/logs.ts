@@ -2,7 +2,7 @@
 
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { onlyTheLast, withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { findLogError } from "../../core/text/log-error.ts";
@@ -161,5 +161,5 @@ export function logGaps({ log, startedAt, now, counts }: LogCoverage, askedMs: n
   if (counts.shown < counts.matching) return [`${gapPrefix}: only the last ${counted(counts.shown, "line")} fit.`];
   if (log.more) return [`${gapPrefix}: only the last ${counted(counts.read, "line")} could be read.`];
   if (startedAt === undefined || startedAt <= now - askedMs) return [];
-  return [`This covers ${onlyTheLast(now - startedAt, askedMs)}: the container started then.`];
+  return [`This covers ${formatShortfall(now - startedAt, askedMs)}: the container started then.`];
 }

@@ -16,7 +16,7 @@ import { pauseRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
 import { isCronJob, pauseCronJob } from "./workloads/cron-job.ts";
-import { factsOfPause } from "./workloads/template-facts.ts";
+import { pauseFacts } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";
 
 export const pause = defineChange({
@@ -51,7 +51,7 @@ export const pause = defineChange({
       changes: [patchChange(live, { spec: { paused: true } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "resume", args: { target: name } }, says: "Resume the rollout" },
-      ...factsOfPause(live),
+      ...pauseFacts(live),
       notes: ["Running pods keep running. You can't roll back until the rollout is resumed."],
     });
     return isRollout(live.ref) ? pauseRollout(live, baseDraft) : baseDraft;

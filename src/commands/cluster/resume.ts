@@ -1,7 +1,7 @@
 // `resume`: continues the paused rollout of a Deployment or an Argo Rollout, or a suspended CronJob.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { boundTo, draft, formatObjectInProse, patchChange } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange, withBoundFields } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -60,7 +60,7 @@ export const resume = defineChange({
     }
     const baseDraft = draft({
       title: `Resume the rollout of ${formatObjectInProse(live.ref)}`,
-      changes: [boundTo(patchChange(live, { spec: { paused: false } }), "spec.template")],
+      changes: [withBoundFields(patchChange(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       ...templateFacts(withPodTemplate(live)),

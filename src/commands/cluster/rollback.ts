@@ -21,11 +21,16 @@ import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
-import { lastReady, startsTheSame, undoneAnnotations, undoTarget } from "../../kubernetes/revisions/undo-target.ts";
+import { lastReady, startsSamePods, undoneAnnotations, undoTarget } from "../../kubernetes/revisions/undo-target.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
-import { editsToRevision, findDeclared, findRunningBefore, formatReturnToRunning } from "./edits/to-revision.ts";
+import {
+  editsToRevision,
+  findDeclaredRevision,
+  findRunningPredecessor,
+  formatReturnToRunning,
+} from "./edits/to-revision.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -94,7 +99,7 @@ export const rollback = defineChange({
     }
     const planned = objectChanges(approved).find(({ object }) => fullName(object) === name);
     const targetsPrevious = planned === undefined && args.to === undefined;
-    const running = targetsPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
+    const running = targetsPrevious && declared !== undefined ? findRunningPredecessor(revisions, declared) : undefined;
     const chosen =
       running ?? (planned === undefined ? undoTarget(revisions, args.to) : findRequestedRevision(planned, revisions));
     // The owner may have a release that the cluster's history does not know.
@@ -109,7 +114,7 @@ export const rollback = defineChange({
     const edits = editsToRevision({ live, revisions }, chosen, declared);
     if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), chosen.template)) {
       if (declared !== undefined && edits.fields.length > 0)
-        return { ...draftReturnToRunning(live, chosen, findDeclared(revisions, declared)), edits };
+        return { ...draftReturnToRunning(live, chosen, findDeclaredRevision(revisions, declared)), edits };
       const refusal =
         checkRolledOut(live) ??
         refuse(
@@ -221,7 +226,7 @@ function lastHealthyField(
 }
 
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>
-  startsTheSame(mapAt(object, "spec", "template"), template);
+  startsSamePods(mapAt(object, "spec", "template"), template);
 
 function refuseRestartOnly(name: string, chosen: Revision, healthierRevision: Revision): Refusal {
   const message = `Revision ${chosen.revision} of ${name} has the same images as now (${formatImages(chosen)}). It only differs by a restart.`;

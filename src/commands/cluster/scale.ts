@@ -1,13 +1,13 @@
 // `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, mergePatch, mergePatchWhile } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, guardedMergePatch, mergePatch } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { type Edits, replicasPath } from "../../core/records/edit.ts";
-import type { Bound } from "../../core/records/object-change.ts";
+import type { BoundFields } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -123,12 +123,12 @@ export const scale = defineChange({
     if (live.rollouts.length > 0) return withOwnPodsOnlyNote(live, base);
     if (!isRollout(live.ref)) return base;
     const goals = [rolloutGoal(live, { after: "scale", hash: "", replicas: args.replicas })];
-    return { ...base, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
+    return { ...base, changes: [{ ...guardedMergePatch(live, body, []), ...bound }], goals };
   },
 });
 
 /** Scaling up from zero starts a template that no pod runs yet. The Scale object does not show it. */
-function templateBinding({ object }: Workload): Bound {
+function templateBinding({ object }: Workload): BoundFields {
   const template = mapAt(object, "spec", "template");
   return {
     fields: [],

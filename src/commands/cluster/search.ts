@@ -27,8 +27,8 @@ import { readDuration } from "../../core/verbs/read-args.ts";
 import { readPodPattern } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
-import { checkLogAccess, logServerFor, serverClusters } from "./logs/log-server.ts";
-import { emptyStartGap, firstTenth } from "./logs/period-start.ts";
+import { checkLogAccess, chooseLogServer, serverClusters } from "./logs/log-server.ts";
+import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
 import { hasLinesIn, recentRange, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
@@ -67,7 +67,7 @@ export const search = defineRead({
   },
   needs: ["clusters", "systems"],
   looksAt: async ({ clusters, systems }, { target, system: named }) => {
-    const server = logServerFor(systems, { cluster: targetCluster(target), named });
+    const server = chooseLogServer(systems, { cluster: targetCluster(target), named });
     if (isRefusal(server)) return server;
     const namespace = targetNamespace(target);
     const { system } = server;
@@ -83,7 +83,7 @@ export const search = defineRead({
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
     const { target, text = "", level = null, since: sinceMs = defaultSinceMs } = args;
-    const server = logServerFor(systems, { cluster: targetCluster(target), named: args.system });
+    const server = chooseLogServer(systems, { cluster: targetCluster(target), named: args.system });
     if (isRefusal(server)) return server;
     const namespace = targetNamespace(target);
     const view = narrowToCluster(server.clusterScope, targetCluster(target));
@@ -95,7 +95,7 @@ export const search = defineRead({
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     const where = formatWhere(target, view);
-    const start = firstTenth(query);
+    const start = retentionProbeRange(query);
     const isRetained =
       start === null || (await trackWait(server.title, hasLinesIn(server.logs, { ...query, ...start })));
     const retentionGaps = isRetained ? [] : [emptyStartGap(`${server.title} has no line of ${where}`, start, sinceMs)];

@@ -13,8 +13,8 @@ import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, parsedFlag, withExample, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { checkLogAccess, serverClusters } from "./logs/log-server.ts";
-import { emptyStartGap, firstTenth } from "./logs/period-start.ts";
-import { serverFor } from "./logs/server-for.ts";
+import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
+import { chooseServer } from "./logs/server-for.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
@@ -72,7 +72,7 @@ export const traces = defineRead({
     };
     const found = await trackWait(server.title, server.traces.find(query, maxRows));
     if (isRefusal(found)) return found;
-    const start = firstTenth(range);
+    const start = retentionProbeRange(range);
     const earlyTraces = start && (await trackWait(server.title, server.traces.find({ ...query, ...start }, 1)));
     const isEmpty =
       start && earlyTraces && !isRefusal(earlyTraces) && earlyTraces.failed.length + earlyTraces.slow.length === 0;
@@ -137,6 +137,6 @@ function chooseTraceServer(
   const sameType = all.filter((server) => server.system === system);
   const systemType = { title: "trace system", known: "jaeger, zipkin or tempo" };
   return sameType.length > 0
-    ? serverFor(sameType, { cluster, named: instance }, systemType)
-    : serverFor(all, { cluster, named: system ?? instance }, systemType);
+    ? chooseServer(sameType, { cluster, named: instance }, systemType)
+    : chooseServer(all, { cluster, named: system ?? instance }, systemType);
 }

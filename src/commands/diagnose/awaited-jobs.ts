@@ -4,7 +4,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { nameOf } from "./object-names.ts";
 
 /** Returns the init container that is still running while the pod is pending. */
-export function waitingInit(pod: KubeObject): Json | undefined {
+export function findRunningInitContainer(pod: KubeObject): Json | undefined {
   if (textAt(pod, "status", "phase") !== "Pending") return undefined;
   const running = listAt(pod, "status", "initContainerStatuses")
     .filter((status) => at(status, "state", "running") !== undefined)
@@ -19,8 +19,8 @@ export function waitingInit(pod: KubeObject): Json | undefined {
  * Guesses that the pod waits for the Job if the init container names it, or if both use the same image. Nothing else
  * says what an init container waits for.
  */
-export function isAwaited(job: KubeObject, pod: KubeObject): boolean {
-  const [{ namespace, name }, init] = [nameOf(job), waitingInit(pod)];
+export function isAwaitedByPod(job: KubeObject, pod: KubeObject): boolean {
+  const [{ namespace, name }, init] = [nameOf(job), findRunningInitContainer(pod)];
   if (init === undefined || nameOf(pod).namespace !== namespace) return false;
   if (JSON.stringify([at(init, "command"), at(init, "args"), at(init, "env")]).includes(name)) return true;
   const podImages = listAt(pod, "spec", "containers").map(imageRepository);

@@ -4,7 +4,7 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { listContainers } from "../../core/kube/containers.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
-import { isWanted } from "../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { nameOf, type ObjectName } from "./object-names.ts";
 import {
@@ -22,7 +22,7 @@ export const inSameNamespace = (object: KubeObject, other: KubeObject): boolean 
 const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readonly KubeObject[]> => {
   const labelled = snapshot
     .all("Pod")
-    .filter(isWanted)
+    .filter(isActivePod)
     .flatMap((pod) => labelKeys(pod, labelsOf(pod)).map((label) => ({ label, pod })));
   return new Map(
     [...Map.groupBy(labelled, ({ label }) => label)].map(([label, all]) => [label, all.map(({ pod }) => pod)]),
@@ -30,7 +30,7 @@ const podsByLabel = memoizeWeak((snapshot: Snapshot): ReadonlyMap<string, readon
 });
 
 /** Returns a service's pods, among those that were read. */
-export const podsBehind = (snapshot: Snapshot, service: KubeObject): readonly KubeObject[] =>
+export const servicePods = (snapshot: Snapshot, service: KubeObject): readonly KubeObject[] =>
   (podsByLabel(snapshot).get(selectorIndexKey(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
 
 const workloadsByNamespace = memoizeWeak((snapshot: Snapshot) =>
@@ -70,7 +70,7 @@ export const hasReadyEndpoint = (snapshot: Snapshot, service: KubeObject): boole
   serviceEndpoints(snapshot, service)?.some((endpoint) => at(endpoint, "conditions", "ready") !== false) === true;
 
 /** Returns the ingress and the workloads behind these services, so that their diagnoses show the ingress's problems. */
-export function reachedBy(
+export function ingressAndWorkloads(
   snapshot: Snapshot,
   ingress: KubeObject,
   serviceNames = ingressServiceNames(ingress),
@@ -79,12 +79,12 @@ export function reachedBy(
   const services = serviceNames
     .map((name) => snapshot.get({ kind: "Service", namespace, name }))
     .filter((service) => service !== undefined);
-  const workloads = services.flatMap((service) => workloadsBehind(snapshot, service)).map(nameOf);
+  const workloads = services.flatMap((service) => serviceWorkloads(snapshot, service)).map(nameOf);
   const unique = new Map(workloads.map((workload) => [`${workload.kind} ${workload.name}`, workload]));
   return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
 }
 
-export const portsIn = (pod: KubeObject): readonly Json[] =>
+export const containerPorts = (pod: KubeObject): readonly Json[] =>
   listContainers(pod.spec, "app-first").flatMap((container) => listAt(container, "ports"));
 
 export interface Port {
@@ -99,7 +99,7 @@ export const portProtocol = (port: Json | undefined): string => textAt(port, "pr
 /** Returns the number and name of the container port that a service's port leads to. */
 export function targetPort(pod: KubeObject, port: Json): Port {
   const target = at(port, "targetPort") ?? at(port, "port");
-  const declared = portsIn(pod).find((candidate) =>
+  const declared = containerPorts(pod).find((candidate) =>
     [at(candidate, "name"), at(candidate, "containerPort")].includes(target),
   );
   const number = typeof target === "number" ? target : numberAt(declared, 0, "containerPort");
@@ -107,13 +107,13 @@ export function targetPort(pod: KubeObject, port: Json): Port {
 }
 
 /** Returns the ingresses and routes that lead to a service. */
-export const findEntrances = (snapshot: Snapshot, service: KubeObject): readonly ObjectName[] =>
+export const findIngressesAndRoutes = (snapshot: Snapshot, service: KubeObject): readonly ObjectName[] =>
   snapshot.dependents(nameOf(service)).filter(({ kind }) => kind === "Ingress" || kind.endsWith("Route"));
 
 /** Returns the workloads that a service selects, by their pods or their templates. */
-export function workloadsBehind(snapshot: Snapshot, service: KubeObject): readonly KubeObject[] {
+export function serviceWorkloads(snapshot: Snapshot, service: KubeObject): readonly KubeObject[] {
   const selected = namespaceWorkloads(snapshot, service).filter((workload) =>
     selects(service, templateLabels(workload)),
   );
-  return [...new Set([...podsBehind(snapshot, service).map(snapshot.workload), ...selected])];
+  return [...new Set([...servicePods(snapshot, service).map(snapshot.workload), ...selected])];
 }

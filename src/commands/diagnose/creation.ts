@@ -2,11 +2,11 @@
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { conditionIn } from "../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../kubernetes/health/conditions.ts";
 import { firstSeen, lastSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { nameOf } from "./object-names.ts";
-import { type DependsOn, type Release, replicaSetRelease } from "./release.ts";
+import { type Release, replicaSetRelease, type TemplateFieldPicker } from "./release.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export interface UncreatedPods {
@@ -17,7 +17,7 @@ export interface UncreatedPods {
   readonly since: number | null;
   readonly missing: number;
   /** Returns the release whose pods are refused, if the refusal began with it and depends on a field that it changed. */
-  readonly release: (dependsOn?: DependsOn) => Release | null;
+  readonly release: (dependsOn?: TemplateFieldPicker) => Release | null;
 }
 
 /** Controllers back off to one retry every 17 minutes (client-go's default rate limiter). */
@@ -30,13 +30,14 @@ export function findUncreated(snapshot: Snapshot): readonly UncreatedPods[] {
       const missing = missingPodCount(controller);
       const refusal = missing > 0 ? findRefusal(snapshot, controller) : null;
       if (refusal === null) return [];
-      const release = (dependsOn?: DependsOn) => replicaSetRelease(snapshot, controller, refusal.since, dependsOn);
+      const release = (dependsOn?: TemplateFieldPicker) =>
+        replicaSetRelease(snapshot, controller, refusal.since, dependsOn);
       return [{ ...refusal, missing, workload: snapshot.workload(controller), release }];
     });
   const covered = new Set(found.map(({ workload }) => workload));
   // A Deployment repeats the condition of its ReplicaSets, which helps if those were not read.
   const fromDeployments = snapshot.all("Deployment").flatMap((workload): readonly UncreatedPods[] => {
-    const failure = covered.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
+    const failure = covered.has(workload) ? null : readCondition(workload, "ReplicaFailure");
     if (failure?.isTrue !== true || failure.message === "") return [];
     return [{ workload, reported: failure.message, since: failure.since, missing: 1, release: () => null }];
   });
@@ -55,7 +56,9 @@ function missingPodCount(controller: KubeObject): number {
     case "CronJob":
       return at(controller, "spec", "suspend") === true ? 0 : 1;
     case "Job": {
-      const isOver = ["Complete", "Failed", "Suspended"].some((type) => conditionIn(controller, type)?.isTrue === true);
+      const isOver = ["Complete", "Failed", "Suspended"].some(
+        (type) => readCondition(controller, type)?.isTrue === true,
+      );
       const remaining =
         numberAt(controller, Infinity, "spec", "completions") - numberAt(controller, 0, "status", "succeeded");
       return isOver
@@ -69,7 +72,7 @@ function missingPodCount(controller: KubeObject): number {
 }
 
 function findRefusal(snapshot: Snapshot, controller: KubeObject): Pick<UncreatedPods, "reported" | "since"> | null {
-  const failure = conditionIn(controller, "ReplicaFailure");
+  const failure = readCondition(controller, "ReplicaFailure");
   const lastScheduledAt = momentAt(controller, "status", "lastScheduleTime") ?? 0;
   const events = snapshot
     .events(nameOf(controller))

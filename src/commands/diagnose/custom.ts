@@ -22,5 +22,5 @@ export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && !textAt(object, "apiVersion").startsWith(`${sparkGroup}/`);
 
 /** Tests whether the status shows health or failure. Without either, calling the object healthy would be a guess. */
-export const isJudgeable = (object: KubeObject, now: number): boolean =>
+export const hasInformativeStatus = (object: KubeObject, now: number): boolean =>
   isWorking(object) || isDeletionHeld(object, now) || failuresOf(object).length > 0 || isRoute(object);

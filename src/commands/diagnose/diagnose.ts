@@ -14,7 +14,7 @@ import { type ObjectName, objectKey } from "./object-names.ts";
 import { isPastable } from "./pastable.ts";
 import { affectedKeys, type RankedFinding, rankFindings } from "./rank.ts";
 import { buildSnapshot, type Snapshot } from "./snapshot.ts";
-import { isAbout } from "./target.ts";
+import { isRelevantToTarget } from "./target.ts";
 import { listUnaffected } from "./unaffected.ts";
 import { withUpstream } from "./upstream.ts";
 import { withChanges } from "./used-changes.ts";
@@ -64,7 +64,7 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
   );
   // Findings that are unrelated to the target are dropped, however severe.
   const isRelevant = (finding: Finding): boolean =>
-    isAbout(snapshot, { ...finding, reach: affectedKeys(snapshot, finding) });
+    isRelevantToTarget(snapshot, { ...finding, reach: affectedKeys(snapshot, finding) });
   const relevant = withUpstream(snapshot, rankFindings(snapshot, found))
     .map((finding) => ({
       ...finding,

@@ -1,6 +1,6 @@
 // Defines the facts that are read about a target. They are the only input of a diagnosis.
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { PodPast } from "../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../core/kube/pod-past.ts";
 import type { SignalResult } from "../../core/ports/signals.ts";
 import type { ObjectName } from "./object-names.ts";
 
@@ -13,14 +13,14 @@ export interface Facts {
   readonly objects: readonly KubeObject[];
   /** Objects that others refer to, and that were looked up and do not exist. */
   readonly absent: readonly ObjectName[];
-  readonly logs: readonly LogEnd[];
+  readonly logs: readonly LogTail[];
   readonly certificates: readonly Certificate[];
   readonly helmReleases: readonly HelmRelease[];
   /** The other workloads of its namespace, as the watch caches know them. */
   readonly neighbours: readonly Neighbour[];
   readonly signals: readonly SignalResult[];
   /** What the watch caches saw happen to pods. */
-  readonly watched?: readonly PodPast[];
+  readonly watched?: readonly PodHistory[];
   /** Newest first; absent if changes were not watched. */
   readonly changes?: readonly UsedChange[];
   /** What could not be read, each as a short sentence. */
@@ -49,7 +49,7 @@ export interface Neighbour {
 }
 
 /** The last lines of a container's log, from its previous run if it has restarted. */
-export interface LogEnd {
+export interface LogTail {
   readonly pod: ObjectName;
   readonly container: string;
   readonly text: string;

@@ -13,7 +13,7 @@ export interface Evidence {
   readonly release?: Omit<BlamedRelease, "workload"> & { readonly workload: ObjectName };
 }
 
-export type Next =
+export type NextStep =
   /** A bot command, `VERB OBJECT FLAGS`, that a button runs. A change goes through its usual approvals. */
   | {
       readonly kind: "run";
@@ -39,7 +39,7 @@ export interface Finding {
   readonly evidence: readonly Evidence[];
   /** The directly affected objects, such as the pods that can't start. Their dependents are affected too. */
   readonly harmed: readonly ObjectName[];
-  readonly next: readonly Next[];
+  readonly next: readonly NextStep[];
   /** What findings about several workloads have in common, if that is not an object, such as a registry that is down. */
   readonly origin?: string;
   /** Routine work, such as the replacement of a node, looks the same for some minutes. */

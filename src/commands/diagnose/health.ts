@@ -1,7 +1,7 @@
 // Judges each workload's health once, for all causes of a diagnosis to share.
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { judgeIn } from "../../kubernetes/health/judge.ts";
+import { judgeInContext } from "../../kubernetes/health/judge.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import type { Finding } from "./finding.ts";
 import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
@@ -19,7 +19,7 @@ const healthEvaluator = memoizeWeak((snapshot: Snapshot) => {
   return memoizeWeak((workload: KubeObject): Health => {
     const { namespace } = nameOf(workload);
     const past = { events: events.get(namespace) ?? [], watched: watched.get(namespace) ?? [] };
-    return judgeIn(snapshot, { workload, pods: snapshot.pods(workload), ...past, now: snapshot.at });
+    return judgeInContext(snapshot, { workload, pods: snapshot.pods(workload), ...past, now: snapshot.at });
   });
 });
 
@@ -27,7 +27,7 @@ export const workloadHealth = (snapshot: Snapshot, workload: KubeObject): Health
 
 const symptomsByPod = memoizeWeak(({ symptoms }: Health) => Map.groupBy(symptoms, ({ pod }) => pod));
 
-export const workloadSymptoms = (snapshot: Snapshot, pod: KubeObject): readonly Symptom[] =>
+export const podSymptoms = (snapshot: Snapshot, pod: KubeObject): readonly Symptom[] =>
   symptomsByPod(workloadHealth(snapshot, snapshot.workload(pod))).get(nameOf(pod).name) ?? [];
 
 export const workloadPod = (workload: KubeObject, { pod }: Symptom): ObjectName => ({

@@ -1,5 +1,5 @@
 // Distinguishes errors that would repeat with the same program and settings from those that may be transient.
-import type { Next } from "./finding.ts";
+import type { NextStep } from "./finding.ts";
 
 const permanentErrorPatterns = [
   // Code or a library is missing, or does not fit.
@@ -13,9 +13,10 @@ const permanentErrorPatterns = [
 ];
 
 /** An unknown error counts as transient. */
-export const isLasting = (reason: string): boolean => permanentErrorPatterns.some((pattern) => pattern.test(reason));
+export const isPermanentError = (reason: string): boolean =>
+  permanentErrorPatterns.some((pattern) => pattern.test(reason));
 
-export const correctFirst: Next = {
+export const fixBeforeRerunStep: NextStep = {
   kind: "edit",
   message: "Running it again as it is won't help. Correct the program, its settings or its input first.",
 };

@@ -26,11 +26,11 @@ const lookupErrors = [
 ];
 
 /** Error messages of failed DNS lookups. */
-export const unresolved = new RegExp(lookupErrors.map(({ source }) => source).join("|"), "i");
+export const dnsFailurePattern = new RegExp(lookupErrors.map(({ source }) => source).join("|"), "i");
 
 /** Returns the lines about failed DNS lookups. A program may write its last output only to the termination message. */
 export const failedLookupLines = (snapshot: Snapshot, pod: KubeObject): readonly string[] =>
   [
     ...containersOf(pod).flatMap(({ end, isReady }) => (end === null || isReady ? [] : end.message.split(/\r?\n/))),
     ...logLines(snapshot, pod),
-  ].filter((line) => unresolved.test(line));
+  ].filter((line) => dnsFailurePattern.test(line));

@@ -4,7 +4,7 @@ import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { readLogLine } from "../../core/text/log-line.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
-import { brief } from "./brief.ts";
+import { redactAndShorten } from "./brief.ts";
 
 /** Evidence that quotes a log begins with this. */
 export const logPreface = "Its log says: ";
@@ -46,5 +46,5 @@ export function lastLogLine(log: string): string {
 function shorten(line: string): string {
   let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
   for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapperPrefix, "");
-  return brief(text.replace(/ SQLSTATE: \w{5}\b.*$/, ""), maxReasonLength);
+  return redactAndShorten(text.replace(/ SQLSTATE: \w{5}\b.*$/, ""), maxReasonLength);
 }

@@ -9,7 +9,7 @@ import { nameOf, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */
-export function isLongOver(snapshot: Snapshot, run: KubeObject, endedAt: number): boolean {
+export function isOutdatedFailure(snapshot: Snapshot, run: KubeObject, endedAt: number): boolean {
   if ((momentAt(snapshot.controller(run), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
   const { target } = snapshot;
   const isTarget =
@@ -31,7 +31,7 @@ export function isHarmlessLeftover(snapshot: Snapshot, pod: KubeObject): boolean
   const isBarePod = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
   if (isBarePod && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interruptExitCode)) return true;
   const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
-  return endedAt !== null && (isLongOver(snapshot, owner ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
+  return endedAt !== null && (isOutdatedFailure(snapshot, owner ?? pod, endedAt) || isRetried(snapshot, pod, endedAt));
 }
 
 /** A retry that has run this much longer than the failed run has passed the point of failure. */

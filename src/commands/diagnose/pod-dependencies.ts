@@ -4,8 +4,8 @@ import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { ObjectName } from "./object-names.ts";
 
-export type NeededKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
-export type PodDependency = ObjectName & { readonly kind: NeededKind };
+export type DependencyKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
+export type PodDependency = ObjectName & { readonly kind: DependencyKind };
 
 export function podDependencies(pod: KubeObject): readonly PodDependency[] {
   const spec = pod.spec;
@@ -15,7 +15,7 @@ export function podDependencies(pod: KubeObject): readonly PodDependency[] {
     ...containers.flatMap((container) => listAt(container, "env")).map((variable) => at(variable, "valueFrom") ?? null),
   ];
   const volumes = listAt(spec, "volumes");
-  const found: readonly (readonly [NeededKind, string])[] = [
+  const found: readonly (readonly [DependencyKind, string])[] = [
     ...envSources.flatMap((source) => [
       ["ConfigMap", textAt(source, "configMapRef", "name") || textAt(source, "configMapKeyRef", "name")] as const,
       ["Secret", textAt(source, "secretRef", "name") || textAt(source, "secretKeyRef", "name")] as const,

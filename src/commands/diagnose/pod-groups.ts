@@ -4,7 +4,7 @@ import { memoizeWeak } from "../../core/async/memoize.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { findCondition } from "../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { firstSeen } from "../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
@@ -14,7 +14,7 @@ import { isHarmlessLeftover } from "./past-failures.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Pods of one workload whose symptoms have the same `key`. */
-export interface Group<S> {
+export interface PodGroup<S> {
   readonly workload: KubeObject;
   readonly pods: readonly KubeObject[];
   /** The symptom of the first pod by name. */
@@ -30,7 +30,7 @@ interface Symptom {
 export function groupPodsBySymptom<S extends Symptom>(
   snapshot: Snapshot,
   findSymptom: (pod: KubeObject) => S | null,
-): readonly Group<S>[] {
+): readonly PodGroup<S>[] {
   const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
   for (const pod of relevantPods(snapshot)) {
     const symptom = findSymptom(pod);
@@ -51,19 +51,19 @@ export function groupPodsBySymptom<S extends Symptom>(
 }
 
 /** Returns the fields that every finding about a group of pods shares. */
-export const onWorkload = ({
+export const workloadFindingFields = ({
   workload,
   pods,
   since,
-}: Group<Symptom>): Pick<Finding, "object" | "since" | "harmed"> => ({
+}: PodGroup<Symptom>): Pick<Finding, "object" | "since" | "harmed"> => ({
   object: nameOf(workload),
   since,
   harmed: pods.map(nameOf),
 });
 
 /** Returns a phrase such as “2 of 4 pods” or “its pod”. */
-export function formatPodCount(snapshot: Snapshot, { workload, pods }: Group<Symptom>): string {
-  const total = snapshot.pods(workload).filter(isWanted).length;
+export function formatPodCount(snapshot: Snapshot, { workload, pods }: PodGroup<Symptom>): string {
+  const total = snapshot.pods(workload).filter(isActivePod).length;
   if (total <= 1) return "its pod";
   return pods.length >= total ? `all ${total} pods` : `${pods.length} of ${total} pods`;
 }
@@ -92,7 +92,7 @@ export function problemSince(snapshot: Snapshot, pod: KubeObject, reasons: reado
   ]);
 }
 
-export const namedIn = (object: KubeObject, kind: string, name: string): ObjectName => ({
+export const nameInSameNamespace = (object: KubeObject, kind: string, name: string): ObjectName => ({
   kind,
   name,
   namespace: textAt(object, "metadata", "namespace"),

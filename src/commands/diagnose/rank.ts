@@ -2,10 +2,10 @@
 
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
-import { type Finding, type Next, totalWeight } from "./finding.ts";
+import { type Finding, type NextStep, totalWeight } from "./finding.ts";
 import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { isAbout } from "./target.ts";
+import { isRelevantToTarget } from "./target.ts";
 
 export interface RankedFinding extends Finding {
   /** The weight of its evidence, out of 100. */
@@ -18,7 +18,7 @@ export interface RankedFinding extends Finding {
 }
 
 /** A finding with less weight than this is only a hint. */
-export const hintBelow = 50;
+export const hintWeightThreshold = 50;
 
 /** Clocks of nodes differ, and events come late. */
 const toleranceMs = 2 * minuteMs;
@@ -72,13 +72,16 @@ export const resultPreface = "As a result, ";
 /** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
 function withLastingEffects(snapshot: Snapshot, root: Finding, effects: readonly ScoredFinding[]): Finding {
   const lasting = effects
-    .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(snapshot, { ...finding, reach }))
+    .filter(
+      ({ cause, finding, reach }) =>
+        cause.outlastsCause === true && isRelevantToTarget(snapshot, { ...finding, reach }),
+    )
     .map(({ finding }) => finding)
     .slice(0, maxLastingEffects);
   if (lasting.length === 0) return root;
   const evidence = lasting.map(({ message }) => ({ message: `${resultPreface}${message}.`, weight: 15 }));
   const steps = [root, ...lasting].flatMap(({ next }) => next);
-  const textOf = (next: Next): string => (next.kind === "run" ? next.label : next.message);
+  const textOf = (next: NextStep): string => (next.kind === "run" ? next.label : next.message);
   return {
     ...root,
     evidence: root.evidence.toSpliced(1, 0, ...evidence),
@@ -100,7 +103,7 @@ const canExplain = (source: ScoredFinding, other: ScoredFinding): boolean =>
   other.cause.isRisk !== true &&
   (other.cause.comesFrom?.includes(source.cause.layer) ?? true) &&
   // A hint never hides a finding with stronger evidence.
-  (source.weight >= hintBelow || other.weight < hintBelow) &&
+  (source.weight >= hintWeightThreshold || other.weight < hintWeightThreshold) &&
   (source.finding.since === null ||
     other.finding.since === null ||
     source.finding.since <= other.finding.since + toleranceMs);

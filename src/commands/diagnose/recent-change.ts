@@ -16,12 +16,12 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
   const last = changes.toSorted((a, b) => b.at - a.at || (a.by < b.by ? -1 : 1))[0];
   // An object's creator is its first manager. The two times are whole seconds, and may differ by one.
   if (last === undefined || last.at <= (momentAt(object, "metadata", "creationTimestamp") ?? 0) + 1_000) return [];
-  const before = minutesBefore(last.at, since);
+  const before = formatMinutesBefore(last.at, since);
   return before === null ? [] : [{ message: `${last.by} changed it ${before}.`, weight: 10 }];
 }
 
 /** Returns a phrase such as “4 minutes before”; null if `at` is after `since`, or too long before it. */
-export function minutesBefore(at: number, since: number | null): string | null {
+export function formatMinutesBefore(at: number, since: number | null): string | null {
   if (since === null || at > since || since - at > maxLeadTimeMs) return null;
   const minutes = Math.round((since - at) / minuteMs);
   return `${minutes === 0 ? "less than a minute" : minutes === 1 ? "a minute" : `${minutes} minutes`} before`;

@@ -5,14 +5,14 @@ import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { isWanted } from "../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { startsAs, templateDigest } from "../../kubernetes/template-digest.ts";
+import { podIdentity, templateDigest } from "../../kubernetes/template-digest.ts";
 import { managedWrites, secondsAt } from "../../kubernetes/writers.ts";
-import type { Evidence, Next } from "./finding.ts";
+import type { Evidence, NextStep } from "./finding.ts";
 import { nameOf } from "./object-names.ts";
-import type { Group } from "./pod-groups.ts";
+import type { PodGroup } from "./pod-groups.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Argo Rollouts keeps the same annotations as the Deployment controller. */
@@ -31,7 +31,7 @@ export interface Release {
 }
 
 /** Picks the parts of a pod template that a cause depends on. A release that left them unchanged is not to blame. */
-export type DependsOn = (template: JsonObject) => Json;
+export type TemplateFieldPicker = (template: JsonObject) => Json;
 
 /** A problem that began within this time after a release may be caused by it. */
 const blameWindowMs = 15 * minuteMs;
@@ -40,24 +40,25 @@ const blameWindowMs = 15 * minuteMs;
  * Returns the release that a group of pods shares, if it may be the cause: the problem began soon after it, and no pod
  * of an earlier release has it. null otherwise.
  */
-export function releaseBehind(
+export function findBlamedRelease(
   snapshot: Snapshot,
-  group: Group<{ readonly key: string; readonly since: number | null }>,
-  dependsOn?: DependsOn,
+  group: PodGroup<{ readonly key: string; readonly since: number | null }>,
+  dependsOn?: TemplateFieldPicker,
 ): Release | null {
   const sets = [...new Set(group.pods.map((pod) => snapshot.controller(pod)))];
   const [replicaSet] = sets.toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
   const isSameRelease =
-    replicaSet !== undefined && sets.every((other) => other !== undefined && startsAs(other) === startsAs(replicaSet));
+    replicaSet !== undefined &&
+    sets.every((other) => other !== undefined && podIdentity(other) === podIdentity(replicaSet));
   return isSameRelease ? replicaSetRelease(snapshot, replicaSet, group.since, dependsOn) : null;
 }
 
-/** Like `releaseBehind`, but for the pods of one ReplicaSet, which may not exist yet. */
+/** Like `findBlamedRelease`, but for the pods of one ReplicaSet, which may not exist yet. */
 export function replicaSetRelease(
   snapshot: Snapshot,
   replicaSet: KubeObject,
   since: number | "its begin" | null,
-  dependsOn?: DependsOn,
+  dependsOn?: TemplateFieldPicker,
 ): Release | null {
   const workload = snapshot.controller(replicaSet);
   if (textAt(replicaSet, "kind") !== "ReplicaSet" || workload === undefined) return null;
@@ -66,13 +67,13 @@ export function replicaSetRelease(
     .filter((other) => snapshot.controller(other) === workload && revisionNumber(other) > 0)
     .toSorted((a, b) => revisionNumber(b) - revisionNumber(a));
   // Restarts after a release count as part of that release.
-  const count = newestFirst.findIndex((other) => startsAs(other) !== startsAs(replicaSet));
+  const count = newestFirst.findIndex((other) => podIdentity(other) !== podIdentity(replicaSet));
   const first = newestFirst[count - 1];
   if (first === undefined || !newestFirst.slice(0, count).includes(replicaSet)) return null;
   const readyPodCount = (object: KubeObject): number =>
-    snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === object && isWanted(pod) && isReady(pod))
+    snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === object && isActivePod(pod) && isReady(pod))
       .length;
-  const older = newestFirst.slice(count).filter((other) => startsAs(other) !== startsAs(replicaSet));
+  const older = newestFirst.slice(count).filter((other) => podIdentity(other) !== podIdentity(replicaSet));
   const serving = older.find((other) => readyPodCount(other) > 0);
   // After a rollback, the previous revision is the one that somebody has just rolled back from.
   const isRollback = isReused(first) && firstRevisionNumber(first) < firstRevisionNumber(older[0]);
@@ -114,7 +115,7 @@ function redeployedAt(
   replicaSet: KubeObject,
   isUnderWay: boolean,
 ): number | null {
-  const setPods = snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === replicaSet && isWanted(pod));
+  const setPods = snapshot.pods(workload).filter((pod) => snapshot.controller(pod) === replicaSet && isActivePod(pod));
   const podsCreatedAt = Math.min(...setPods.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
   const isWritten = managedWrites(workload).some(
     (write) =>
@@ -126,7 +127,7 @@ function redeployedAt(
 
 /** Picks these fields of a template's pod, and those of each of its containers. */
 export const pickTemplateFields =
-  (podFields: readonly string[], containerFields: readonly string[] = []): DependsOn =>
+  (podFields: readonly string[], containerFields: readonly string[] = []): TemplateFieldPicker =>
   ({ spec }) => [
     podFields.map((field) => at(spec, field) ?? null),
     listContainers(spec, "init-first").flatMap((container) =>
@@ -152,7 +153,7 @@ function imagesText(before: KubeObject | undefined, now: KubeObject): string {
 }
 
 /** Returns the rollback step, if there is a release to blame. `rollback` refuses a paused Deployment. */
-export function rollbackSteps(release: Release | null, workload: KubeObject): readonly Next[] {
+export function rollbackSteps(release: Release | null, workload: KubeObject): readonly NextStep[] {
   if (release === null) return [];
   const { before } = release;
   return at(workload, "spec", "paused") === true

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { formatMinutesToDays } from "../../core/time/format-age.ts";
-import { type Container, firstEndTime, isWanted, runLengthMs } from "../../kubernetes/health/containers.ts";
+import { type Container, firstEndTime, isActivePod, runLengthMs } from "../../kubernetes/health/containers.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import type { Evidence } from "./finding.ts";
 import { problemSince } from "./pod-groups.ts";
@@ -12,8 +12,12 @@ import { isReady } from "./release.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Returns when a container began to fail, from its pod's events with these reasons and from its restarts. */
-export const endingSince = (snapshot: Snapshot, pod: KubeObject, container: Container, reasons: readonly string[]) =>
-  earliest([problemSince(snapshot, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndTime(container)]);
+export const containerFailingSince = (
+  snapshot: Snapshot,
+  pod: KubeObject,
+  container: Container,
+  reasons: readonly string[],
+) => earliest([problemSince(snapshot, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndTime(container)]);
 
 /** Says why a container counts as failing although it is ready; nothing for one that is not. */
 export function readyNowEvidence({ at }: Snapshot, { isReady, restarts, lastEnd }: Container): readonly Evidence[] {
@@ -32,7 +36,7 @@ export function oneNodeEvidence(
 ): readonly Evidence[] {
   const nodeOf = (pod: KubeObject | undefined): string => textAt(pod, "spec", "nodeName");
   const node = nodeOf(pods[0]);
-  const others = snapshot.pods(workload).filter((pod) => isWanted(pod) && !pods.includes(pod));
+  const others = snapshot.pods(workload).filter((pod) => isActivePod(pod) && !pods.includes(pod));
   const isConclusive = (pods.length > 1 || workload.kind === "DaemonSet") && others.length > 0 && node !== "";
   return isConclusive &&
     pods.every((pod) => nodeOf(pod) === node) &&

@@ -136,7 +136,7 @@ function describeVolumePlaces(snapshot: Snapshot, pod: KubeObject): string {
 }
 
 /** False if the node is too small for the pod even when empty, or can't use its volumes. */
-export const couldTake = (snapshot: Snapshot, pod: KubeObject, node: KubeObject, resource: string): boolean =>
+export const couldHostPod = (snapshot: Snapshot, pod: KubeObject, node: KubeObject, resource: string): boolean =>
   reachesVolumes(snapshot, pod, node) &&
   (resource === "" ||
     podRequest(pod, resource).amount <= parseAmount(resource, textAt(node, "status", "allocatable", resource)));

@@ -5,8 +5,8 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } f
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { lastSeen } from "../../kubernetes/health/events.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
-import { isAwaited, waitingInit } from "./awaited-jobs.ts";
-import { isRoute, servedBy } from "./custom/references.ts";
+import { findRunningInitContainer, isAwaitedByPod } from "./awaited-jobs.ts";
+import { isRoute, servedObjects } from "./custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "./custom.ts";
 import { type Certificate, type Facts, listKey } from "./facts.ts";
 import { nameOf, type ObjectName, objectIdentity, objectKey } from "./object-names.ts";
@@ -128,8 +128,8 @@ function indexDependents({
     addServices(pod, labelsOf(pod));
     for (const dependency of podDependencies(pod)) add(dependency, nameOf(pod));
   }
-  const waiting = all("Pod").filter((pod) => waitingInit(pod) !== undefined);
-  for (const job of all("Job")) for (const pod of waiting) if (isAwaited(job, pod)) add(nameOf(job), nameOf(pod));
+  const waiting = all("Pod").filter((pod) => findRunningInitContainer(pod) !== undefined);
+  for (const job of all("Job")) for (const pod of waiting) if (isAwaitedByPod(job, pod)) add(nameOf(job), nameOf(pod));
   // If no pod can be created, only the template shows which services wait for them.
   for (const workload of ["Deployment", "StatefulSet", "DaemonSet"].flatMap(all))
     addServices(workload, templateLabels(workload));
@@ -139,7 +139,7 @@ function indexDependents({
     for (const tls of listAt(ingress, "spec", "tls"))
       add({ kind: "Secret", namespace, name: textAt(tls, "secretName") }, nameOf(ingress));
   }
-  for (const route of custom.filter(isRoute)) for (const service of servedBy(route)) add(service, nameOf(route));
+  for (const route of custom.filter(isRoute)) for (const service of servedObjects(route)) add(service, nameOf(route));
   return found;
 }
 

@@ -4,7 +4,7 @@ import { objectKey } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** True if the finding's object or an affected object is the target, is in it, or is something that it depends on. */
-export function isAbout(
+export function isRelevantToTarget(
   snapshot: Snapshot,
   finding: Pick<Finding, "object" | "harmed"> & { readonly reach: ReadonlySet<string> },
 ) {

@@ -2,7 +2,7 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { findCondition } from "../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../kubernetes/health/containers.ts";
 import { isNodeComing, isPlaceholder } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { isCordoned, selectsNode, untoleratedTaints } from "./node-rules.ts";
@@ -27,14 +27,14 @@ export interface UnscheduledPod {
 }
 
 /** The scheduler needs a few seconds, and an autoscaler needs about a minute for its first node. */
-export const settlingMs = 60_000;
+export const schedulingGraceMs = 60_000;
 
 export function findUnscheduled(snapshot: Snapshot, pod: KubeObject): UnscheduledPod | null {
   const condition = findCondition(pod, "PodScheduled");
   // A pod without a node has never had one, so it has waited since its creation.
   const since = momentAt(pod, "metadata", "creationTimestamp");
-  if (!isWanted(pod) || textAt(condition, "status") !== "False") return null;
-  if (textAt(condition, "reason") === "SchedulingGated" || snapshot.at - (since ?? 0) <= settlingMs) return null;
+  if (!isActivePod(pod) || textAt(condition, "status") !== "False") return null;
+  if (textAt(condition, "reason") === "SchedulingGated" || snapshot.at - (since ?? 0) <= schedulingGraceMs) return null;
   if (isNodeComing(snapshot, pod) || isPlaceholder(pod)) return null;
   const message = textAt(condition, "message");
   const { nodes, exclusions } = parseSchedulerMessage(message);
@@ -43,7 +43,7 @@ export function findUnscheduled(snapshot: Snapshot, pod: KubeObject): Unschedule
   const obstacle = toObstacle(exclusion);
   const [firstSentence = ""] = message.split(/\.(?:\s|$)/);
   return {
-    key: `${obstacle} ${shortResource(exclusion)}`,
+    key: `${obstacle} ${insufficientResource(exclusion)}`,
     since,
     reported: `${firstSentence}.`,
     obstacle,
@@ -53,7 +53,7 @@ export function findUnscheduled(snapshot: Snapshot, pod: KubeObject): Unschedule
 }
 
 /** Returns the resource that is short, such as `cpu`, `nvidia.com/gpu` or `pods`; "" if the exclusion is not about capacity. */
-export const shortResource = ({ reason }: Exclusion): string =>
+export const insufficientResource = ({ reason }: Exclusion): string =>
   reason.startsWith("Too many pods") ? "pods" : (/^Insufficient (\S+)/.exec(reason)?.[1] ?? "");
 
 /**
@@ -73,7 +73,7 @@ function blamedExclusion(snapshot: Snapshot, pod: KubeObject, exclusions: readon
 }
 
 /** Returns the cordoned nodes that would otherwise suit the pod. */
-export const cordonedFor = (snapshot: Snapshot, pod: KubeObject): readonly KubeObject[] =>
+export const suitableCordonedNodes = (snapshot: Snapshot, pod: KubeObject): readonly KubeObject[] =>
   snapshot
     .all("Node")
     .filter((node) => isCordoned(node) && selectsNode(pod, node) && untoleratedTaints(pod, node).length === 0);

@@ -1,7 +1,7 @@
 // Nests a cause under the one that it follows from in another object: a caller under its callee, a route under its Gateway.
 // The layers of `rank.ts` can't do that, because both may fail in the same layer.
 import { minuteMs } from "../../core/time/duration.ts";
-import { hasReadyEndpoint, podsBehind } from "./backends.ts";
+import { hasReadyEndpoint, servicePods } from "./backends.ts";
 import { dependenciesOf } from "./custom/references.ts";
 import { reportsOwnState } from "./custom.ts";
 import type { Finding } from "./finding.ts";
@@ -10,7 +10,7 @@ import { nameOf, objectKey } from "./object-names.ts";
 import { affectedKeys, type RankedFinding } from "./rank.ts";
 import { isReady } from "./release.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { isAbout } from "./target.ts";
+import { isRelevantToTarget } from "./target.ts";
 
 /** The symptoms of a program whose dependency is down. */
 const dependencySymptoms: ReadonlySet<string> = new Set([
@@ -85,7 +85,7 @@ export function withUpstream(snapshot: Snapshot, roots: readonly RankedFinding[]
       const isBeside =
         effects.length === 0 &&
         calls.length > 0 &&
-        !isAbout(snapshot, { ...root, reach: reaches.get(root) ?? new Set() });
+        !isRelevantToTarget(snapshot, { ...root, reach: reaches.get(root) ?? new Set() });
       return {
         ...root,
         isBeside,
@@ -106,7 +106,7 @@ function isCutOff(snapshot: Snapshot, cause: RankedFinding, { callee, pods }: Ca
   )
     return false;
   if (blockingCausePattern.test(cause.cause)) return true;
-  const isDown = !hasReadyEndpoint(snapshot, callee) && !podsBehind(snapshot, callee).some(isReady);
+  const isDown = !hasReadyEndpoint(snapshot, callee) && !servicePods(snapshot, callee).some(isReady);
   return isDown && !/^(?:autoscaler|alert|requests|helm)-/.test(cause.cause);
 }
 

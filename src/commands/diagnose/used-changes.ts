@@ -8,7 +8,7 @@ import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
 import { nameOf, type ObjectName, objectKey } from "./object-names.ts";
 import { podSettings } from "./pod-dependencies.ts";
-import { minutesBefore } from "./recent-change.ts";
+import { formatMinutesBefore } from "./recent-change.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 interface Write {
@@ -32,7 +32,7 @@ export function withChanges<F extends Omit<Finding, "cause">>(
     .map((change): Write => ({ ...change, done: change.isDeletion ? "deleted" : "changed" }));
   const mayBeCause = ({ object, done, at }: Write): boolean =>
     (done === "deleted" || objectKey(object) !== objectKey(finding.object)) &&
-    minutesBefore(at, finding.since) !== null;
+    formatMinutesBefore(at, finding.since) !== null;
   // A watch knows more, such as the request. The objects' own metadata also covers times when nothing was watching.
   const writes = [...watched, ...findWrites(snapshot, finding.harmed)].filter(mayBeCause);
   const evidence = writes
@@ -40,7 +40,7 @@ export function withChanges<F extends Omit<Finding, "cause">>(
     .toSorted((a, b) => b.at - a.at)
     .slice(0, maxChangesShown)
     .map(({ object: { kind, name }, done, at, by }) => ({
-      message: `${by === null ? `${kind} ${name} was ${done}` : `${by} ${done} ${kind} ${name}`} ${minutesBefore(at, finding.since)}.`,
+      message: `${by === null ? `${kind} ${name} was ${done}` : `${by} ${done} ${kind} ${name}`} ${formatMinutesBefore(at, finding.since)}.`,
       weight: 10,
     }));
   const [first, ...others] = finding.evidence;

@@ -8,7 +8,7 @@ import { nameOf } from "./object-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Returns the volume that the claim names, or else the volumes of its class. Free volumes come first. */
-export function candidatesFor(snapshot: Snapshot, claim: KubeObject): readonly KubeObject[] {
+export function candidateVolumes(snapshot: Snapshot, claim: KubeObject): readonly KubeObject[] {
   const volumeName = textAt(claim, "spec", "volumeName");
   const isFree = (volume: KubeObject) => Number(at(volume, "spec", "claimRef") === undefined);
   return snapshot

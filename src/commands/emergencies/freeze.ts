@@ -11,7 +11,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, parsedFlag, parsedListFlag, rest } from "../../core/verbs/params.ts";
-import { checkFreezeWindow, readList, settleFreeze } from "./restrictions/freeze-args.ts";
+import { checkFreezeWindow, normalizeFreezeArgs, readList } from "./restrictions/freeze-args.ts";
 import { readScope } from "./restrictions/freeze-scope.ts";
 
 interface Facts {
@@ -48,7 +48,7 @@ export const freeze = defineChange({
     name: parsedFlag({ usage: "NAME", summary: "a name for the freeze; made up if left out" }, readName),
   },
   needs: ["freezes", "clusters", "catalogue"],
-  settle: settleFreeze,
+  settle: normalizeFreezeArgs,
   observe: async ({ freezes, clusters, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
     const set = await freezes.set();
     if (isRefusal(set)) return set;

@@ -5,7 +5,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { onlyAgents, readHalts } from "./restrictions/halted.ts";
+import { agentsParam, readHalts } from "./restrictions/halted.ts";
 
 const allChangesTexts = {
   setting: "halted",
@@ -29,7 +29,7 @@ export const halt = defineChange({
   schema: 1,
   summary: "Stop all changes by the bot at once, or only agents",
   examples: ["halt because the deploy bot is looping", "halt agents because one of them is looping"],
-  params: { only: onlyAgents("stop only agents and what they proposed") },
+  params: { only: agentsParam("stop only agents and what they proposed") },
   needs: ["requests"],
   observe: readHalts,
   decide: (halts, { only }, commandContext) => {

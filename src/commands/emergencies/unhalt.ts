@@ -4,7 +4,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { type Halt, type HaltSetting, haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { onlyAgents, readHalts } from "./restrictions/halted.ts";
+import { agentsParam, readHalts } from "./restrictions/halted.ts";
 
 const allChangesTexts = {
   setting: "halted",
@@ -30,7 +30,7 @@ export const unhalt = defineChange({
   schema: 1,
   summary: "Allow changes or agents again after a halt",
   examples: ["unhalt because the loop is fixed", "unhalt agents because the loop is fixed"],
-  params: { only: onlyAgents("end the halt of agents") },
+  params: { only: agentsParam("end the halt of agents") },
   needs: ["requests"],
   observe: readHalts,
   decide: (halts, { only }) => {

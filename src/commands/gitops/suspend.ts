@@ -10,13 +10,13 @@ import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import {
   appPatch,
-  asApply,
   deploysNote,
+  equivalentApply,
   fieldPatch,
   formatApp,
   outOfSyncLines,
   readApp,
-  readLength,
+  readSuspensionLength,
   suspendAccessRules,
   suspendableParam,
 } from "./apps/app-change.ts";
@@ -35,7 +35,10 @@ export const suspend = defineChange({
   examples: ["suspend website for 1h", "suspend argocd/application/website for 30m because of a hotfix"],
   params: {
     target: suspendableParam,
-    for: withKeyword("for", parsedFlag({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
+    for: withKeyword(
+      "for",
+      parsedFlag({ usage: "DURATION", summary: "how long; 1h if left out" }, readSuspensionLength),
+    ),
   },
   needs: ["clusters", "pastChanges"],
   async observe({ clusters, pastChanges }, { target }) {
@@ -62,7 +65,7 @@ export const suspend = defineChange({
         ...outOfSyncLines(app),
         ...(isSyncing(app.object) ? ["The sync that is running goes on."] : []),
       ],
-      alsoDecidedAs: asApply(app),
+      alsoDecidedAs: equivalentApply(app),
       end,
     });
   },

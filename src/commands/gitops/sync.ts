@@ -8,8 +8,8 @@ import { flag, onOff, parsedFlag, withKeyword } from "../../core/verbs/params.ts
 import { isArgo } from "../../kubernetes/gitops/app.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
-import { appAccessRules, appParam, readApp, readLength } from "./apps/app-change.ts";
-import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
+import { appAccessRules, appParam, readApp, readSuspensionLength } from "./apps/app-change.ts";
+import { checkSyncedSince, withBadRevisionRisk } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
 import { checkTerminable, terminationDraft } from "./apps/argo-terminate.ts";
 import { sourceAccessRules } from "./apps/flux-fetch.ts";
@@ -39,7 +39,10 @@ export const sync = defineChange({
     terminate: onOff("Argo CD: end the sync that is running instead"),
     for: withKeyword(
       "for",
-      parsedFlag({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
+      parsedFlag(
+        { usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" },
+        readSuspensionLength,
+      ),
     ),
     noFetch: onOff("Flux: apply the revision that it has last fetched"),
   },
@@ -63,7 +66,7 @@ export const sync = defineChange({
     if (windows !== null)
       return (
         checkSyncedSince(app, args.to, commandContext) ??
-        withBadRevision(argoDraft({ ...app, windows }, args, commandContext), app, args.to)
+        withBadRevisionRisk(argoDraft({ ...app, windows }, args, commandContext), app, args.to)
       );
     const hasRevisionOrEnd = args.to !== undefined || args.for !== undefined;
     return fluxDraft(app, fetch, { ...commandContext, hasRevisionOrEnd });

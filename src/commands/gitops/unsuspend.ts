@@ -6,12 +6,12 @@ import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
-import { isApplicationSet, setSuspension } from "../../kubernetes/gitops/argo-owners.ts";
+import { appSetSuspension, isApplicationSet } from "../../kubernetes/gitops/argo-owners.ts";
 import {
   appPatch,
-  asApply,
   boundToSource,
   deploysNote,
+  equivalentApply,
   fieldPatch,
   formatApp,
   outOfSyncLines,
@@ -45,7 +45,7 @@ export const unsuspend = defineChange({
       const hint = isSet ? "The bot's suspensions: `/ops temp`" : `Its state: \`/ops apps ${name}\``;
       return refuse("already-so", `${appTitle(app.object)} is not suspended.`, hint);
     }
-    const { field } = recorded ?? (isSet ? setSuspension : suspension)(app.object);
+    const { field } = recorded ?? (isSet ? appSetSuspension : suspension)(app.object);
     const effect = isSet
       ? "It resets the sync policy of its apps, which ends their suspensions."
       : "It deploys what its source holds now, and may revert manual changes.";
@@ -56,7 +56,7 @@ export const unsuspend = defineChange({
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
       notes: [deploysNote(app)],
       highlights: [effect, ...outOfSyncLines(app)],
-      alsoDecidedAs: asApply(app),
+      alsoDecidedAs: equivalentApply(app),
     });
   },
 });

@@ -8,7 +8,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
-import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
+import { findReadableRelease, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 
 export const helmDiff = defineRead({
   name: "helm diff",
@@ -24,7 +24,7 @@ export const helmDiff = defineRead({
   needs: readNeeds,
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
-    const found = await findReadable(ports, args);
+    const found = await findReadableRelease(ports, args);
     if (isRefusal(found)) return found;
     const from = findRevision(found, args.from);
     if (isRefusal(from)) return from;

@@ -10,7 +10,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { revisionOption } from "../../core/verbs/revision-option.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
 import { findProblem } from "./releases/bad-revisions.ts";
-import { findReadable, looksAtRelease, readNeeds, readSummaries } from "./releases/reading.ts";
+import { findReadableRelease, looksAtRelease, readNeeds, readSummaries } from "./releases/reading.ts";
 
 const maxDetailedRevisions = 10;
 
@@ -24,7 +24,7 @@ export const helmHistory = defineRead({
   needs: [...readNeeds, "pastChanges"],
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
-    const found = await findReadable(ports, args);
+    const found = await findReadableRelease(ports, args);
     if (isRefusal(found)) return found;
     const newest = found.history.slice(0, maxDetailedRevisions);
     const summaries = await readSummaries(found.helm, newest);

@@ -6,7 +6,7 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
-import { findChangeable, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
+import { findChangeableRelease, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { findProblem } from "./releases/bad-revisions.ts";
 
@@ -26,7 +26,7 @@ export const helmRollback = defineChange({
   },
   needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args, { approved = [] }): Promise<Draft | Refusal> => {
-    const found = await findChangeable(ports, args);
+    const found = await findChangeableRelease(ports, args);
     if (isRefusal(found)) return found;
     // Planning again keeps the approved revision, because the previous revision may be the broken one by then.
     const approvedRelease = releaseIn(approved);

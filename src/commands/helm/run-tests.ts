@@ -3,7 +3,7 @@
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { checkDeployed, findChangeable, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
+import { checkDeployed, findChangeableRelease, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
 
 export const helmTest = defineChange({
@@ -19,7 +19,7 @@ export const helmTest = defineChange({
   params: releaseParams,
   needs: ["clusters", "manifests"],
   observe: async (ports, args): Promise<Draft | Refusal> => {
-    const found = await findChangeable(ports, args);
+    const found = await findChangeableRelease(ports, args);
     if (isRefusal(found)) return found;
     const { current, newest } = found;
     if (!current.hooks.some(({ events }) => events.includes("test")))

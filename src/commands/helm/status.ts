@@ -15,7 +15,7 @@ import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
-import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";
+import { findReadableRelease, looksAtRelease, readNeeds } from "./releases/reading.ts";
 
 const maxWorkloadsRead = 20;
 
@@ -29,7 +29,7 @@ export const helmStatus = defineRead({
   needs: readNeeds,
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
-    const found = await findReadable(ports, args);
+    const found = await findReadableRelease(ports, args);
     if (isRefusal(found)) return found;
     const content = await found.helm.content(found.newest);
     if (isRefusal(content)) return content;

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { type Param, parsedFlag, parsedListFlag } from "../../core/verbs/params.ts";
 import { readVersion } from "../../features/helm/model/chart-version.ts";
-import { findChangeable, helmAccess } from "../../features/helm/model/plan.ts";
+import { findChangeableRelease, helmAccess } from "../../features/helm/model/plan.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
 import {
   hideUnchecked,
@@ -16,7 +16,7 @@ import {
   type Setting,
   setExample,
 } from "../../features/helm/model/set-values.ts";
-import { planUpgrade, repositoriesFor } from "../../features/helm/model/upgrade.ts";
+import { planUpgrade, upgradeRepositories } from "../../features/helm/model/upgrade.ts";
 
 const valuesFlag = (summary: string, read: typeof readSet): Param<readonly Setting[] | undefined> => ({
   ...parsedListFlag({ usage: "KEY=VALUE", summary }, read),
@@ -53,10 +53,10 @@ export const helmUpgrade = defineChange({
       return refuse("missing-argument", "--set or --version is missing.", setExample);
     const values = mergeSettings(settings);
     if (isRefusal(values)) return values;
-    const found = await findChangeable(ports, args);
+    const found = await findChangeableRelease(ports, args);
     if (isRefusal(found)) return found;
     const givenArgs = Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
-    const repositories = repositoriesFor(ports.systems, found, approved);
+    const repositories = upgradeRepositories(ports.systems, found, approved);
     const upgrade = { ...values, settings, args: Object.fromEntries(givenArgs), repositories, approved };
     const planned = await planUpgrade(found, upgrade);
     if (isRefusal(planned) || settings.length === 0 || releaseIn(planned.changes)?.objects.length !== 0) return planned;

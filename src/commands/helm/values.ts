@@ -7,7 +7,7 @@ import { onOff, optionalParsedWord } from "../../core/verbs/params.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
 import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
-import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
+import { findReadableRelease, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 
 export const helmValues = defineRead({
   name: "helm values",
@@ -23,7 +23,7 @@ export const helmValues = defineRead({
   needs: readNeeds,
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
-    const found = await findReadable(ports, args);
+    const found = await findReadableRelease(ports, args);
     if (isRefusal(found)) return found;
     const head = findRevision(found, args.revision ?? found.newest.revision);
     if (isRefusal(head)) return head;

@@ -6,7 +6,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalRest } from "../../core/verbs/params.ts";
 import { isReplaced } from "../../core/verbs/verb-aliases.ts";
-import { detail, everything, list, overview, topic } from "./pages.ts";
+import { renderAllVerbs, renderOverview, renderTopic, renderVerbDetails, renderVerbList } from "./pages.ts";
 import { groupTopic } from "./topics.ts";
 
 export const help = defineRead({
@@ -22,7 +22,7 @@ export const help = defineRead({
       const isUseful = !isReplaced(name) && (identity.provider !== null || !signInVerbs.includes(name));
       return isUseful && policy.mayEver(name, kind, commandContext.person);
     });
-    if (args.verb === undefined) return overview(verbs);
+    if (args.verb === undefined) return renderOverview(verbs);
     const query = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
     const page = renderPage(verbs, query);
     if (page !== null) return page;
@@ -31,7 +31,7 @@ export const help = defineRead({
     // The import is lazy, so that startup does not wait for the search library.
     const found = (await import("./search.ts")).searchVerbs(verbs, query);
     if (found.length === 0) return refuse("no-such-verb", `No command matches “${args.verb}”.`, listHint);
-    return message(`help ${query}`, list(`Commands for “${args.verb.slice(0, 60)}”`, found));
+    return message(`help ${query}`, renderVerbList(`Commands for “${args.verb.slice(0, 60)}”`, found));
   },
   answer: (page) => page,
 });
@@ -44,17 +44,17 @@ const hasName = ({ name, word, system, asks = [] }: VerbEntry, query: string): b
 
 /** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
 function renderPage(verbs: readonly VerbEntry[], query: string): Message | null {
-  if (query === "all") return message("All commands", everything(verbs));
+  if (query === "all") return message("All commands", renderAllVerbs(verbs));
   const command = verbs.find((verb) => hasName(verb, query));
-  const commandParts = command === undefined ? [] : detail(command);
+  const commandParts = command === undefined ? [] : renderVerbDetails(command);
   const titles = verbs.flatMap(({ group }) => [groupTopic(group), group]);
   const title = titles.find((candidate) => candidate.toLowerCase() === query && candidate !== "Help");
   const inTopic = verbs.filter(({ group }) => group === title || groupTopic(group) === title);
-  if (title !== undefined) return message(title, [...topic(title, inTopic), ...commandParts]);
+  if (title !== undefined) return message(title, [...renderTopic(title, inTopic), ...commandParts]);
   const subcommands = verbs.filter(({ word }) => word.startsWith(`${query} `));
   const parts = [
     ...commandParts,
-    ...(subcommands.length === 0 ? [] : list(`Commands that begin with ${query}`, subcommands)),
+    ...(subcommands.length === 0 ? [] : renderVerbList(`Commands that begin with ${query}`, subcommands)),
   ];
   return parts.length === 0 ? null : message(`help ${command?.word ?? query}`, parts);
 }

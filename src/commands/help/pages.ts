@@ -2,10 +2,10 @@
 
 import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { VerbEntry } from "../../core/ports/requests.ts";
-import { firstVerbs, groupTopic, mainGroup } from "./topics.ts";
+import { essentialVerbs, groupTopic, mainGroup } from "./topics.ts";
 
-export function overview(verbs: readonly VerbEntry[]): Message {
-  const parts = Object.entries(firstVerbs).flatMap(([title, names]): readonly Part[] => {
+export function renderOverview(verbs: readonly VerbEntry[]): Message {
+  const parts = Object.entries(essentialVerbs).flatMap(([title, names]): readonly Part[] => {
     const sectionVerbs = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
     return sectionVerbs.length === 0 ? [] : [{ kind: "heading", text: title }, ...sectionVerbs.map(renderExample)];
   });
@@ -45,7 +45,7 @@ const renderUsage = ({ usage, summary }: VerbEntry): Piece => ({
   text: [code(`/ops ${usage.replaceAll(/ \[--[^\]]*\]/g, "")}`), ` ${summary}`],
 });
 
-export const list = (title: string, verbs: readonly VerbEntry[]): readonly Part[] => [
+export const renderVerbList = (title: string, verbs: readonly VerbEntry[]): readonly Part[] => [
   { kind: "heading", text: title },
   ...verbs.map(renderUsage),
 ];
@@ -55,7 +55,7 @@ const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, reado
 ];
 
 /** Shows one group of the topic open and the others folded. */
-export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
+export function renderTopic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
   const openGroup =
     verbs.find(({ group }) => group === title)?.group ??
     mainGroup(
@@ -66,10 +66,10 @@ export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part
   const folded = byGroup(verbs.filter((verb) => !isOpen(verb))).map(
     ([group, groupVerbs]): Part => ({ kind: "details", title: group, parts: groupVerbs.map(renderUsage) }),
   );
-  return [...list(title, verbs.filter(isOpen)), ...folded];
+  return [...renderVerbList(title, verbs.filter(isOpen)), ...folded];
 }
 
-export const everything = (verbs: readonly VerbEntry[]): readonly Part[] => [
+export const renderAllVerbs = (verbs: readonly VerbEntry[]): readonly Part[] => [
   { kind: "heading", text: "All commands" },
   {
     kind: "fields",
@@ -80,7 +80,7 @@ export const everything = (verbs: readonly VerbEntry[]): readonly Part[] => [
   },
 ];
 
-export function detail({ word, summary, usage, examples, flags }: VerbEntry): readonly Part[] {
+export function renderVerbDetails({ word, summary, usage, examples, flags }: VerbEntry): readonly Part[] {
   const rows = flags.map((flag) => [`--${flag.name}${flag.usage === "" ? "" : ` ${flag.usage}`}`, flag.summary]);
   return [
     { kind: "heading", text: word },

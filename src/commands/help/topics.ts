@@ -1,7 +1,7 @@
 // Lists what help teaches first, and sorts the groups of verbs by task.
 
 /** The verbs that everybody needs. */
-export const firstVerbs: Readonly<Record<string, readonly string[]>> = {
+export const essentialVerbs: Readonly<Record<string, readonly string[]>> = {
   "See what is wrong": ["diagnose", "status", "logs", "alerts", "history"],
   "Fix it": ["rollback", "restart", "scale", "run", "pause", "resume"],
   "Work with others": ["incident", "approvals", "grant", "oncall", "login"],

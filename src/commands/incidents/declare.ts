@@ -18,10 +18,10 @@ import {
   joinButton,
 } from "../../features/incidents/model/message-parts.ts";
 import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
-import { prose, proseField, readSeverity, textField } from "./params.ts";
+import { proseField, proseParam, readSeverity, textField } from "./params.ts";
 
 const params = {
-  title: prose("what is wrong; a workload that it names becomes the incident's service", maxIncidentTitleLength),
+  title: proseParam("what is wrong; a workload that it names becomes the incident's service", maxIncidentTitleLength),
   on: flag({ usage: "TARGET", summary: "the service, where the title does not name it" }),
   severity: parsedFlag({ usage: "P0..P3", summary: "default: what an alert proposes, or P2" }, readSeverity),
   private: onOff("only invited people see it"),

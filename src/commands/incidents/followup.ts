@@ -20,7 +20,7 @@ import {
 import { dueText, readDue } from "../../features/incidents/model/follow-ups/dates.ts";
 import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/format.ts";
 import type { FollowUpAct } from "../../features/incidents/model/follow-ups-port.ts";
-import { incidentParam, prose, proseField, textField } from "./params.ts";
+import { incidentParam, proseField, proseParam, textField } from "./params.ts";
 import { readMention } from "./role.ts";
 
 const maxTextLength = 500;
@@ -87,7 +87,7 @@ const add = defineOwn({
   summary: "Add a follow-up to an incident",
   examples: ["followup alert on missing keys", "followup inc-12 test the restore --owner @U024BE7LH --due friday"],
   params: {
-    text: prose("what is to be done; default: a form", maxTextLength),
+    text: proseParam("what is to be done; default: a form", maxTextLength),
     owner: parsedFlag(personParam, readMention),
     due: flag({ usage: "DATE", summary: "friday, 3d, 2w or YYYY-MM-DD; default: 2w" }),
     incident: incidentParam,

@@ -1,6 +1,6 @@
 // `incidents`: lists open incidents, then the times to acknowledge and to resolve.
 
-import { formatLastPeriod, keptGaps, type Period } from "../../core/messages/kept-period.ts";
+import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
@@ -12,12 +12,17 @@ import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord, parsedFlag, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
-import { figuresPicture, isCounted, monthlyFigures, responseTimes } from "../../features/incidents/model/figures.ts";
 import {
+  countsInFigures,
+  figuresPicture,
+  monthlyFigures,
+  responseTimes,
+} from "../../features/incidents/model/figures.ts";
+import {
+  formatRoundedDuration,
   headline,
   incidentChannelSpan,
   incidentIcon,
-  lengthText,
 } from "../../features/incidents/model/message-parts.ts";
 
 const defaultSinceMs = 180 * dayMs;
@@ -53,7 +58,11 @@ export const listIncidents = defineRead({
       .slice(0, maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
     const periodLabel = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
-    const { parts, plots } = renderStatistics(declared.filter(matchesFilter).filter(isCounted), periodLabel, zone);
+    const { parts, plots } = renderStatistics(
+      declared.filter(matchesFilter).filter(countsInFigures),
+      periodLabel,
+      zone,
+    );
     const rows = open.slice(0, maxOpenShown).map((incident) => [renderRow(incident, requestedAt)]);
     const listed = message(
       title,
@@ -74,7 +83,7 @@ export const listIncidents = defineRead({
 
 function coverageGaps(declared: readonly Incident[], kept: KeptSince | undefined, period: Period): readonly string[] {
   const oldest = declared.length < maxCounted ? undefined : declared.at(-1);
-  if (oldest === undefined) return keptGaps(kept, "incidents", period);
+  if (oldest === undefined) return retentionGaps(kept, "incidents", period);
   return [`This covers ${formatLastPeriod(oldest.openedAt, period)}: the newest ${maxCounted} incidents.`];
 }
 
@@ -103,14 +112,14 @@ function renderRow(incident: Incident, now: number): Piece {
   const facts =
     endedAt === null
       ? [
-          ` · for ${lengthText(now - openedAt)} · Lead: ${roles.lead?.name ?? "nobody yet"}`,
+          ` · for ${formatRoundedDuration(now - openedAt)} · Lead: ${roles.lead?.name ?? "nobody yet"}`,
           ...(room.channelId === null ? [] : [" · ", incidentChannelSpan(incident)]),
         ]
-      : [` · ${lengthText(now - endedAt)} ago`];
+      : [` · ${formatRoundedDuration(now - endedAt)} ago`];
   return { kind: "text", icon: incidentIcon(incident), text: [bold(id), ` ${headline(incident)}`, ...facts] };
 }
 
-const formatTime = (ms: number | null): string => (ms === null ? "–" : lengthText(ms));
+const formatTime = (ms: number | null): string => (ms === null ? "–" : formatRoundedDuration(ms));
 
 function renderStatistics(
   counted: readonly Incident[],
@@ -129,8 +138,8 @@ function renderStatistics(
     formatTime(figure.resolveMs),
   ]);
   const times = [
-    acknowledgeMs === null ? "none acknowledged" : `acknowledged in ${lengthText(acknowledgeMs)}`,
-    resolveMs === null ? "none resolved" : `resolved in ${lengthText(resolveMs)}`,
+    acknowledgeMs === null ? "none acknowledged" : `acknowledged in ${formatRoundedDuration(acknowledgeMs)}`,
+    resolveMs === null ? "none resolved" : `resolved in ${formatRoundedDuration(resolveMs)}`,
   ];
   return {
     parts: [

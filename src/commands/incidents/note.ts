@@ -5,7 +5,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
-import { confirmationReply, incidentParam, prose } from "./params.ts";
+import { confirmationReply, incidentParam, proseParam } from "./params.ts";
 
 const addedText = ({ id }: Incident): string => `It is in the timeline of ${id}.`;
 
@@ -14,7 +14,7 @@ export const note = defineOwn({
   stops: false,
   summary: "Add a note to an incident's timeline",
   examples: ["note the cache was flushed at 13:55", "note inc-12 support has 40 tickets"],
-  params: { text: prose("what you saw, did or decided"), incident: incidentParam },
+  params: { text: proseParam("what you saw, did or decided"), incident: incidentParam },
   needs: ["incidents"],
   run: async ({ incidents }, { incident, text }, commandContext) =>
     text === ""

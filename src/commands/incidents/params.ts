@@ -35,11 +35,11 @@ function textReader(maxLength: number): (text: string | undefined) => string | R
 }
 
 /** A parameter for free text. Its value is "" if none is given. */
-export function prose(summary: string, maxLength = maxNoteLength): Param<string> {
+export function proseParam(summary: string, maxLength = maxNoteLength): Param<string> {
   return { place: "rest", optional: true, isProse: true, usage: "TEXT", summary, read: textReader(maxLength) };
 }
 
-/** Like `prose`, for a field of the verb's form. */
+/** Like `proseParam`, for a field of the verb's form. */
 export function proseField(summary: string, maxLength = maxNoteLength): Param<string> {
   return { place: "field", optional: true, usage: "", summary, read: textReader(maxLength) };
 }

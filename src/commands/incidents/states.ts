@@ -4,7 +4,7 @@ import { readIncidentId } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { parsedWord, withKeyword } from "../../core/verbs/params.ts";
-import { announcedReply, incidentParam, prose } from "./params.ts";
+import { announcedReply, incidentParam, proseParam } from "./params.ts";
 
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
   defineOwn({
@@ -12,7 +12,7 @@ const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, exa
     stops: false,
     summary,
     examples: [`incident ${kind} ${example}`, `incident ${kind} inc-12`],
-    params: { text: prose("for the timeline"), incident: incidentParam },
+    params: { text: proseParam("for the timeline"), incident: incidentParam },
     needs: ["incidents"],
     run: async ({ incidents }, { incident, text }, commandContext) =>
       announcedReply(

@@ -5,14 +5,14 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { headline } from "../../features/incidents/model/message-parts.ts";
 import { updateDraft } from "../../features/incidents/model/summary.ts";
-import { incidentParam, prose, proseField, textField } from "./params.ts";
+import { incidentParam, proseField, proseParam, textField } from "./params.ts";
 
 export const updateIncident = defineOwn({
   name: "incident update",
   stops: false,
   summary: "Send an update to stakeholders",
   examples: ["incident update", "incident update payments work again, we are watching"],
-  params: { text: prose("default: a form with a draft"), incident: incidentParam, news: proseField("the update") },
+  params: { text: proseParam("default: a form with a draft"), incident: incidentParam, news: proseField("the update") },
   needs: ["incidents"],
   form: async ({ incidents }, args, commandContext) => {
     if (args.text !== "" && commandContext.isPressed !== true) return null;

@@ -6,14 +6,14 @@ import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { Build } from "../../features/promotion/model/port.ts";
-import { readRunning } from "../../features/promotion/model/running.ts";
+import { readRunningImages } from "../../features/promotion/model/running.ts";
 import { readSource, type Source } from "../../features/promotion/model/source.ts";
 import { imagesOfWorkload } from "../../kubernetes/find-images.ts";
 import { formatVersion, fullRepository, isSameImage, parseImage } from "../../kubernetes/images.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 
-export interface Chosen {
+export interface ChosenImages {
   /** Maps each container to its new image. */
   readonly images: ReadonlyMap<string, string>;
   readonly highlights: readonly string[];
@@ -31,7 +31,7 @@ interface Destination {
 export async function chooseImages(
   ports: Pick<Ports, "clusters" | "checks" | "clock" | "promotions">,
   { live, holder, from }: Destination,
-): Promise<Chosen | Refusal> {
+): Promise<ChosenImages | Refusal> {
   const { clusters, checks, promotions } = ports;
   const checkReadable = (object: ObjectRef): Refusal | null => {
     const denied = checks.denies("status", [{ kind: "object", object }]);
@@ -42,7 +42,7 @@ export async function chooseImages(
   const workload = { ...live.ref, resource: resourceName(live.ref) };
   const [source, running] = await Promise.all([
     readSource(clusters, { order: promotions.order, workload, environment: from, checkReadable }),
-    readRunning(clusters, live),
+    readRunningImages(clusters, live),
   ]);
   if (isRefusal(source)) return source;
   // The destination may be broken, which is a good reason to promote. Its pod template's images are used then.
@@ -96,7 +96,11 @@ function formatHealth({ names, healthySince }: Source, { from, now }: { from: st
   return `Healthy in ${where} for ${formatDuration(now - healthySince).replace(/(?<=[dhm])\d+s$/, "")} when requested.`;
 }
 
-function sourceWarnings(source: Source, now: Chosen["images"], images: Chosen["images"]): readonly string[] {
+function sourceWarnings(
+  source: Source,
+  now: ChosenImages["images"],
+  images: ChosenImages["images"],
+): readonly string[] {
   return [...source.images].flatMap(([name, image]) => {
     const old = now.get(name);
     if (old === undefined) return [`The container ${name} is not promoted: the destination has none of that name.`];

@@ -17,7 +17,7 @@ import type { Live } from "../../kubernetes/live/live.ts";
 import { setImage } from "../cluster/set-image.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";
 import { findTemplateHolder } from "../rollouts/argo/template.ts";
-import { type Chosen, chooseImages } from "./choose-images.ts";
+import { type ChosenImages, chooseImages } from "./choose-images.ts";
 
 export const promotion = defineChange({
   name: promotionVerb,
@@ -106,7 +106,7 @@ function sourceEnvironment(
 }
 
 /** The approved images are the ones that run, even if the previous environment has changed since. */
-function approvedImages(approved: readonly Change[], holder: Live, from: string): Chosen | Refusal {
+function approvedImages(approved: readonly Change[], holder: Live, from: string): ChosenImages | Refusal {
   // Approved changes have been dry-run.
   const changes = allObjectChanges(approved as readonly PlannedChange[]);
   const holderChange = changes.find(({ object }) => fullName(object) === fullName(holder.ref));

@@ -4,7 +4,7 @@ import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { readConsumers, readHeld } from "../../features/quality/model/consumers.ts";
+import { readConsumers, readHeldCronJobs } from "../../features/quality/model/consumers.ts";
 import {
   datasetAnnotation,
   datasetTarget,
@@ -39,7 +39,10 @@ export const unquarantine = defineChange({
     const dataset = await readLive(clusters, target);
     if (isRefusal(dataset)) return dataset;
     // A recreated dataset has lost its list of held CronJobs, but their labels still identify them.
-    const [listed, labelled] = await Promise.all([readHeld(clusters, dataset), readConsumers(clusters, dataset)]);
+    const [listed, labelled] = await Promise.all([
+      readHeldCronJobs(clusters, dataset),
+      readConsumers(clusters, dataset),
+    ]);
     if (isRefusal(listed)) return listed;
     if (isRefusal(labelled) && listed.length === 0 && !isQuarantined(dataset)) return labelled;
     const all = [...listed, ...(isRefusal(labelled) ? [] : labelled.consumers)];

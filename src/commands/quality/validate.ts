@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { datasetTarget, resultFormat } from "../../features/quality/model/dataset.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
-import { creationFrom, readOrigin } from "../../kubernetes/live/one-off-object.ts";
+import { buildCreation, readOrigin } from "../../kubernetes/live/one-off-object.ts";
 
 export const validate = defineChange({
   name: "validate",
@@ -25,7 +25,7 @@ export const validate = defineChange({
     if (isRefusal(origin)) return origin;
     const format = resultFormat(origin);
     if (isRefusal(format)) return format;
-    const job = creationFrom(origin, { metadata: {}, spec: {} }, commandContext).object.name;
+    const job = buildCreation(origin, { metadata: {}, spec: {} }, commandContext).object.name;
     return checkNotHeld(origin, commandContext) ?? (await datasets.checkReadable(origin.ref, job)) ?? origin;
   },
   decide(origin, _args, commandContext) {

@@ -9,7 +9,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
-import { readEngineLoad, runsOn } from "./workers/engine.ts";
+import { isEngineWorkload, readEngineLoad } from "./workers/engine.ts";
 import { type QueryCluster, render } from "./workers/render.ts";
 
 export const queryClusters = defineRead({
@@ -63,7 +63,7 @@ function findServers(systems: Systems, target: Target): readonly EngineServer[] 
 
 function isInTarget(server: EngineServer, target: Target): boolean {
   if (target.kind === "everything") return true;
-  if (target.kind === "object") return runsOn(server, target.object);
+  if (target.kind === "object") return isEngineWorkload(server, target.object);
   const { namespace } = server.engine.workers;
   return target.cluster === server.cluster && (target.kind === "cluster" || target.namespace === namespace);
 }

@@ -17,7 +17,7 @@ import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { workloadCost } from "./workers/cost.ts";
-import { type LoadOrReason, queriesText, readEngineLoad, runsOn } from "./workers/engine.ts";
+import { isEngineWorkload, type LoadOrReason, queriesText, readEngineLoad } from "./workers/engine.ts";
 
 export const resize = defineChange({
   name: "resize",
@@ -40,7 +40,7 @@ export const resize = defineChange({
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
     if (isRefusal(rollout)) return rollout;
     const template = (rollout?.workload ?? workload.live).object;
-    const server = listEngines(systems).find((candidate) => runsOn(candidate, args.target));
+    const server = listEngines(systems).find((candidate) => isEngineWorkload(candidate, args.target));
     // Today's load does not predict the load at a later run.
     const load =
       server === undefined || commandContext.isAhead === true

@@ -1,7 +1,7 @@
 // `audit`: searches the audit log and shows one sentence per entry. `audit verify` checks the whole log.
 
 import { parseRequestId } from "../../core/ids.ts";
-import { formatLastPeriod, keptGaps, type Period } from "../../core/messages/kept-period.ts";
+import { formatLastPeriod, type Period, retentionGaps } from "../../core/messages/kept-period.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
@@ -61,7 +61,7 @@ export const audit = defineRead({
     if (prunedRequest !== null) return prunedRefusal(prunedRequest);
     const period = { now: clock.now(), askedMs: args.since };
     const truncation = truncationGaps(found, period);
-    return { ...found, gaps: truncation.length > 0 ? truncation : keptGaps(found.kept, "entries", period) };
+    return { ...found, gaps: truncation.length > 0 ? truncation : retentionGaps(found.kept, "entries", period) };
   },
   answer: (facts) => {
     if (facts.kind === "verified")

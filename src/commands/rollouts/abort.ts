@@ -1,6 +1,11 @@
 // `abort`: sends all traffic of an Argo Rollout back to its stable revision.
 
-import { checkAsApproved, equivalentVerb, patchRolloutStatus, seeState } from "../../changes/drafts/argo-rollout.ts";
+import {
+  checkRolloutUnchanged,
+  equivalentVerb,
+  patchRolloutStatus,
+  rolloutStatusHint,
+} from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -9,7 +14,7 @@ import { target } from "../../core/verbs/params.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { rolloutParam } from "../../kubernetes/live/rollouts.ts";
 
 export const abort = defineChange({
   name: "abort",
@@ -21,14 +26,14 @@ export const abort = defineChange({
   access: patchRolloutStatus,
   summary: "Abort a Rollout and return to its stable revision",
   examples: ["abort recommender", "abort releases/recommender because errors rise"],
-  params: { target: target(oneRollout) },
+  params: { target: target(rolloutParam) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readLive(clusters, args.target),
   decide: (live, _args, commandContext) => {
     const state = rolloutState(live.object);
     const args = { target: typedName(live.ref) };
     const subject = `Revision ${state.revision} of ${args.target}`;
-    if (state.isAborted) return refuse("already-so", `${subject} is already aborted.`, seeState(live));
+    if (state.isAborted) return refuse("already-so", `${subject} is already aborted.`, rolloutStatusHint(live));
     if (state.isStable)
       return refuse(
         "already-so",
@@ -36,7 +41,7 @@ export const abort = defineChange({
         `To go back: \`/ops undo ${args.target}\``,
       );
     return (
-      checkAsApproved(live, commandContext) ??
+      checkRolloutUnchanged(live, commandContext) ??
       draft({
         title: `Abort revision ${state.revision} of ${formatObjectInProse(live.ref)}`,
         // The approval is not bound to the step, because a bad revision that advances must still be stopped.

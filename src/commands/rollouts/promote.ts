@@ -1,13 +1,13 @@
 // `promote`: moves an Argo Rollout past its current step, or past all steps.
 
 import {
-  checkAsApproved,
   checkNotPaused,
+  checkRolloutUnchanged,
   checkStatusIsCurrent,
   equivalentVerb,
   patchRolloutStatus,
-  refuseMovedOn,
-  seeState,
+  rolloutChangedRefusal,
+  rolloutStatusHint,
 } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
@@ -25,7 +25,7 @@ import {
 import { templateImages } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
-import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
+import { type Rollout, readRollout, rolloutParam } from "../../kubernetes/live/rollouts.ts";
 
 function onlyAtFlag(field: string) {
   const param = { usage: "N", summary: `only if it is at this ${field}`, min: 1, max: 999_999_999 };
@@ -45,7 +45,7 @@ export const promote = defineChange({
   summary: "Promote a Rollout past its current step",
   examples: ["promote recommender", "promote recommender --full", "promote recommender --revision 2 --step 2"],
   params: {
-    target: target(oneRollout),
+    target: target(rolloutParam),
     full: onOff("skip all remaining steps and analyses"),
     revision: onlyAtFlag("revision"),
     step: onlyAtFlag("step"),
@@ -56,16 +56,17 @@ export const promote = defineChange({
     const state = rolloutState(live.object);
     const { hash, step, steps, revision } = state;
     if ((expected.revision ?? revision) !== revision || (expected.step ?? step + 1) !== step + 1)
-      return refuseMovedOn(live);
+      return rolloutChangedRefusal(live);
     const refusal =
-      checkAsApproved(live, commandContext) ??
+      checkRolloutUnchanged(live, commandContext) ??
       checkStatusIsCurrent(live) ??
       checkInProgress(live, state) ??
       checkNotPaused(live);
     if (refusal !== null) return refusal;
     const args = { target: typedName(live.ref) };
     const patch = full ? { promoteFull: true } : stepPatch(live.object, state);
-    if (patch === null) return refuse("already-so", `${args.target} is not waiting to be promoted.`, seeState(live));
+    if (patch === null)
+      return refuse("already-so", `${args.target} is not waiting to be promoted.`, rolloutStatusHint(live));
     const next = full ? [] : steps.slice(step + 1);
     const pauseIndex = next.findIndex(
       (nextStep) => at(nextStep, "pause") !== undefined && at(nextStep, "pause", "duration") === undefined,
@@ -100,7 +101,7 @@ export const promote = defineChange({
 function checkInProgress(live: Rollout, { isAborted, isStable, revision }: RolloutState): Refusal | null {
   const name = typedName(live.ref);
   if (isStable || at(live.object, "status", "promoteFull") === true)
-    return refuse("already-so", `Revision ${revision} of ${name} is already fully promoted.`, seeState(live));
+    return refuse("already-so", `Revision ${revision} of ${name} is already fully promoted.`, rolloutStatusHint(live));
   if (!isAborted) return null;
   return refuse("paused", `Revision ${revision} of ${name} was aborted.`, `To start it again: \`/ops retry ${name}\``);
 }

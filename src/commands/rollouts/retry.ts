@@ -1,12 +1,12 @@
 // `retry`: restarts an aborted Argo Rollout at its first step.
 
 import {
-  checkAsApproved,
   checkNotPaused,
+  checkRolloutUnchanged,
   checkStatusIsCurrent,
   equivalentVerb,
   patchRolloutStatus,
-  seeState,
+  rolloutStatusHint,
 } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
@@ -15,7 +15,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
-import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
+import { readRollout, rolloutParam } from "../../kubernetes/live/rollouts.ts";
 
 export const retry = defineChange({
   name: "retry",
@@ -27,15 +27,15 @@ export const retry = defineChange({
   access: patchRolloutStatus,
   summary: "Start an aborted Rollout again",
   examples: ["retry recommender", "retry releases/recommender because the database is back"],
-  params: { target: target(oneRollout) },
+  params: { target: target(rolloutParam) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readRollout(clusters, args.target),
   decide: (live, _args, commandContext) => {
     const { isAborted, revision, hash, message } = rolloutState(live.object);
     const args = { target: typedName(live.ref) };
-    if (!isAborted) return refuse("already-so", `${args.target} is not aborted.`, seeState(live));
+    if (!isAborted) return refuse("already-so", `${args.target} is not aborted.`, rolloutStatusHint(live));
     return (
-      checkAsApproved(live, commandContext) ??
+      checkRolloutUnchanged(live, commandContext) ??
       checkStatusIsCurrent(live) ??
       checkNotPaused(live) ??
       draft({

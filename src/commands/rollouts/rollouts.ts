@@ -6,7 +6,7 @@ import { scope, targetCluster } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
-import { type Found, render, withoutLargeFields } from "./argo/render.ts";
+import { type RolloutListing, render, withoutLargeFields } from "./argo/render.ts";
 
 export const rollouts = defineRead({
   name: "rollouts",
@@ -25,7 +25,7 @@ export const rollouts = defineRead({
     }
     const onlyCluster = targetCluster(target);
     const namespace = target.kind === "namespace" ? target.namespace : null;
-    const read = async (name: string): Promise<Found> => {
+    const read = async (name: string): Promise<RolloutListing> => {
       const cluster = requireCluster(clusters, name);
       const list = isRefusal(cluster)
         ? cluster
@@ -37,5 +37,5 @@ export const rollouts = defineRead({
     );
     return { items: found.flatMap(({ items }) => items), gaps: found.flatMap(({ gaps }) => gaps) };
   },
-  answer: (found: Found) => render(found),
+  answer: (found: RolloutListing) => render(found),
 });

@@ -2,12 +2,12 @@
 // Source: pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
 
 import {
-  checkAsApproved,
   checkNotPaused,
+  checkRolloutUnchanged,
   checkStatusIsCurrent,
   equivalentVerb,
   patchRollouts,
-  seeState,
+  rolloutStatusHint,
 } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, formatObjectInProse, jsonPatch, patchChange } from "../../changes/drafts/change.ts";
@@ -23,13 +23,13 @@ import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { rolloutParam } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { undoTarget } from "../../kubernetes/revisions/undo-target.ts";
 import {
   editsToRevision,
-  findDeclared,
-  findRunningBefore,
+  findDeclaredRevision,
+  findRunningPredecessor,
   formatReturnToRunning,
 } from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
@@ -55,7 +55,7 @@ export const undo = defineChange({
   edits: podSpecPath,
   summary: "Return a Rollout to an earlier revision",
   examples: ["undo recommender", "undo recommender --to 1"],
-  params: { target: target(oneRollout), to: parsedFlag(revision, wholeNumber(revision)) },
+  params: { target: target(rolloutParam), to: parsedFlag(revision, wholeNumber(revision)) },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args) => {
     const live = await readWithRollouts(ports.clusters, args.target);
@@ -68,17 +68,21 @@ export const undo = defineChange({
     const holder = findTemplateHolder(live);
     if (isRefusal(holder)) return holder;
     const refusal =
-      checkAsApproved(live, commandContext, holder) ??
+      checkRolloutUnchanged(live, commandContext, holder) ??
       checkStatusIsCurrent({ ...live, workload: holder === live ? null : holder }) ??
       checkNotPaused(live);
     if (refusal !== null) return refusal;
     const { declared } = commandContext;
     const current = rolloutState(live.object);
     const running =
-      declared && to === undefined && current.isStable ? findRunningBefore(revisions, declared) : undefined;
+      declared && to === undefined && current.isStable ? findRunningPredecessor(revisions, declared) : undefined;
     const chosen = running ?? undoTarget(revisions, to);
     if (isRefusal(chosen)) {
-      const noRevision = refuse(chosen.code, `${name}: ${chosen.message}`, `${chosen.hint} ${seeState(live)}`.trim());
+      const noRevision = refuse(
+        chosen.code,
+        `${name}: ${chosen.message}`,
+        `${chosen.hint} ${rolloutStatusHint(live)}`.trim(),
+      );
       // The GitOps owner may have a release that is not in the cluster's history.
       return to === undefined ? { ...noRevision, edits: { object: holder.ref, fields: [] } } : noRevision;
     }
@@ -87,7 +91,7 @@ export const undo = defineChange({
     const isRunning = hash === current.hash;
     if (isRunning && (declared === undefined || edits.fields.length === 0)) {
       const message = `${name} already runs revision ${chosen.revision}.`;
-      return { ...(checkRolledOut(live) ?? refuse("already-so", message, seeState(live))), edits };
+      return { ...(checkRolledOut(live) ?? refuse("already-so", message, rolloutStatusHint(live))), edits };
     }
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);
@@ -114,7 +118,7 @@ export const undo = defineChange({
       alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
       ...(isRunning &&
         declared &&
-        formatReturnToRunning({ verb: "undo", live, name }, chosen, findDeclared(revisions, declared))),
+        formatReturnToRunning({ verb: "undo", live, name }, chosen, findDeclaredRevision(revisions, declared))),
     });
   },
 });

@@ -9,7 +9,7 @@ import type { Parameter } from "../../core/runbooks/runbook.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
-import { checkNoScopeFlags, chosenRunbook, parsePairs, runbookNamed } from "../../features/runbooks/model/args.ts";
+import { checkNoScopeFlags, chosenRunbook, findRunbook, parsePairs } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { formatParameter } from "./runbooks.ts";
 
@@ -51,7 +51,7 @@ export const runRunbook = defineChange({
       decidedAs: { verb: "run runbook", args: { runbook: change.runbook?.name ?? "" } },
     }),
   form: async ({ runbookService }, args, { reason }) => {
-    const runbook = runbookNamed(runbookService.runbooks(), args.runbook);
+    const runbook = findRunbook(runbookService.runbooks(), args.runbook);
     if (isRefusal(runbook)) return runbook;
     const givenValues = parsePairs(args.values ?? "", runbook);
     if (isRefusal(givenValues)) return givenValues;

@@ -8,7 +8,7 @@ import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
-import { runbookNamed } from "../../features/runbooks/model/args.ts";
+import { findRunbook } from "../../features/runbooks/model/args.ts";
 
 export const listRunbooks = defineRead({
   name: "runbooks",
@@ -21,7 +21,7 @@ export const listRunbooks = defineRead({
   observe: async ({ runbookService }) => runbookService.runbooks(),
   answer: (all, { name }) => {
     if (name !== undefined) {
-      const runbook = runbookNamed(all, name);
+      const runbook = findRunbook(all, name);
       return isRefusal(runbook)
         ? runbook
         : message(`Runbook ${runbook.name}`, [

@@ -17,7 +17,7 @@ import {
   formatExpiry,
   readCertificates,
 } from "./values/cluster-certificates.ts";
-import { headline, survey } from "./values/survey.ts";
+import { formatSurveyTitle, surveyClusters } from "./values/survey.ts";
 
 const maxRows = 40;
 const maxHosts = 3;
@@ -36,7 +36,7 @@ export const certificates = defineRead({
   },
   needs: ["clusters", "checks"],
   async observe(ports, { target }) {
-    const found = await survey(ports, target, readCertificates);
+    const found = await surveyClusters(ports, target, readCertificates);
     if (target.kind !== "object") return found;
     const { object } = target;
     const isTarget = ({ ref, secret }: ClusterCertificate) =>
@@ -48,7 +48,7 @@ export const certificates = defineRead({
       .map((held) => ({ held, problem: findProblem(held, now), endsAt: expiryTime(held) ?? 0 }))
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
     const problemCount = all.filter(({ problem }) => problem !== null).length;
-    const title = headline("Certificates", found, problemCount);
+    const title = formatSurveyTitle("Certificates", found, problemCount);
     const rows = all.slice(0, maxRows).map(({ held, problem }) => renderRow(held, problem, now));
     return message(title, [
       { kind: "heading", icon: problemCount + found.gaps.length > 0 ? "warn" : "ok", text: title },

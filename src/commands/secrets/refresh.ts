@@ -1,6 +1,6 @@
 // `refresh`: makes External Secrets read the store now, by setting its documented `force-sync` annotation.
 
-import { boundTo, draft, formatObjectInProse, mergePatch, patchChange } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, mergePatch, patchChange, withBoundFields } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -43,7 +43,7 @@ export const refresh = defineChange({
     });
     return draft({
       title: `Refresh ${formatObjectInProse(ref)} from its store`,
-      changes: [boundTo({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
+      changes: [withBoundFields({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncState(object) }],
       highlights: deletionWarnings(object),
       verifyWithinMs: 5 * minuteMs,

@@ -1,6 +1,6 @@
 // `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and watches until it is ready.
 
-import { boundTo, draft, formatObjectInProse, statusPatchChange } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchChange, withBoundFields } from "../../changes/drafts/change.ts";
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -11,7 +11,7 @@ import { certificateKind, stuckForMs } from "../../kubernetes/cert-manager.ts";
 import { isTrue } from "../../kubernetes/find-condition.ts";
 import { issuanceState, renewed } from "../../kubernetes/judges/renewed.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
-import { formatStuck } from "./values/cluster-certificates.ts";
+import { formatStuckDuration } from "./values/cluster-certificates.ts";
 import { secretOverwriteParts } from "./values/new-values.ts";
 
 export const renew = defineChange({
@@ -37,7 +37,7 @@ export const renew = defineChange({
     if (stuckMs !== null)
       return refuse(
         "not-confirmed",
-        `A renewal of ${fullName(ref)} has been under way for ${formatStuck(stuckMs)}, so it is stuck. cert-manager starts no second one.`,
+        `A renewal of ${fullName(ref)} has been under way for ${formatStuckDuration(stuckMs)}, so it is stuck. cert-manager starts no second one.`,
         `Its CertificateRequest, Order or Challenge says why: \`kubectl describe certificaterequest,order,challenge --namespace ${ref.namespace}\``,
       );
     if (isTrue(object, "Issuing"))
@@ -61,7 +61,7 @@ export const renew = defineChange({
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
       title: `Renew the certificate ${formatObjectInProse(ref)}`,
-      changes: [boundTo(statusPatchChange(live, { conditions: [...otherConditions, issuing] }), "spec")],
+      changes: [withBoundFields(statusPatchChange(live, { conditions: [...otherConditions, issuing] }), "spec")],
       goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceState(object) }],
       ...secret,
       ...key,

@@ -10,7 +10,7 @@ import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
-import { kindsAround, planRotation } from "./values/rotation.ts";
+import { planRotation, rotationKinds } from "./values/rotation.ts";
 
 /** How long the request watches the run. Each step has its own deadline. */
 const watchTimeoutMs = 7 * dayMs;
@@ -34,7 +34,7 @@ export const rotate = defineChange({
     const cluster = requireCluster(clusters, secret.cluster);
     const list = isRefusal(cluster) ? cluster : await createLister(cluster, secret.namespace);
     if (isRefusal(list)) return list;
-    const [rollouts, ...lists] = await Promise.all([list(rolloutResource), ...kindsAround.map((kind) => list(kind))]);
+    const [rollouts, ...lists] = await Promise.all([list(rolloutResource), ...rotationKinds.map((kind) => list(kind))]);
     const [gap] = lists.flatMap(({ gaps }) => gaps);
     if (gap !== undefined)
       return refuse(

@@ -10,7 +10,7 @@ import { onOff, scope } from "../../core/verbs/params.ts";
 import { refuseGone } from "../../kubernetes/live/live.ts";
 import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
 import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
-import { headline, type Survey, survey } from "./values/survey.ts";
+import { formatSurveyTitle, type Survey, surveyClusters } from "./values/survey.ts";
 
 interface Facts extends Survey<SecretInfo> {
   /** Set if the command named one Secret. */
@@ -34,7 +34,7 @@ export const secrets = defineRead({
     const secretRef = target.kind === "object" ? target.object : null;
     if (verify && secretRef === null)
       return refuse("missing-argument", "--verify needs one Secret.", "Type `/ops secrets secret/NAME --verify`");
-    const found = await survey(ports, target, (listing) => readSecretInfos(listing, secretRef?.name ?? null));
+    const found = await surveyClusters(ports, target, (listing) => readSecretInfos(listing, secretRef?.name ?? null));
     if (secretRef === null) return found;
     const [secretInfo] = found.items;
     if (secretInfo !== undefined) return { ...found, users: await readUsers(ports, secretInfo) };
@@ -60,7 +60,7 @@ function renderList(found: Survey<SecretInfo>, now: number): Message {
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),
   );
   const failingCount = all.filter(isFailing).length;
-  const title = headline("Secrets", found, failingCount);
+  const title = formatSurveyTitle("Secrets", found, failingCount);
   const rows = all.slice(0, maxRows).map((secret) => renderRow(secret, now));
   return message(title, [
     { kind: "heading", icon: failingCount + found.gaps.length > 0 ? "warn" : "ok", text: title },

@@ -9,12 +9,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { containersOf } from "../../kubernetes/health/containers.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
-import { executorCount } from "../../kubernetes/spark/advice.ts";
+import { formatExecutorCount } from "../../kubernetes/spark/advice.ts";
 import { appLabel, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { runSize } from "../../kubernetes/spark/size.ts";
 import { formatExit, listExecutors } from "../../kubernetes/spark/state.ts";
 import { executorExit } from "../diagnose/spark/exits.ts";
-import { executorStates, small } from "./applications/format.ts";
+import { formatExecutorStates, small } from "./applications/format.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 
 export const sparkExecutors = defineRead({
@@ -47,7 +47,7 @@ export const sparkExecutors = defineRead({
         pod === undefined ? "" : (containersOf(pod).find((container) => container.waits !== "")?.waits ?? "");
       return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
     });
-    const title = `Executors of ${formatObjectInProse(run.ref)}: ${executorStates(run.object) || "none"}`;
+    const title = `Executors of ${formatObjectInProse(run.ref)}: ${formatExecutorStates(run.object) || "none"}`;
     const layout = { verdict: ["STATE"], isProblem: ([, state]: readonly string[]) => state === "FAILED" };
     return message(title, [
       { kind: "heading", text: title },
@@ -55,7 +55,7 @@ export const sparkExecutors = defineRead({
         ? []
         : [phoneTable({ caption: title, columns: ["ID", "STATE", "REASON", "NODE"], rows }, layout)]),
       small(
-        `It asks for ${executorCount(runSize(runSpecOf(run.object)))}. Spark deletes the pod of an executor that has ended.`,
+        `It asks for ${formatExecutorCount(runSize(runSpecOf(run.object)))}. Spark deletes the pod of an executor that has ended.`,
       ),
       ...[...pods.gaps, ...events.gaps].map(small),
     ]);

@@ -11,7 +11,7 @@ import type { Live } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isSchedule } from "../../kubernetes/spark/application.ts";
 import { hasEnded } from "../../kubernetes/spark/state.ts";
-import { asDelete, onApplications, ownerRisks, seeState, workIsLost } from "./applications/plan.ts";
+import { asDelete, lostWorkNote, ownerRisks, sparkAppAccess, statusHint } from "./applications/plan.ts";
 import { readRuns, sparkTarget } from "./applications/read.ts";
 
 export const sparkKill = defineChange({
@@ -22,7 +22,7 @@ export const sparkKill = defineChange({
   stops: true,
   schema: 1,
   // Recovery needs `patch` to bump the object's version.
-  access: [onApplications("delete", "patch")],
+  access: [sparkAppAccess("delete", "patch")],
   summary: "Stop a Spark application and delete it",
   examples: ["spark kill clickstream", "spark kill data/daily-revenue because it reads the wrong day"],
   params: { target: sparkTarget },
@@ -37,7 +37,7 @@ export const sparkKill = defineChange({
       (run) => isApproved(run) && !hasEnded(run.object) && textAt(run.object, "metadata", "deletionTimestamp") === "",
     );
     if (active.length === 0)
-      return refuse("already-so", `${target} has no run to kill: it has ended, or is being deleted.`, seeState(ref));
+      return refuse("already-so", `${target} has no run to kill: it has ended, or is being deleted.`, statusHint(ref));
     const next = isSchedule(object)
       ? `The schedule goes on. To stop it: \`/ops spark suspend ${target}\``
       : `The application and its log are deleted. To keep the application: \`/ops spark suspend ${target}\``;
@@ -49,7 +49,7 @@ export const sparkKill = defineChange({
       goals: active.map((run) => ({ kind: "gone", object: run.ref })),
       undo: { kind: "none", because: "a killed run can't go on. Start a new one from its manifest or schedule." },
       risks: active.flatMap(ownerRisks),
-      notes: [workIsLost, next],
+      notes: [lostWorkNote, next],
       alsoDecidedAs: active.map((run) => asDelete(run.ref)),
     });
   },

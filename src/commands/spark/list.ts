@@ -11,7 +11,14 @@ import { createLister, type Listed } from "../../kubernetes/live/list.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { applications, isSchedule, schedules } from "../../kubernetes/spark/application.ts";
 import { hasEnded, newestFirst } from "../../kubernetes/spark/state.ts";
-import { executorStates, isFailing, ranMs, shownState, small, stateIcon } from "./applications/format.ts";
+import {
+  formatExecutorStates,
+  formatSparkState,
+  isFailing,
+  runDurationMs,
+  small,
+  stateIcon,
+} from "./applications/format.ts";
 
 type Found = Pick<Listed, "items" | "gaps">;
 
@@ -62,7 +69,7 @@ const sortRank = ({ object }: Live): number =>
 
 function render({ items, gaps }: Found, now: number): Message {
   const sorted = items.toSorted((a, b) => sortRank(a) - sortRank(b) || newestFirst(a.object, b.object));
-  const counts = [...Map.groupBy(sorted, ({ object }) => shownState(object).toLowerCase())].map(
+  const counts = [...Map.groupBy(sorted, ({ object }) => formatSparkState(object).toLowerCase())].map(
     ([state, all]) => `${all.length} ${state}`,
   );
   const emptyTitle =
@@ -92,10 +99,10 @@ function render({ items, gaps }: Found, now: number): Message {
 }
 
 function renderRow({ object, ref }: Live, now: number): Piece {
-  const durationMs = ranMs(object, now);
-  const executors = executorStates(object);
+  const durationMs = runDurationMs(object, now);
+  const executors = formatExecutorStates(object);
   const details = [
-    shownState(object),
+    formatSparkState(object),
     textAt(object, "spec", "schedule"),
     durationMs === null ? "" : formatDuration(durationMs),
     executors && `executors: ${executors}`,

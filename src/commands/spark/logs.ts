@@ -9,7 +9,7 @@ import { parsedFlag, wholeNumber } from "../../core/verbs/params.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { appState, driverPodName, listExecutors } from "../../kubernetes/spark/state.ts";
 import { logs } from "../cluster/logs.ts";
-import { seeState } from "./applications/plan.ts";
+import { statusHint } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 
 const executor = { usage: "ID", summary: "an executor instead of the driver", min: 1, max: 999_999 };
@@ -55,7 +55,7 @@ function choosePod({ object, ref }: Live, id: number | undefined): string | Refu
   const name = typedName(ref);
   if (id === undefined)
     return (
-      driverPodName(object) || refuse("no-logs", `${name} has no driver: it is ${appState(object)}.`, seeState(ref))
+      driverPodName(object) || refuse("no-logs", `${name} has no driver: it is ${appState(object)}.`, statusHint(ref))
     );
   const found = listExecutors(object).find((candidate) => candidate.id === id);
   return (

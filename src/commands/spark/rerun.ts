@@ -1,6 +1,12 @@
 // `spark rerun`: runs a Spark application again, optionally resized, or starts a run of a schedule now.
 
-import { boundTo, draft, formatObjectInProse, mergePatchWhile, rolloutWithinMs } from "../../changes/drafts/change.ts";
+import {
+  draft,
+  formatObjectInProse,
+  guardedMergePatch,
+  rolloutTimeoutMs,
+  withBoundFields,
+} from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, labelsOf, typedName } from "../../core/kube/kube.ts";
@@ -8,13 +14,21 @@ import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
-import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
+import { buildCreation, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/one-off-object.ts";
+import { formatExecutorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { runSize } from "../../kubernetes/spark/size.ts";
 import { hasEnded, scheduleName, submissionId } from "../../kubernetes/spark/state.ts";
 import { formatRunCost } from "./applications/cost.ts";
-import { asApply, asDelete, onApplications, ownerRisks, runGoal, seeState, workIsLost } from "./applications/plan.ts";
+import {
+  asApply,
+  asDelete,
+  lostWorkNote,
+  ownerRisks,
+  runGoal,
+  sparkAppAccess,
+  statusHint,
+} from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 import { mergePatch, resizeParams, resizePatch } from "./applications/resize.ts";
 
@@ -25,7 +39,7 @@ export const sparkRerun = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: true,
   schema: 1,
-  access: [onApplications("create", "patch")],
+  access: [sparkAppAccess("create", "patch")],
   summary: "Run a Spark application again, or start a schedule's run now",
   examples: [
     "spark rerun orders-rollup",
@@ -61,7 +75,7 @@ export const sparkRerun = defineChange({
       goals: [runGoal(ref, { until: isEndless ? "running" : "completed", from })],
       undo: { kind: "none", because: `not possible. To stop the run: \`/ops spark suspend ${typedName(ref)}\`` },
       highlights: sizeLines(before, after, prices),
-      verifyWithinMs: isEndless ? rolloutWithinMs : runsWithinMs,
+      verifyWithinMs: isEndless ? rolloutTimeoutMs : runsWithinMs,
     });
   },
 });
@@ -81,7 +95,7 @@ function planRerunInPlace(
     return refuse("paused", `${name} is suspended.`, `To start it again: \`/ops spark resume ${name}\``);
   // Without this check, a request that needs no approval would be planned again and stop a run that somebody else started.
   if (objectChanges(approved).some(({ before }) => textAt(before ?? {}, "status", "submissionID") !== from))
-    return refuse("plan-drifted", `${name} has started another run since you asked.`, seeState(ref));
+    return refuse("plan-drifted", `${name} has started another run since you asked.`, statusHint(ref));
   // The operator has no rerun call, but restarts the application when its spec changes. The request id makes that happen once.
   const mark = { driver: { annotations: { "countersign.dev/rerun": requestId ?? "manual" } } };
   const spec = { ...mergePatch(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
@@ -91,9 +105,9 @@ function planRerunInPlace(
     from,
     risks: ownerRisks(live),
     title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${formatObjectInProse(ref)}`,
-    changes: [boundTo(mergePatchWhile(live, { spec }, ["submissionID"]), "spec")],
+    changes: [withBoundFields(guardedMergePatch(live, { spec }, ["submissionID"]), "spec")],
     notes: [
-      isOver ? "The last run's driver pod is deleted, and its log with it." : workIsLost,
+      isOver ? "The last run's driver pod is deleted, and its log with it." : lostWorkNote,
       ...(schedule === "" ? [] : [`The schedule ${schedule} stays as it is.`]),
     ],
     alsoDecidedAs: [asApply(ref), ...(isOver ? [] : [asDelete(ref)])],
@@ -110,7 +124,7 @@ function planScheduleRun(
   // Omit the operator's label for scheduled runs: it sorts them by name, and would always treat this run as the newest.
   const labels = labelsOf(object);
   const metadata = { ...(Object.keys(labels).length === 0 ? {} : { labels }), ownerReferences: [owner] };
-  const change = creationFrom(origin, { metadata, spec }, commandContext);
+  const change = buildCreation(origin, { metadata, spec }, commandContext);
   return {
     ref: change.object,
     from: "",
@@ -123,7 +137,7 @@ function planScheduleRun(
 
 function sizeLines(before: JsonObject, after: JsonObject, prices: Prices | null): readonly string[] {
   const [oldSize, size] = [runSize(before), runSize(after)];
-  const sizes = `Driver: ${memoryFormula(size.driver)}. ${executorCount(size)}: ${memoryFormula(size.executor)} each.`;
+  const sizes = `Driver: ${memoryFormula(size.driver)}. ${formatExecutorCount(size)}: ${memoryFormula(size.executor)} each.`;
   if (prices === null) return [sizes];
   const [oldCost, cost] = [formatRunCost(oldSize, prices), formatRunCost(size, prices)];
   return [

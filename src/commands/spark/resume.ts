@@ -1,6 +1,6 @@
 // `spark resume`: starts a new run of a suspended Spark application, or lets a schedule start runs again.
 
-import { boundTo, draft, formatObjectInProse, mergePatchWhile } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, guardedMergePatch, withBoundFields } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -8,7 +8,7 @@ import { momentAt } from "../../kubernetes/health/times.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { isSchedule, isSuspended } from "../../kubernetes/spark/application.ts";
 import { appState, hasEnded, submissionId } from "../../kubernetes/spark/state.ts";
-import { asApply, notAcknowledged, ownerRisks, patchBoth, runGoal, seeState } from "./applications/plan.ts";
+import { asApply, ownerRisks, runGoal, sparkPatchAccess, statusHint, unacknowledgedNote } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 
 export const sparkResume = defineChange({
@@ -18,7 +18,7 @@ export const sparkResume = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: patchBoth,
+  access: sparkPatchAccess,
   summary: "Start a suspended Spark application or schedule again",
   examples: ["spark resume daily-revenue", "spark resume data/clickstream"],
   params: { target: sparkTarget },
@@ -33,9 +33,9 @@ export const sparkResume = defineChange({
         `${target} has ended as ${appState(object)}.`,
         `To run it again: \`/ops spark rerun ${target}\``,
       );
-    if (!isSuspended(object)) return refuse("already-so", `${target} is not suspended.`, seeState(ref));
+    if (!isSuspended(object)) return refuse("already-so", `${target} is not suspended.`, statusHint(ref));
     const shared = {
-      changes: [boundTo(mergePatchWhile(live, { spec: { suspend: false } }, []), "spec")],
+      changes: [withBoundFields(guardedMergePatch(live, { spec: { suspend: false } }, []), "spec")],
       risks: ownerRisks(live),
       undo: { kind: "command", invocation: { verb: "spark suspend", args: { target } }, says: "Suspend it again" },
       alsoDecidedAs: asApply(ref),
@@ -46,14 +46,14 @@ export const sparkResume = defineChange({
         ...shared,
         title: `Resume Spark schedule ${formatObjectInProse(ref)}`,
         goals: [{ kind: "present", object: ref }],
-        notes: [...(isOverdue ? ["It missed a run, so the operator starts one at once."] : []), notAcknowledged],
+        notes: [...(isOverdue ? ["It missed a run, so the operator starts one at once."] : []), unacknowledgedNote],
       });
     }
     if (appState(object) !== "SUSPENDED")
       return refuse(
         "busy",
         `The Spark Operator has not suspended ${target} yet: it is ${appState(object)}.`,
-        `If this lasts, check that the operator runs. ${seeState(ref)}`,
+        `If this lasts, check that the operator runs. ${statusHint(ref)}`,
       );
     return draft({
       ...shared,

@@ -7,16 +7,16 @@ import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
-import { adviceFor, executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
+import { adviceFor, formatExecutorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../kubernetes/spark/memory.ts";
 import { type PodSize, type RunSize, runSize } from "../../kubernetes/spark/size.ts";
-import { collect } from "../diagnose/gather/collect.ts";
+import { collectFacts } from "../diagnose/gather/collect.ts";
 import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
 import { buildSnapshot } from "../diagnose/snapshot.ts";
 import { findSparkProblem } from "../diagnose/spark/find-problem.ts";
 import { relevantRuns } from "../diagnose/spark/runs.ts";
-import { hourlyCost } from "./applications/cost.ts";
+import { formatHourlyCost } from "./applications/cost.ts";
 import { button, line, small } from "./applications/format.ts";
 import { sparkTarget } from "./applications/read.ts";
 
@@ -32,7 +32,10 @@ export const sparkSize = defineRead({
     const target = { kind: "object", object } as const;
     const cluster = requireCluster(await withoutDeniedLogs(ports, target, person), object.cluster);
     if (isRefusal(cluster)) return cluster;
-    const [live, read] = await Promise.all([readLive(ports.clusters, object), collect(cluster, ports.clock, target)]);
+    const [live, read] = await Promise.all([
+      readLive(ports.clusters, object),
+      collectFacts(cluster, ports.clock, target),
+    ]);
     if (isRefusal(live)) return live;
     return isRefusal(read) ? read : { live, read, prices: ports.prices(object.cluster) };
   },
@@ -66,11 +69,11 @@ export const sparkSize = defineRead({
         kind: "fields",
         fields: [
           { label: "Driver", value: [formatPodSize(size.driver)] },
-          { label: `${executorCount(size)}, each`, value: [formatPodSize(size.executor)] },
+          { label: `${formatExecutorCount(size)}, each`, value: [formatPodSize(size.executor)] },
         ],
       },
       ...sizingHints(runSpecOf(object), size).map(line),
-      small(hourlyCost(size, prices)),
+      small(formatHourlyCost(size, prices)),
       ...read.unread.map(small),
     ]);
   },

@@ -9,17 +9,26 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { executorCount } from "../../kubernetes/spark/advice.ts";
+import { formatExecutorCount } from "../../kubernetes/spark/advice.ts";
 import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { runSize } from "../../kubernetes/spark/size.ts";
 import { appError, driverPodName, hasEnded, hasFailed } from "../../kubernetes/spark/state.ts";
-import { brief } from "../diagnose/brief.ts";
+import { redactAndShorten } from "../diagnose/brief.ts";
 import { findExitReason } from "../diagnose/log-reason.ts";
-import { formatRunCost, hourlyCost } from "./applications/cost.ts";
-import { button, executorStates, isFailing, line, ranMs, shownState, small, stateIcon } from "./applications/format.ts";
-import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
+import { formatHourlyCost, formatRunCost } from "./applications/cost.ts";
+import {
+  button,
+  formatExecutorStates,
+  formatSparkState,
+  isFailing,
+  line,
+  runDurationMs,
+  small,
+  stateIcon,
+} from "./applications/format.ts";
+import { type LiveWithRuns, readRuns, sparkTarget } from "./applications/read.ts";
 
-interface Facts extends WithRuns {
+interface Facts extends LiveWithRuns {
   readonly now: number;
   readonly prices: Prices | null;
 }
@@ -40,25 +49,26 @@ export const sparkStatus = defineRead({
   },
   answer(facts: Facts) {
     const { object, ref, prices } = facts;
-    const title = `${formatObjectInProse(ref)}: ${shownState(object)}`;
+    const title = `${formatObjectInProse(ref)}: ${formatSparkState(object)}`;
     const error = appError(object) || textAt(object, "status", "reason");
     const size = runSize(runSpecOf(object));
     return message(title, [
       { kind: "heading", icon: stateIcon(object), text: title },
       ...(error === "" ? [] : [{ kind: "code" as const, text: formatError(error) }]),
       ...(isSchedule(object) ? renderSchedule(facts) : renderApplication(facts)),
-      ...(size.misread.length > 0 ? size.misread.map(line) : [small(hourlyCost(size, prices))]),
+      ...(size.misread.length > 0 ? size.misread.map(line) : [small(formatHourlyCost(size, prices))]),
       { kind: "buttons", buttons: renderButtons(facts) },
     ]);
   },
 });
 
 /** After a failed submission, the error is the whole output of spark-submit, with the reason near the end. */
-const formatError = (error: string): string => (error.length > 600 && findExitReason(error)) || brief(error, 600);
+const formatError = (error: string): string =>
+  (error.length > 600 && findExitReason(error)) || redactAndShorten(error, 600);
 
 /** Returns "" if the cost is unknown. */
 function formatCostSoFar(app: JsonObject, { now, prices }: Facts): string {
-  const [durationMs, size] = [ranMs(app, now), runSize(runSpecOf(app))];
+  const [durationMs, size] = [runDurationMs(app, now), runSize(runSpecOf(app))];
   return durationMs === null || prices === null || size.misread.length > 0
     ? ""
     : formatRunCost(size, prices, durationMs / hourMs);
@@ -68,11 +78,11 @@ function renderApplication(facts: Facts): readonly Part[] {
   const { object, now } = facts;
   const [start, durationMs, cost] = [
     momentAt(object, "status", "lastSubmissionAttemptTime"),
-    ranMs(object, now),
+    runDurationMs(object, now),
     formatCostSoFar(object, facts),
   ];
   const attempts = numberAt(object, 0, "status", "executionAttempts");
-  const states = executorStates(object);
+  const states = formatExecutorStates(object);
   const fields = [
     {
       label: "Submitted",
@@ -80,7 +90,10 @@ function renderApplication(facts: Facts): readonly Part[] {
     },
     { label: "Attempts", value: attempts > 1 ? [`${attempts}; time and cost are of the last one`] : [] },
     { label: "Driver", value: [driverPodName(object) || "none"] },
-    { label: "Executors", value: [`${states || "none"}; it asks for ${executorCount(runSize(runSpecOf(object)))}`] },
+    {
+      label: "Executors",
+      value: [`${states || "none"}; it asks for ${formatExecutorCount(runSize(runSpecOf(object)))}`],
+    },
     { label: hasEnded(object) ? "Cost of this run" : "Cost so far", value: cost === "" ? [] : [cost] },
   ];
   return [{ kind: "fields", fields: fields.filter(({ value }) => value.length > 0) }];
@@ -91,10 +104,10 @@ function renderSchedule(facts: Facts): readonly Part[] {
   const next = isSuspended(object) ? null : momentAt(object, "status", "nextRun");
   const schedule = `${textAt(object, "spec", "schedule")} ${textAt(object, "spec", "timeZone")}`.trim();
   const rows = runs.slice(0, maxRuns).map((run) => {
-    const durationMs = ranMs(run.object, now);
+    const durationMs = runDurationMs(run.object, now);
     return [
       run.ref.name,
-      shownState(run.object),
+      formatSparkState(run.object),
       durationMs === null ? "" : formatDuration(durationMs),
       formatCostSoFar(run.object, facts),
     ];

@@ -1,6 +1,6 @@
 // `spark suspend`: deletes a Spark application's pods until it is resumed, or stops a schedule from starting runs.
 
-import { draft, formatObjectInProse, mergePatchWhile } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, guardedMergePatch } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -10,12 +10,12 @@ import { appState, hasEnded } from "../../kubernetes/spark/state.ts";
 import {
   asApply,
   asDelete,
-  notAcknowledged,
+  lostWorkNote,
   ownerRisks,
-  patchBoth,
   runGoal,
-  seeState,
-  workIsLost,
+  sparkPatchAccess,
+  statusHint,
+  unacknowledgedNote,
 } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 
@@ -26,7 +26,7 @@ export const sparkSuspend = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: true,
   schema: 1,
-  access: patchBoth,
+  access: sparkPatchAccess,
   summary: "Stop a Spark application or schedule until it is resumed",
   examples: ["spark suspend daily-revenue", "spark suspend data/clickstream because the warehouse is down"],
   params: { target: sparkTarget },
@@ -39,11 +39,11 @@ export const sparkSuspend = defineChange({
       return refuse(
         "already-so",
         `${target} has ended as ${appState(object)}, so there is nothing to suspend.`,
-        seeState(ref),
+        statusHint(ref),
       );
     if (isSuspended(object))
       return refuse("already-so", `${target} is already suspended.`, `To go on: \`/ops spark resume ${target}\``);
-    const shared = { changes: [mergePatchWhile(live, { spec: { suspend: true } }, [])], risks: ownerRisks(live) };
+    const shared = { changes: [guardedMergePatch(live, { spec: { suspend: true } }, [])], risks: ownerRisks(live) };
     const invocation = { verb: "spark resume", args: { target } };
     if (isSchedule(object))
       return draft({
@@ -51,7 +51,7 @@ export const sparkSuspend = defineChange({
         title: `Suspend Spark schedule ${formatObjectInProse(ref)}`,
         goals: [{ kind: "present", object: ref }],
         undo: { kind: "command", invocation, says: "Resume the schedule" },
-        notes: [`A run that has started goes on. To stop it: \`/ops spark kill ${target}\``, notAcknowledged],
+        notes: [`A run that has started goes on. To stop it: \`/ops spark kill ${target}\``, unacknowledgedNote],
         alsoDecidedAs: asApply(ref),
       });
     return draft({
@@ -59,7 +59,7 @@ export const sparkSuspend = defineChange({
       title: `Suspend Spark application ${formatObjectInProse(ref)}`,
       goals: [runGoal(ref, { until: "suspended" })],
       undo: { kind: "command", invocation, says: "Start it again from the beginning" },
-      notes: [workIsLost],
+      notes: [lostWorkNote],
       alsoDecidedAs: [asApply(ref), asDelete(ref)],
     });
   },

@@ -14,7 +14,7 @@ import { createLister } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { checkRouteAccepted } from "../../kubernetes/route-status.ts";
 import { routeKinds, routeRules, ruleBackends, weightPercent } from "../../kubernetes/routes.ts";
-import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
+import { formatMutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const maxRows = 50;
 
@@ -70,7 +70,9 @@ async function readTraffic(cluster: Cluster, target: Target) {
   const hasIstio = !isRefusal(kinds) && kinds.some(({ group }) => group === "security.istio.io");
   const places = new Set(namespace === null ? routes.map(({ ref }) => ref.namespace ?? "") : [namespace]);
   const clusterPrefix = target.kind === "everything" ? `${cluster.info.name}: ` : "";
-  const tls = hasIstio ? [...places].map((place) => clusterPrefix + mutualTls(place, policies, destinations)) : [];
+  const tls = hasIstio
+    ? [...places].map((place) => clusterPrefix + formatMutualTls(place, policies, destinations))
+    : [];
   return { routes, tls, gaps: [...lists, destinations].flatMap(({ gaps }) => gaps) };
 }
 

@@ -1,6 +1,6 @@
 // `versions`: compares the versions that run in each cluster, differences first.
 
-import { notRead } from "../../changes/render/gaps.ts";
+import { incompleteWarningParts } from "../../changes/render/gaps.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
@@ -9,7 +9,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
-import { type Behind, workloadsBehind } from "../../features/promotion/model/behind.ts";
+import { type OutdatedWorkload, workloadsBehind } from "../../features/promotion/model/behind.ts";
 import { readVersions } from "../../features/upgrades/model/read-versions.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 import { type ComparedVersions, compareVersions } from "../../kubernetes/versions.ts";
@@ -45,7 +45,7 @@ export const versions = defineRead({
         : `Versions differ for ${different.length} of ${all.length}.`;
     return message(text, [
       { kind: "text", icon: different.length > 0 ? "warn" : "info", text: [text] },
-      ...notRead(gaps),
+      ...incompleteWarningParts(gaps),
       ...behindParts(
         behind.filter(({ target, moves }) => [target, ...moves].some((text) => text.includes(name))),
         { mayPromote },
@@ -66,7 +66,10 @@ export const versions = defineRead({
 
 const maxBehindShown = 10;
 
-function behindParts(all: readonly Behind[], { mayPromote }: { readonly mayPromote: boolean }): readonly Piece[] {
+function behindParts(
+  all: readonly OutdatedWorkload[],
+  { mayPromote }: { readonly mayPromote: boolean },
+): readonly Piece[] {
   const parts = all
     .slice(0, maxBehindShown)
     .flatMap(({ target, name, environment, before, moves }): readonly Piece[] => {

@@ -6,8 +6,8 @@ import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import { credentials, minGrantMs, minTokenMs, type RoleConfig } from "../../core/records/access.ts";
-import { exactlyOne, listKeys, prefixProblemPaths, unlessText } from "../checks.ts";
-import { suggestion, unknownNameProblem, unlessKnown } from "../suggestion.ts";
+import { checkThatText, exactlyOne, listKeys, prefixProblemPaths } from "../checks.ts";
+import { checkKnownName, formatSuggestion, unknownNameProblem } from "../suggestion.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
 const clusterOnlyKeys = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
@@ -30,7 +30,7 @@ export function accessProblems({ access, identity, policy, file }: Config): read
         targetProblems(target, access.roles),
       );
     }),
-    ...access.admins.flatMap((name) => unlessKnown(["admins"], "group", name, groups)),
+    ...access.admins.flatMap((name) => checkKnownName(["admins"], "group", name, groups)),
   ];
 }
 
@@ -61,12 +61,12 @@ function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessT
     message: `“${key}” is only for roles of clusters; this role is on ${systemName}.`,
   }));
   if (membershipName(target, role.name) !== null) return clusterKeys;
-  const hint = suggestion(role.name, [...target.roles.keys()]);
+  const hint = formatSuggestion(role.name, [...target.roles.keys()]);
   const message = `Target “${systemName}” does not list the role “${role.name}”; ${hint}`;
   return [...clusterKeys, { path: ["name"], message, actual: role.name }];
 }
 
-const checkGrantable = unlessText(
+const checkGrantable = checkThatText(
   (role) => !role.startsWith("system:"),
   "is one of the cluster's own roles, which are never granted.",
 );
@@ -81,7 +81,7 @@ function clusterRoleProblems(
     ...exactlyOne("Role", ["clusterRole", "role", "rules"])(written),
     ...(isTooWide ? [{ path: ["scope"], message }] : []),
     ...prefixProblemPaths(listKeys(written, ["clusterRole", "role"]), checkGrantable(bound.name)),
-    ...roleCredentials.flatMap((word) => unlessKnown(["credential"], "credential", word, credentials)),
+    ...roleCredentials.flatMap((word) => checkKnownName(["credential"], "credential", word, credentials)),
     ...(rules === null ? [] : prefixProblemPaths(["rules"], ruleProblems(name, rules, allowStreams))),
   ];
 }
@@ -115,7 +115,7 @@ function targetProblems(target: AccessTargetConfig, roles: readonly RoleConfig[]
     const earlierRole = firstRoleById.get(actual);
     firstRoleById.set(actual, earlierRole ?? role);
     const duplicateMessage = `“${actual}” already belongs to the role “${earlierRole}”. When one of them ended, the other would end too.`;
-    const missingMessage = `access.roles has no role “${role}” with on: ${target.name}; ${suggestion(role, targetRoles)}`;
+    const missingMessage = `access.roles has no role “${role}” with on: ${target.name}; ${formatSuggestion(role, targetRoles)}`;
     return [
       ...(targetRoles.includes(role) ? [] : [{ path: [role], message: missingMessage, actual: role }]),
       ...(earlierRole === undefined ? [] : [{ path: [role], message: duplicateMessage, actual }]),

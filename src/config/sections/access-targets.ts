@@ -5,7 +5,7 @@ import { auth, checkAuth } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import type { JsonObject } from "../../core/json/json.ts";
-import { exactlyOne, listKeys, uniqueNames, unlessText } from "../checks.ts";
+import { checkThatText, exactlyOne, listKeys, uniqueNames } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https://[^ @?#]{1,300}$" });
@@ -66,7 +66,7 @@ const target = s.object(
   {
     name: targetName("The name that roles have in `on`.", {
       examples: ["github"],
-      check: unlessText((written) => written !== "kubernetes", "means the clusters. Choose another name."),
+      check: checkThatText((written) => written !== "kubernetes", "means the clusters. Choose another name."),
     }),
     title: s.text("The name that people see. Default: `name`."),
     scim,

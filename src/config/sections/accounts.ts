@@ -1,14 +1,14 @@
 // Defines the `accounts` section: the identities under which the bot runs unattended commands.
 import { isReservedName } from "../../core/account.ts";
 import * as s from "../../core/config/settings.ts";
-import { uniqueNames, unlessText } from "../checks.ts";
+import { checkThatText, uniqueNames } from "../checks.ts";
 import { name } from "../kinds.ts";
 
 const clusterName = s.kind<string>({
   type: "string",
   pattern: "^[!-~]([ -~]{0,251}[!-~])?$",
   examples: ["countersign-reports"],
-  check: unlessText(
+  check: checkThatText(
     (written) => !isReservedName(written),
     "is reserved: names that begin with system: or countersign:approved: are never an account's.",
   ),

@@ -8,15 +8,15 @@ import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { Installation } from "../../core/kube/installation.ts";
 import { isOwnVariable } from "../../core/secrets/own-variables.ts";
 import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
-import { listKeys, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
+import { checkThat, checkThatText, listKeys, namesAt, prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
-const checkUnreserved = unlessText(
+const checkUnreserved = checkThatText(
   (written) => !isReservedName(written),
   "is reserved: names with system: belong to the cluster, names with countersign:approved: to approvals.",
 );
-const checkExtraKey = unlessText(
+const checkExtraKey = checkThatText(
   (key) => /^[a-z0-9][a-z0-9._/-]{0,200}$/.test(key) && key !== "countersign.dev/request",
   "cannot be an extra key. Use lower-case letters, digits and . _ / -; countersign.dev/request is reserved.",
 );
@@ -63,8 +63,8 @@ const impersonation = s.object(
 );
 
 const variableName = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
-const checkVariableName = unlessText((written) => variableName.test(written), "is not the name of a variable.");
-const checkPassable = unlessText(
+const checkVariableName = checkThatText((written) => variableName.test(written), "is not the name of a variable.");
+const checkPassable = checkThatText(
   (written) => !isOwnVariable(written),
   "is one of the bot's own variables, which no plugin gets.",
 );
@@ -86,7 +86,7 @@ const exec = s.object(
   {
     command: s.file("The program's absolute path.", {
       examples: ["/usr/local/bin/tsh"],
-      check: unlessText(isAbsolute, "is not an absolute path."),
+      check: checkThatText(isAbsolute, "is not an absolute path."),
     }),
     args: s.list("Its arguments.", anyText("An argument."), { default: [], check: exposedSecretProblems }),
     env: s.map("The variables that the kubeconfig sets for it.", anyText("A value, which must not be a secret."), {
@@ -104,7 +104,7 @@ const exec = s.object(
     ),
   },
   {
-    check: unless(
+    check: checkThat(
       (written) => listKeys(at(written, "env") ?? {}, namesAt(written, "passEnv")).length === 0,
       "Write a variable either in env or in passEnv, not in both.",
     ),
@@ -142,7 +142,7 @@ const cluster = s.object(
     impersonation,
   },
   {
-    check: unless(
+    check: checkThat(
       (written) =>
         at(written, "inCluster") !== true || listKeys(written, ["kubeconfig", "context", "exec"]).length === 0,
       "Write either inCluster or a kubeconfig, not both.",

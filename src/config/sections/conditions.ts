@@ -8,7 +8,7 @@ import { ciResults } from "../../core/records/ci.ts";
 import type { Severity } from "../../core/records/incident-status.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
-import { verbNamed } from "../../core/verbs/verb-aliases.ts";
+import { resolveVerbName } from "../../core/verbs/verb-aliases.ts";
 import { assurance, groups, name, weekly, weeklyWindow } from "../kinds.ts";
 
 const labelValue = s.kind<string>({ type: "string", maxLength: 63 });
@@ -162,7 +162,7 @@ export function toMatch({ incident, severity, ...read }: Condition, { zone, cale
   return {
     groups: [],
     ...rest,
-    verbs: rest.verbs.map(verbNamed),
+    verbs: rest.verbs.map(resolveVerbName),
     verbKinds,
     ...((incident || severity) && { incident: severity ?? severities }),
     ...(hours && { hours: hours.map((entry) => weeklyWindow(entry, zone)) }),

@@ -7,7 +7,7 @@ import { findGroupCycles } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import { listKeys, namesAt, uniqueNames } from "../checks.ts";
 import { group, groups as groupNames, memberSchema, name } from "../kinds.ts";
-import { unlessKnown } from "../suggestion.ts";
+import { checkKnownName } from "../suggestion.ts";
 
 const sources = ["members", "slackUserGroup", "idpGroups", "groups"] as const;
 
@@ -84,7 +84,7 @@ function nestingProblems(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
   const knownNames = all.map((entry) => textAt(entry, "name"));
   const unknownProblems = all.flatMap((entry, index) =>
-    namesAt(entry, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, knownNames)),
+    namesAt(entry, "groups").flatMap((inner) => checkKnownName([index, "groups"], "group", inner, knownNames)),
   );
   const nested = all.map((entry) => ({
     name: asGroupName(textAt(entry, "name")),

@@ -2,7 +2,7 @@
 import { type IdentityConfig, signingAlgorithms } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
-import { unless } from "../checks.ts";
+import { checkThat } from "../checks.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https?://[^ ?#]+$", maxLength: 500 });
 const claim = s.kind<string>({ type: "string", minLength: 1, maxLength: 200 });
@@ -22,7 +22,7 @@ const provider = s.object(
     }),
     scopes: s.list("Scopes to ask for.", claim("A scope."), {
       default: ["openid", "profile", "email"],
-      check: unless(
+      check: checkThat(
         (written) => (written as readonly Json[]).includes("openid"),
         "The scope openid is missing; nobody can sign in without it.",
       ),

@@ -6,8 +6,8 @@ import * as s from "../../core/config/settings.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { severities } from "../../core/records/incident-status.ts";
 import { prefixProblemPaths, uniqueNames } from "../checks.ts";
-import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
-import { unlessKnown } from "../suggestion.ts";
+import { channel, checkRealZone, clock, name, weekdayList, zone } from "../kinds.ts";
+import { checkKnownName } from "../suggestion.ts";
 import { tracker } from "./tracker.ts";
 
 const drillLengthPattern = "^[1-9][0-9]{0,2}(h([0-9]{1,3}m)?|m)([0-9]{1,3}s)?$";
@@ -115,7 +115,7 @@ export const incidents = s.optional("Incidents. They work without this section."
     days: weekdayList("The business days.", { default: ["mon", "tue", "wed", "thu", "fri"] }),
     from: clock("When they begin, local time.", { default: "09:00" }),
   }),
-  timeZone: zone("IANA time zone of business days and reports. Default: the policy's.", { check: isRealZone }),
+  timeZone: zone("IANA time zone of business days and reports. Default: the policy's.", { check: checkRealZone }),
   archiveAfter: s.duration("How long a channel stays after its incident has ended.", { default: "3d" }),
   checklists: s.list("Checklists by kind of incident. They replace the built-in ones.", checklist, {
     default: checklists,
@@ -163,16 +163,16 @@ export function incidentProblems(
   return prefixProblemPaths(
     ["incidents"],
     [
-      ...(alerts === undefined ? [] : unlessKnown(["alerts", "account"], "account", alerts.account, accounts)),
+      ...(alerts === undefined ? [] : checkKnownName(["alerts", "account"], "account", alerts.account, accounts)),
       ...(alerts?.clusters ?? []).flatMap((cluster) =>
-        unlessKnown(["alerts", "clusters"], "cluster", cluster, clusters),
+        checkKnownName(["alerts", "clusters"], "cluster", cluster, clusters),
       ),
       ...Object.entries(alerts?.clusterAliases ?? {}).flatMap(([value, cluster]) =>
-        unlessKnown(["alerts", "clusterAliases", value], "cluster", cluster, clusters),
+        checkKnownName(["alerts", "clusterAliases", value], "cluster", cluster, clusters),
       ),
       ...escalation.flatMap(({ schedules }, index) =>
         schedules.flatMap((schedule) =>
-          unlessKnown(["escalation", index, "schedules"], "schedule", schedule, scheduleNames),
+          checkKnownName(["escalation", index, "schedules"], "schedule", schedule, scheduleNames),
         ),
       ),
       ...lists.flatMap(({ items }, list) =>

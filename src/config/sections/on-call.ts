@@ -5,8 +5,8 @@ import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../..
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { parseSubject } from "../../core/person.ts";
-import { endsLater, exactlyOne, uniqueNames } from "../checks.ts";
-import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
+import { checkEndsAfterStart, exactlyOne, uniqueNames } from "../checks.ts";
+import { allowPrivateNetwork, checkRealZone, clock, day, moment, name, tokenEnv } from "../kinds.ts";
 
 /** A person, in the form that rules use in `subjects`. */
 const personId = s.kind<string>({
@@ -34,7 +34,7 @@ const rotation = s.object("A rotation, written in this file.", ["members", "time
   ),
   timeZone: s.text("IANA time zone of the handovers, such as `Europe/Berlin`.", {
     was: "zone",
-    check: isRealZone,
+    check: checkRealZone,
   }),
   first: day("The first member's first day. For weekly turns, its weekday is the day of the handover.", {
     examples: ["2026-01-05"],
@@ -51,7 +51,7 @@ const rotation = s.object("A rotation, written in this file.", ["members", "time
         until: moment("The first moment after it."),
         person: personId("Who takes over, named as in `members`."),
       },
-      { check: endsLater },
+      { check: checkEndsAfterStart },
     ),
     { default: [] },
   ),

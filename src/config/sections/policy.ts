@@ -6,7 +6,7 @@ import type { Json } from "../../core/json/json.ts";
 import type { Assurance } from "../../core/person.ts";
 import type { Calendar, Freeze, GroupConfig, Policy, Rule } from "../../core/policy/policy.ts";
 import type { AgentsConfig } from "../../core/records/agent.ts";
-import { endsLater, exactlyOne, isRealDay } from "../checks.ts";
+import { checkEndsAfterStart, checkRealDay, exactlyOne } from "../checks.ts";
 import { day, daySchema, moment, name, weekly, weeklyWindow, zone } from "../kinds.ts";
 import { type ApprovalsContext, approvals, toRequirement } from "./approvals.ts";
 import { type BreakGlassSection, toBreakGlass } from "./break-glass.ts";
@@ -54,7 +54,7 @@ const freeze = s.object(
       "Two moments, with their offset from UTC.",
       ["from", "until"],
       { from: moment("The first moment."), until: moment("The first moment after it.") },
-      { check: endsLater },
+      { check: checkEndsAfterStart },
     ),
     weekly,
     calendars: s.names("Calendars. Changes are refused on their days."),
@@ -69,7 +69,7 @@ const dayOrDays = s.kind<string | Calendar["days"][number]>({
   additionalProperties: false,
   required: ["from", "until"],
   properties: { from: day("The first day."), until: day("The last day.") },
-  check: (written) => (typeof written === "string" ? isRealDay(written) : []),
+  check: (written) => (typeof written === "string" ? checkRealDay(written) : []),
 });
 
 const calendar = s.object(

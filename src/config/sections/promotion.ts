@@ -2,7 +2,7 @@
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { name } from "../kinds.ts";
-import { unlessKnown } from "../suggestion.ts";
+import { checkKnownName } from "../suggestion.ts";
 
 const namespace = s.kind<string>({ type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" });
 
@@ -26,14 +26,14 @@ export function promotionProblems({ promotion: { environments, namespaces }, clu
     const isRepeated = environments.indexOf(environment) < index;
     return isRepeated
       ? [{ path, message: `“${environment}” is listed twice.` }]
-      : unlessKnown(path, "environment", environment, knownEnvironments);
+      : checkKnownName(path, "environment", environment, knownEnvironments);
   });
   const namespaceProblems = namespaces.flatMap((names, index) =>
     Object.entries(names).flatMap(([environment, namespaceName]) => {
       const path = ["promotion", "namespaces", index, environment];
       const isRepeated = namespaces.findIndex((other) => other[environment] === namespaceName) < index;
       if (isRepeated) return [{ path, message: `“${namespaceName}” is listed twice for ${environment}.` }];
-      return unlessKnown(path, "environment", environment, knownEnvironments);
+      return checkKnownName(path, "environment", environment, knownEnvironments);
     }),
   );
   return [...orderProblems, ...namespaceProblems];

@@ -2,8 +2,8 @@
 import type { AccountConfig, ReportConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { uniqueNames } from "../checks.ts";
-import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
-import { unlessKnown } from "../suggestion.ts";
+import { channel, checkRealZone, clock, name, weekdayList, zone } from "../kinds.ts";
+import { checkKnownName } from "../suggestion.ts";
 
 const report = s.object("A report.", ["name", "account", "command", "channel", "at"], {
   name: name("What the audit log calls it.", { examples: ["shop-in-the-morning"] }),
@@ -17,7 +17,7 @@ const report = s.object("A report.", ["name", "account", "command", "channel", "
     examples: [1],
   }),
   at: clock("Local time at which it comes.", { examples: ["08:30"] }),
-  timeZone: zone("IANA time zone. Default: the policy's.", { check: isRealZone }),
+  timeZone: zone("IANA time zone. Default: the policy's.", { check: checkRealZone }),
 });
 
 export const reports = s.list("Commands that the bot types by itself. It posts the answers.", report, {
@@ -43,7 +43,7 @@ export function reportProblems(
     const hasOneTime = (days.length === 0) !== (dayOfMonth === undefined);
     return [
       ...(hasOneTime ? [] : [{ path: ["reports", index], message: "A report needs either `days` or `dayOfMonth`." }]),
-      ...unlessKnown(["reports", index, "account"], "account", account, accountNames),
+      ...checkKnownName(["reports", index, "account"], "account", account, accountNames),
       ...(message === null ? [] : [{ path: ["reports", index, "command"], message, actual: command }]),
     ];
   });

@@ -4,9 +4,9 @@ import * as s from "../../core/config/settings.ts";
 import { parseLabelSelector } from "../../core/kube/label-selector.ts";
 import { parseWorkload, watchableKinds, watchTopics } from "../../core/records/watch.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { unlessText } from "../checks.ts";
+import { checkThatText } from "../checks.ts";
 import { channel, name } from "../kinds.ts";
-import { unlessKnown } from "../suggestion.ts";
+import { checkKnownName } from "../suggestion.ts";
 
 export const defaultWatchLimit = 10;
 
@@ -18,11 +18,11 @@ const watch = s.object("A watch. It covers what fits all of its keys.", [], {
   namespace: namespace("Its namespace. Default: all.", { examples: ["shop"] }),
   workload: s.text(`One workload of the namespace, as KIND/NAME. Kinds: ${kinds}.`, {
     examples: ["deployment/checkout"],
-    check: unlessText((text) => parseWorkload(text) !== null, `is not KIND/NAME with one of these kinds: ${kinds}.`),
+    check: checkThatText((text) => parseWorkload(text) !== null, `is not KIND/NAME with one of these kinds: ${kinds}.`),
   }),
   selector: s.text("A label selector.", {
     examples: ["team=shop"],
-    check: unlessText(
+    check: checkThatText(
       (text) => !isRefusal(parseLabelSelector(text)),
       "is not a label selector; write one such as team=shop,tier!=cache.",
     ),
@@ -65,7 +65,7 @@ export function watchProblems({
   const knownAccounts = accounts.map((account) => account.name);
   const knownClusters = clusters.map((cluster) => cluster.name);
   const accountProblems = (path: s.Problem["path"], account?: string) =>
-    account === undefined ? [] : unlessKnown([...path, "account"], "account", account, knownAccounts);
+    account === undefined ? [] : checkKnownName([...path, "account"], "account", account, knownAccounts);
   const problemIf = (isWrong: boolean, path: s.Problem["path"], message: string) =>
     isWrong ? [{ path, message }] : [];
   return [
@@ -83,7 +83,9 @@ export function watchProblems({
           `${entry.channel} is listed twice. Put its watches in one entry.`,
         ),
         ...entry.watch.flatMap(({ clusters: names = [], namespace, workload }, at) => [
-          ...names.flatMap((name) => unlessKnown([...path, "watch", at, "clusters"], "cluster", name, knownClusters)),
+          ...names.flatMap((name) =>
+            checkKnownName([...path, "watch", at, "clusters"], "cluster", name, knownClusters),
+          ),
           ...problemIf(
             workload !== undefined && namespace === undefined,
             [...path, "watch", at],

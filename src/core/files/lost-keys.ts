@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { copiedLine } from "../text/decode-text.ts";
+import { readCopiedLine } from "../text/decode-text.ts";
 import { acceptCommandWhileDown } from "./accept-command.ts";
 
 /** `audit.vkey` is not listed, because it is recreated from its private key. */
@@ -45,7 +45,7 @@ export function missingKeys(directory: string, names: readonly KeyName[]): reado
 /** Returns the content of the accept-keys file, or null if it is missing. Throws if it is not text. */
 function readAcceptance(directory: string): string | null {
   const file = acceptKeysFile(directory);
-  return existsSync(file) ? copiedLine(readFileSync(file), file) : null;
+  return existsSync(file) ? readCopiedLine(readFileSync(file), file) : null;
 }
 
 /** Returns the keys whose replacement a person accepted. Empty if the file is missing or says anything else. */

@@ -1,7 +1,7 @@
 // Types for what has happened to a pod: its restarts, its eviction, and the times at which it stopped being ready.
 
 /** A pod's history. It is small, so that the watch caches can keep it after the pod has gone. Times are in ms. */
-export interface PodPast {
+export interface PodHistory {
   readonly namespace: string;
   readonly pod: string;
   /** Its workload, such as `Deployment/checkout`, or "" if it has no controller. */

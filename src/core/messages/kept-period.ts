@@ -1,7 +1,7 @@
 // Explains why the bot's own records cover less than the requested period.
 
 import type { KeptSince } from "../ports/requests.ts";
-import { formatCovered, onlyTheLast } from "./partial-period.ts";
+import { formatCovered, formatShortfall } from "./partial-period.ts";
 
 export interface Period {
   readonly now: number;
@@ -10,10 +10,10 @@ export interface Period {
 }
 
 export const formatLastPeriod = (from: number, { now, askedMs }: Period): string =>
-  askedMs === undefined ? `only the last ${formatCovered(now - from)}` : onlyTheLast(now - from, askedMs);
+  askedMs === undefined ? `only the last ${formatCovered(now - from)}` : formatShortfall(now - from, askedMs);
 
 /** Explains why the records begin after the period does. `things` is a plural noun, such as "incidents". */
-export function keptGaps(kept: KeptSince | undefined, things: string, period: Period): readonly string[] {
+export function retentionGaps(kept: KeptSince | undefined, things: string, period: Period): readonly string[] {
   if (kept === undefined) return [];
   const why = kept.why === "pruned" ? `older ${things} were pruned` : "the bot's records begin then";
   return [`This is complete for ${formatLastPeriod(kept.at, period)}: ${why}.`];

@@ -107,7 +107,7 @@ export interface Attachment {
   readonly isLog?: true;
 }
 
-export interface PodsSeen {
+export interface PodStatus {
   readonly ready: number;
   readonly desired: number;
   /** `changing`: not all are ready yet, and none is in trouble. */
@@ -140,7 +140,7 @@ export interface Message {
     readonly problems?: readonly DiagnosedProblem[];
   };
   /** The pods that `status` saw for one workload, if that is up to date. No surface shows them. */
-  readonly pods?: PodsSeen;
+  readonly pods?: PodStatus;
   /** The memory of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
   readonly remember?: CheckMemory;
 }

@@ -12,7 +12,7 @@ export function formatCovered(ms: number): string {
 }
 
 /** Returns a text such as "only the last 24h of the 30d asked for". */
-export const onlyTheLast = (coveredMs: number, askedMs: number): string =>
+export const formatShortfall = (coveredMs: number, askedMs: number): string =>
   `only the last ${formatCovered(coveredMs)} of the ${formatDuration(askedMs)} asked for`;
 
 /** Also puts the first gap in the summary, since a notification shows nothing else. */

@@ -10,7 +10,7 @@ const validationResultPattern =
 /** A line of a pretty-printed document. */
 const documentLinePattern = /^\s+(?:["'{}[\]\d-]|true|false|null|NaN|Infinity)|^[{}[\]],?\s*$/;
 
-export const leftOut = "(A validation result is left out: it may hold rows. To see its score: /ops quality)";
+export const omissionNote = "(A validation result is left out: it may hold rows. To see its score: /ops quality)";
 
 export const isValidationResultLine = (line: string): boolean => validationResultPattern.test(withoutColours(line));
 /** Only the log's other lines show whether the document is a validation result. */
@@ -22,5 +22,5 @@ export function withoutRows(log: string): string {
   const plain = lines.map(withoutColours);
   if (!plain.some((line) => validationResultPattern.test(line))) return log;
   const isHidden = plain.map((line) => validationResultPattern.test(line) || documentLinePattern.test(line));
-  return lines.flatMap((line, at) => (!isHidden[at] ? [line] : isHidden[at - 1] ? [] : [leftOut])).join("\n");
+  return lines.flatMap((line, at) => (!isHidden[at] ? [line] : isHidden[at - 1] ? [] : [omissionNote])).join("\n");
 }

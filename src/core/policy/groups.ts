@@ -5,7 +5,7 @@ import type { GroupConfig } from "./policy.ts";
 type Groups = readonly Pick<GroupConfig, "name" | "groups">[];
 
 /** Returns these groups and every group that contains one of them, in the policy's order. */
-export function groupsAbove(groups: Groups, names: Iterable<GroupName>): readonly GroupName[] {
+export function withParentGroups(groups: Groups, names: Iterable<GroupName>): readonly GroupName[] {
   const found = new Set(names);
   let before = -1;
   while (before !== found.size) {
@@ -16,7 +16,7 @@ export function groupsAbove(groups: Groups, names: Iterable<GroupName>): readonl
 }
 
 /** Returns this group and every group nested in it. */
-export function groupsBelow(groups: Groups, name: GroupName): readonly GroupName[] {
+export function withNestedGroups(groups: Groups, name: GroupName): readonly GroupName[] {
   const found = new Set([name]);
   // The loop also visits the entries that it adds.
   for (const each of found)

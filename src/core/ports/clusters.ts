@@ -5,7 +5,7 @@ import type { Json } from "../json/json.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
 import type { AppRow } from "../kube/gitops-app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
-import type { PodPast } from "../kube/pod-past.ts";
+import type { PodHistory } from "../kube/pod-past.ts";
 import type { PublicCertificate } from "../kube/public-certificate.ts";
 import type { Person } from "../person.ts";
 import type { WatchedGoal } from "../records/plan.ts";
@@ -293,7 +293,7 @@ export interface Overview {
   /** When a pod that is still starting or ending will next count as unhealthy, in ms. Never shown. */
   readonly graceEndsAt?: number;
   /** Recent restarts, evictions and losses of readiness, also of pods that are ready or gone. Absent if there are none. */
-  readonly pasts?: readonly PodPast[];
+  readonly pasts?: readonly PodHistory[];
   /** All pods of a workload. */
   readonly eachPod?: readonly PodSummary[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */

@@ -1,7 +1,7 @@
 // The port for approved changes in systems other than Kubernetes.
 // Each change is sent once, and looked up if the answer was lost.
 
-import type { TemporaryThing } from "../records/access.ts";
+import type { ExpiringItem } from "../records/access.ts";
 import type { EffectChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Clock } from "./clock.ts";
@@ -22,7 +22,7 @@ export interface EffectSystem {
   /** Prepares one change. Returns null if the system has no effect of that name. */
   open(change: EffectChange, key: EffectKey): Effect | null;
   /** Lists what approved requests created there and expires by itself, for `temp`. Absent: nothing expires. */
-  temporary?(): Promise<readonly TemporaryThing[] | Refusal>;
+  temporary?(): Promise<readonly ExpiringItem[] | Refusal>;
 }
 
 /** The members that a system implements itself. The rest comes from the configuration. */

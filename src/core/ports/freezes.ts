@@ -6,7 +6,7 @@ import type { Refusal } from "../refusal.ts";
 import type { Target } from "../verbs/params.ts";
 
 /** The freezes that people set, read from the store when asked. Throws when the store does not answer. */
-export type FreezesNow = () => Promise<FreezesSnapshot>;
+export type ReadFreezes = () => Promise<FreezesSnapshot>;
 
 export interface Freezes {
   /** Refuses with `freezes-unknown` when the list cannot be read or is too old. */

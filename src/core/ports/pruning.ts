@@ -38,7 +38,7 @@ export interface PrunedRequestReads {
 }
 
 /** Counts of other ended rows that can be pruned, by kind. */
-export interface Leftovers {
+export interface PrunableCounts {
   /** Ended account links. They lose the provider's data, but still show that both ids belong to one human. */
   readonly links: number;
   readonly delegations: number;
@@ -60,7 +60,7 @@ export interface OldIncident {
 
 export interface LeftoverReads {
   /** Counts the rows that ended, or were last changed, before that time. */
-  count(before: number): Promise<Leftovers>;
+  count(before: number): Promise<PrunableCounts>;
   /** Returns the incidents that `count` counts, one at a time. */
   incidents(before: number): AsyncIterable<OldIncident>;
 }

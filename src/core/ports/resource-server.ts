@@ -16,4 +16,4 @@ export interface ResourceServer {
 }
 
 /** Returns the member id of the Slack account that is linked with a sign-in, or null if there is none. */
-export type AccountOf = (subject: Subject) => string | null;
+export type FindAccount = (subject: Subject) => string | null;

@@ -152,7 +152,7 @@ export interface Grant {
 }
 
 /** Something that expires by itself, as `temp` lists it. */
-export interface TemporaryThing {
+export interface ExpiringItem {
   readonly id: string;
   readonly what: string;
   /** The owner's user id, or null. */

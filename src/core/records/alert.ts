@@ -46,4 +46,4 @@ export interface SentAlert {
 }
 
 export const fingerprintOf = ({ key }: Pick<SentAlert, "key">): string => key.split("@")[0] ?? "";
-export const startOf = ({ key }: Pick<SentAlert, "key">): number => Number(key.split("@")[1]);
+export const startTimeOf = ({ key }: Pick<SentAlert, "key">): number => Number(key.split("@")[1]);

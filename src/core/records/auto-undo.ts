@@ -7,7 +7,7 @@ import type { StepQuestion } from "../policy/question.ts";
 import type { RiskFact } from "../policy/risk.ts";
 
 /** The message for an undo whose window ended without a sign of harm. */
-export const expiredUnused = "The undo expired unused.";
+export const undoExpiredText = "The undo expired unused.";
 
 /** The plan of the undo, made for the object as the change will leave it. It holds none of the object's other fields. */
 export interface PlannedUndo {
@@ -38,7 +38,7 @@ export interface WorkloadState {
   readonly object?: string;
 }
 
-export interface LeftState extends WorkloadState {
+export interface StateAfterChange extends WorkloadState {
   /** When the change began. An undo of an earlier version lacks it. */
   readonly since?: number;
 }
@@ -58,7 +58,7 @@ export interface UndoneChange {
   readonly met: Requirement | null;
   /** Break-glass replaced these votes, so they may never have been cast. */
   readonly isByBreakGlass?: true;
-  readonly left: LeftState;
+  readonly left: StateAfterChange;
   /** What got worse, as a sentence. */
   readonly why: string;
   /** It does not start after this, and its pull request is not merged after this. */

@@ -1,6 +1,6 @@
 // Types for the bot's latest measurement of an incident's impact.
 
-import type { PodsSeen } from "../messages/message.ts";
+import type { PodStatus } from "../messages/message.ts";
 import type { Unit } from "../text/value-text.ts";
 
 /** The metric that showed the problem. Its thresholds are fixed at that time, because later the problem would look normal. */
@@ -31,7 +31,7 @@ export interface MeasuredImpact {
   /** null if the service is judged by its pods. */
   readonly metric: ImpactMetric | null;
   /** The pods' state, or null while they can't be read. If there is a metric, it is kept only while no pod is ready. */
-  readonly pods: PodsSeen | null;
+  readonly pods: PodStatus | null;
   /** The time since which every successful read has shown all pods as ready. */
   readonly readySince?: number;
 }

@@ -40,7 +40,7 @@ export interface MembershipGoal extends HeldMembership {
   readonly isMember: boolean;
 }
 
-export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoal | null {
+export function toMembershipGoal(goal: Goal, changes: readonly Change[]): MembershipGoal | null {
   const change = goal.kind === "effect" ? changes[goal.change] : undefined;
   const found = change === undefined ? null : findMembership(change);
   if (found === null) return null;

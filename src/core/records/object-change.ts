@@ -18,7 +18,7 @@ export interface ObjectChange {
   /** For a GitOps app: what it deploys. The policy and freezes apply to these too. */
   readonly deploys?: readonly Deployed[];
   /** Fields that the call uses without writing them. The approval holds only while they stay the same. */
-  readonly bound?: Bound;
+  readonly bound?: BoundFields;
   /** The role with which the call is sent, where it is not that of the plan's verb. */
   readonly role?: string;
   /** An annotation that others write too. The approval holds whatever value the call replaces there. */
@@ -29,7 +29,7 @@ export interface ObjectChange {
   readonly before: KubeObject | null;
 }
 
-export interface Bound {
+export interface BoundFields {
   /** Paths in `before`, such as `spec.source`. */
   readonly fields: readonly string[];
   /** Facts about other objects, in readable form. They must hold no secret. */
@@ -46,10 +46,10 @@ export interface PreviewedChange extends ObjectChange {
    */
   readonly pods?: { readonly staying: number; readonly replaced: number };
   /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */
-  readonly shown?: Shown;
+  readonly shown?: RedactedChange;
 }
 
-export interface Shown {
+export interface RedactedChange {
   readonly before: KubeObject | null;
   readonly after: KubeObject | null;
 }

@@ -15,7 +15,7 @@ import type { Edits } from "./edit.ts";
 import { type CommitChange, committedObjects, type Delivery } from "./git.ts";
 import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
-import type { ObjectChange, PreviewedChange, Shown } from "./object-change.ts";
+import type { ObjectChange, PreviewedChange, RedactedChange } from "./object-change.ts";
 import type { RunbookChange } from "./planned-runbook.ts";
 import type { Restoration, Restores } from "./restored.ts";
 import type { PlannedEnd } from "./temporary-change.ts";
@@ -63,7 +63,7 @@ export interface EffectChange {
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | CommitChange | RunbookChange;
 
 /** Returns the `before` and `after` that people may see. */
-export function displayedChange(change: PreviewedChange): Shown {
+export function displayedChange(change: PreviewedChange): RedactedChange {
   return change.shown ?? change;
 }
 

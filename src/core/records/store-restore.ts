@@ -52,7 +52,7 @@ export function formatRestore({ isDetected, loss, takenAt }: StoreRestore): stri
     : `the store was restored from a backup of ${formatUtc(takenAt)}`;
 }
 
-export function formatLost({ takenAt, entries, loss }: StoreRestore): string {
+export function formatDataLoss({ takenAt, entries, loss }: StoreRestore): string {
   const since = `Everything that happened after ${formatUtc(takenAt)} is lost`;
   const missing = (loss?.signed ?? 0) - entries;
   if (missing <= 0) return `${since}. No checkpoint shows how much that is.`;

@@ -6,7 +6,7 @@ import {
   type MembershipGoal,
   type MembershipTransition,
   membershipChange,
-  namedGoal,
+  toMembershipGoal,
 } from "./membership.ts";
 import type { Change, Goal, Plan } from "./plan.ts";
 
@@ -26,7 +26,7 @@ function toStoredMembership(change: Change): StoredMembership | null {
 }
 
 export function toStoredPlan(plan: Plan): StoredPlan {
-  const goals = plan.goals.map((goal) => namedGoal(goal, plan.changes) ?? goal);
+  const goals = plan.goals.map((goal) => toMembershipGoal(goal, plan.changes) ?? goal);
   return { ...plan, changes: plan.changes.map((change) => toStoredMembership(change) ?? change), goals };
 }
 

@@ -33,7 +33,11 @@ export const usualOwnSecrets: OwnSecrets = (outgoing) => {
 };
 
 /** Returns the value, or throws `OwnSecretError`. `source` is the variable or the file, as the admin wrote it. */
-export function unlessOwn(own: OwnSecrets, outgoingValue: OutgoingValue, source = outgoingValue.variable): string {
+export function assertNotOwnSecret(
+  own: OwnSecrets,
+  outgoingValue: OutgoingValue,
+  source = outgoingValue.variable,
+): string {
   const label = own(outgoingValue);
   if (label === null) return outgoingValue.value;
   throw new OwnSecretError(`${source} holds ${label}, and ${sendsNoOwnSecret}`);

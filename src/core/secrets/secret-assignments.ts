@@ -3,12 +3,12 @@
 // Lookaround is bounded, and a match is not read again.
 import { blockEnd, type Extent, findValue, type TextKind } from "./secret-extent.ts";
 import {
-  isAboutSecret,
   isHarmless,
   isPlainName,
   isReferenceName,
   isSecretFlag,
   isSecretMapName,
+  isSecretMetadata,
   isSecretName,
   maskStart,
   secretCertainty,
@@ -105,7 +105,7 @@ function isCandidate({ name, form }: Assignment, kind: TextKind, place: "in-map"
   if (form === "space") return secretCertainty(name) === "always";
   if (form === "flag" && !isSecretFlag(name)) return false;
   if (kind === "prose") return secretCertainty(name) !== "never";
-  return isSecretName(name) || (place === "in-map" && form === "colon" && !isAboutSecret(name));
+  return isSecretName(name) || (place === "in-map" && form === "colon" && !isSecretMetadata(name));
 }
 
 /** Finds up to two values, because a card's line has the form `password: OLD → NEW`. */

@@ -1,12 +1,12 @@
 // Masks the secrets in any object: values under secret names or after secret flags, and secrets inside texts.
 import { isJsonObject, type Json, type JsonObject, listAt, mapValues, textAt } from "../json/json.ts";
 import {
-  isAboutSecret,
   isHarmless,
   isPlainName,
   isReferenceName,
   isSecretFlag,
   isSecretMapName,
+  isSecretMetadata,
   isSecretName,
   type Mask,
 } from "./secret-names.ts";
@@ -41,7 +41,7 @@ function isSecret(value: string | number, { name, within }: Place): boolean {
   if (isSecretName(name)) return !isHarmless(text) && !(isSmallNumber && /(?:secrets|tokens|keys)$/i.test(name));
   // A file's name has one line. Its content may be stored under the same key.
   if (text.includes("\n")) return within === "secrets" || isSecretMapName(name);
-  return within === "secrets" && !isAboutSecret(name) && !isSmallNumber && !isHarmless(text);
+  return within === "secrets" && !isSecretMetadata(name) && !isSmallNumber && !isHarmless(text);
 }
 
 function maskMap(map: JsonObject, { name, within: outer, mask }: Place): JsonObject {

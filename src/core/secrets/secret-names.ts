@@ -51,11 +51,11 @@ function suggestsSecret(name: string, words: string): boolean {
 export function isSecretName(name: string): boolean {
   if (!secretHint.test(name)) return false;
   const words = toSnakeCase(name);
-  return secretAddress.test(words) || (suggestsSecret(name, words) && !isAboutSecret(name));
+  return secretAddress.test(words) || (suggestsSecret(name, words) && !isSecretMetadata(name));
 }
 
 /** Whether a value of this name stays readable among secrets, as `mountPath` does under `credentials`. */
-export function isAboutSecret(name: string): boolean {
+export function isSecretMetadata(name: string): boolean {
   const words = toSnakeCase(name);
   return !secretAddress.test(words) && (metadataWord.test(words) || isExempt(name, words));
 }
@@ -82,7 +82,7 @@ export function isSecretFlag(word: string): boolean {
 /** How certain it is that a secret follows this name in prose. After `secret:` or `token:`, the value decides too. */
 export function secretCertainty(name: string): "always" | "when-assigned" | "when-random" | "never" {
   const words = toSnakeCase(name);
-  if (!secretWord.test(words) || isAboutSecret(name)) return "never";
+  if (!secretWord.test(words) || isSecretMetadata(name)) return "never";
   const letters = words.replaceAll("_", "");
   if (password.test(letters)) return "always";
   return /(?:secret|token|credentials?|(?:access|secret|account)key)$/.test(letters) ? "when-assigned" : "when-random";

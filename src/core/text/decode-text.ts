@@ -32,7 +32,7 @@ export function textOrThrow(bytes: Uint8Array, file: string): string {
 }
 
 /** Reads a line that a person copied from a message, without the message's quotation marks around it. */
-export function copiedLine(bytes: Uint8Array, file: string): string {
+export function readCopiedLine(bytes: Uint8Array, file: string): string {
   return textOrThrow(bytes, file)
     .trim()
     .replace(/^["'“„«]\s*|\s*["'”“»]$/g, "");

@@ -16,7 +16,7 @@ export type YamlMistakeDetector = (text: string, above: readonly string[]) => Ya
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
 /** Checks the line itself, then the next, then the one before. `extra` adds detectors for particular files. */
-export function causeNear(
+export function findYamlCause(
   lines: readonly string[],
   line: number,
   extra: readonly YamlMistakeDetector[] = [],

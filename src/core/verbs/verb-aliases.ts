@@ -18,7 +18,7 @@ export const verbWord = (name: string): string => typedNames.get(name) ?? name;
 export const typedVerbWord = (name: string): string => (name === promotionVerb ? "promote" : verbWord(name));
 
 /** The verb's name for a word, which may be the name itself. */
-export const verbNamed = (word: string): string =>
+export const resolveVerbName = (word: string): string =>
   [...typedNames].find(([, typed]) => typed === word)?.[0] ?? word.replace(/^follow-up(?=s?$)/, "followup");
 
 /** Returns the verb words that are shown to people, without replaced verbs. */

@@ -5,4 +5,4 @@ export type Via = "helm" | "cluster";
 export const viaParam = "via";
 
 /** Reads `--via` from the arguments of any verb. */
-export const viaIn = (args: unknown): Via | undefined => (args as { readonly via?: Via }).via;
+export const viaArgument = (args: unknown): Via | undefined => (args as { readonly via?: Via }).via;

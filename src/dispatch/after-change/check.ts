@@ -14,7 +14,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { specFingerprint } from "./changed-since.ts";
-import { type Finding, type Moment, unknownFinding } from "./finding.ts";
+import { type CheckTiming, type Finding, unknownFinding } from "./finding.ts";
 import { hasFailedByItself, judgeAll } from "./judge.ts";
 import { nextVerdict, verdictAfterLaterChange } from "./next-verdict.ts";
 import { readWorkload, type WorkloadRead } from "./read.ts";
@@ -39,7 +39,7 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
   const now = deps.clock.now();
   const end = checkWindowEnd(request) ?? Number.POSITIVE_INFINITY;
   const startedAt = changeStartedAt(request) ?? createdAt;
-  const moment: Moment = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
+  const moment: CheckTiming = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
   const closing = moment.isFinal ? { closedAt: now } : {};
   const toVerdict = ({ isUnread: _, ...found }: Finding): ChangeVerdict => ({
     isOnCard: true,
@@ -116,7 +116,7 @@ interface PlotContext {
   readonly id: string;
   readonly verdict: ChangeVerdict;
   readonly person: Person;
-  readonly moment: Moment;
+  readonly moment: CheckTiming;
 }
 
 async function buildPlot(

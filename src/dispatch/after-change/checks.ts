@@ -13,7 +13,7 @@ import { ReadsOnce } from "../plan/reads-once.ts";
 import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
 import { cachedPods } from "./pods.ts";
-import { recordFound } from "./record.ts";
+import { recordCheck } from "./record.ts";
 import { checkJob, checkWindowEnd } from "./schedule.ts";
 
 /** Reading the watch cache costs no API call. */
@@ -105,7 +105,7 @@ function isOvertaken({ afterChange, execution, state }: Request, later: Request)
 async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal): Promise<Request | null> {
   if (!isBeingChecked(request)) return request;
   const found = await checkChange(deps, request);
-  return signal.aborted || Object.keys(found).length === 0 ? request : recordFound(deps, request, found);
+  return signal.aborted || Object.keys(found).length === 0 ? request : recordCheck(deps, request, found);
 }
 
 /** Stops before the window ends, because the job gives the final verdict. */

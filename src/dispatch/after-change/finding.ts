@@ -10,7 +10,7 @@ export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage"
 };
 
 /** The timing of a check. */
-export interface Moment {
+export interface CheckTiming {
   readonly now: number;
   /** When the change began, before its first write. */
   readonly startedAt: number;
@@ -27,7 +27,8 @@ export interface Moment {
 const usualWindowMs = 600_000;
 
 /** Scales a duration that is meant for a ten-minute window down to a shorter window. */
-export const scaled = (ms: number, { windowMs }: Moment): number => ms * Math.min(1, windowMs / usualWindowMs);
+export const scaleToWindow = (ms: number, { windowMs }: CheckTiming): number =>
+  ms * Math.min(1, windowMs / usualWindowMs);
 
 export function unknownFinding(why: string, figures = ""): Finding {
   const brief = `Not known whether it helped: ${why}.`;
@@ -35,13 +36,13 @@ export function unknownFinding(why: string, figures = ""): Finding {
 }
 
 /** An observation, described with and without its figures. */
-export interface Observed {
+export interface SymptomText {
   readonly message: string;
   readonly brief: string;
 }
 
 /** `doubt` is the evidence against the change as the cause. */
-export function mixedFinding({ message, brief }: Observed, doubt: Doubt | null = null): Finding {
+export function mixedFinding({ message, brief }: SymptomText, doubt: Doubt | null = null): Finding {
   const doubtClause = doubt === null ? "" : `, but ${doubt}`;
   const cause = isOtherCause(doubt) ? ({ hasOtherCause: true } as const) : {};
   return {

@@ -5,8 +5,8 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { isOverOwnLimit } from "../../kubernetes/health/pod-past.ts";
 import { graceMs } from "../../kubernetes/health/pod-symptoms.ts";
-import { podIn } from "../../kubernetes/health/workload-history.ts";
-import { scaled } from "./finding.ts";
+import { eventPod } from "../../kubernetes/health/workload-history.ts";
+import { scaleToWindow } from "./finding.ts";
 import type { Sign, Signs } from "./signs.ts";
 
 export interface Harm {
@@ -40,7 +40,7 @@ export function findHarm(evidence: Signs, patience: 0 | 1 = 1): Harm | null {
   // Pods that are evicted together may have hit one large request, so wait to see if their replacements are evicted too.
   const times = evicted.map(({ lastAt }) => lastAt);
   if (
-    Math.max(...times) - Math.min(...times) >= scaled(minuteMs, evidence.moment) &&
+    Math.max(...times) - Math.min(...times) >= scaleToWindow(minuteMs, evidence.moment) &&
     evicted.length > evidence.health.desired
   )
     return { message: "pods are evicted for their disk limit", signs: evicted };
@@ -55,7 +55,7 @@ function keepsExiting(sign: Sign, { moment }: Signs, patience: number): boolean 
   if (trouble !== "restarts" || level !== "failing" || status === undefined) return false;
   const restarts = status.restarts - usualRestarts;
   if (status.state !== "running")
-    return restarts >= 3 || (restarts >= 2 * patience && lastedMs >= patience * scaled(minuteMs, moment));
+    return restarts >= 3 || (restarts >= 2 * patience && lastedMs >= patience * scaleToWindow(minuteMs, moment));
   // The container runs for a while between exits, so it may never be seen in the waiting state.
   const hasRun = status.lastEnd !== null && runLengthMs(status.lastEnd) >= shortRunMs;
   return hasRun && restarts >= (kind === "out-of-memory" ? 2 : 3);
@@ -64,7 +64,7 @@ function keepsExiting(sign: Sign, { moment }: Signs, patience: number): boolean 
 /** An eviction because a node ran short is not the pod's fault. */
 function isOverDiskLimit({ kind, level, pod, object }: Sign, { events }: Signs): boolean {
   if (kind !== "evicted" || level !== "failing") return false;
-  const podEvents = events.filter((event) => podIn(event) === pod).map((event) => textAt(event, "message"));
+  const podEvents = events.filter((event) => eventPod(event) === pod).map((event) => textAt(event, "message"));
   return [textAt(object, "status", "message"), ...podEvents].some(isOverOwnLimit);
 }
 
@@ -80,5 +80,5 @@ function staysUnready(sign: Sign, { moment, health, before }: Signs, patience: n
   const limitMs = health.ready === 0 ? outageMs : slowStartMs;
   // A rollout has a deadline of its own, and a short window does not make a start quicker.
   if (moment.state === "verifying") return level === "failing" && health.ready === 0 && lastedMs >= limitMs;
-  return level === "failing" && lastedMs >= scaled(limitMs, moment);
+  return level === "failing" && lastedMs >= scaleToWindow(limitMs, moment);
 }

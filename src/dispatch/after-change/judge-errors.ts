@@ -8,7 +8,7 @@ import type { Finding } from "./finding.ts";
 export const minRequests = 50;
 const minFailures = 5;
 /** The minimum if the shares differ by half or more, because so few requests can still show an outage. */
-export const minFewRequests = 2 * minFailures;
+export const minOutageRequests = 2 * minFailures;
 /** The smallest significant difference, in standard errors. The check is repeated, so chance results must be very unlikely. */
 const minDistance = 3;
 
@@ -19,20 +19,20 @@ export function judgeErrors(before: ServedRequests, after: ServedRequests): Find
   const gap = high.errors - low.errors;
   const isLargeGap = gap >= 0.1 || (gap >= 0.01 && high.errors >= 2 * low.errors);
   const fewest = Math.min(low.count, high.count);
-  if (fewest < minRequests && (gap < 0.5 || fewest < minFewRequests)) return null;
+  if (fewest < minRequests && (gap < 0.5 || fewest < minOutageRequests)) return null;
   if (!isLargeGap)
     return { kind: "same", says: `No change: ${to} of requests fail, ${from} before.`, brief: "No change." };
-  if (!isBeyondChance(low, high)) return null;
+  if (!isSignificant(low, high)) return null;
   return high === after
     ? { kind: "worse", says: `Worse: errors rose from ${from} to ${to}.`, brief: "Worse than before." }
     : { kind: "better", says: `Errors fell from ${from} to ${to}.`, brief: "Better than before." };
 }
 
-export const isHigher = (before: ServedRequests, after: ServedRequests): boolean =>
+export const hasHigherErrorRate = (before: ServedRequests, after: ServedRequests): boolean =>
   judgeErrors(before, after)?.kind === "worse";
 
 /** Tests significance with the pooled standard error of the difference between two proportions. */
-export function isBeyondChance(a: ServedRequests, b: ServedRequests): boolean {
+export function isSignificant(a: ServedRequests, b: ServedRequests): boolean {
   const [low, high] = a.errors < b.errors ? [a, b] : [b, a];
   const pooled = (a.errors * a.count + b.errors * b.count) / (a.count + b.count);
   const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / a.count + 1 / b.count));

@@ -7,7 +7,7 @@ import { runLengthMs } from "../../kubernetes/health/containers.ts";
 import { startingMs } from "../../kubernetes/health/starting.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { otherCauses } from "./doubts.ts";
-import { type Finding, mixedFinding, type Observed, scaled, unknownFinding } from "./finding.ts";
+import { type Finding, mixedFinding, type SymptomText, scaleToWindow, unknownFinding } from "./finding.ts";
 import { findHarm, shortRunMs, slowStartMs } from "./harm.ts";
 import { doubtAboutHarm } from "./pod-doubts.ts";
 import { type Sign, type Signs, troublesBefore } from "./signs.ts";
@@ -39,7 +39,7 @@ export const readyText = ({ health, changed, unchanged }: Signs): string =>
 export function judgePods(evidence: Signs): Finding {
   const { before, health, moment } = evidence;
   const ready = readyText(evidence);
-  const observe = (brief: string): Observed => ({ message: `${brief} (${ready})`, brief });
+  const observe = (brief: string): SymptomText => ({ message: `${brief} (${ready})`, brief });
   if (health.state === "scaled-to-zero") return unknownFinding("no pods run");
   const earlierTroubles = troublesBefore(before);
   const harm = findHarm(evidence);
@@ -86,14 +86,14 @@ function isOutage({ before, health, moment, changed, signs }: Signs): boolean {
   const isLater = changed.every((pod) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) > (moment.endedAt ?? 0));
   const isWaking =
     moment.state === "done" && isLater && signs.every((sign) => sign.isPresent && sign.level === "noted");
-  return !isWaking && moment.now - moment.startedAt >= scaled(20_000, moment);
+  return !isWaking && moment.now - moment.startedAt >= scaleToWindow(20_000, moment);
 }
 
 /** A node's restart, restarts at a start, and one restart or lapse of readiness some time ago are everyday events. */
 function isNoteworthy(sign: Sign, { moment, signs }: Signs): boolean {
   const { kind, level, isPresent, count, lastAt, usualRestarts } = sign;
   if (isPresent || level !== "noted") return true;
-  if (kind === "not-ready") return moment.now - lastAt < scaled(2 * minuteMs, moment);
+  if (kind === "not-ready") return moment.now - lastAt < scaleToWindow(2 * minuteMs, moment);
   if (kind !== "restarts") return kind !== "node-restart";
   const pods = new Set(signs.filter(isLateCrash).map(({ pod }) => pod));
   return isLateCrash(sign) && (count - usualRestarts >= 2 || pods.size >= 2);
@@ -111,7 +111,7 @@ function isReportable(sign: Sign, { moment }: Signs): boolean {
   if (isSoonDecided(sign, moment.now)) return false;
   const waitMs = kind === "not-ready" ? slowStartMs : 2 * minuteMs;
   if (moment.state === "verifying") return lastedMs >= waitMs;
-  return moment.state !== "done" || lastedMs >= scaled(waitMs, moment);
+  return moment.state !== "done" || lastedMs >= scaleToWindow(waitMs, moment);
 }
 
 /**

@@ -4,20 +4,27 @@ import type { Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Doubt } from "./doubts.ts";
-import { type Finding, type Moment, mixedFinding, type Observed, scaled, unknownFinding } from "./finding.ts";
-import { isBeyondChance, isHigher, judgeErrors, minRequests, shareText } from "./judge-errors.ts";
+import {
+  type CheckTiming,
+  type Finding,
+  mixedFinding,
+  type SymptomText,
+  scaleToWindow,
+  unknownFinding,
+} from "./finding.ts";
+import { hasHigherErrorRate, isSignificant, judgeErrors, minRequests, shareText } from "./judge-errors.ts";
 import {
   currentPoints,
   failed,
   failedOrRejected,
   lastPoints,
-  lasts,
   levelBefore,
   type Measure,
   notGood,
   requestShare,
+  staysAbove,
 } from "./shares.ts";
-import { doubtAboutRise, type Neighbours, perStep, type Rise } from "./traffic-doubts.ts";
+import { doubtAboutRise, meanPerStep, type Neighbours, type Rise } from "./traffic-doubts.ts";
 
 /** A dependency that fails over, or restarts, is back within this time. */
 export const holdMs = 90_000;
@@ -30,17 +37,20 @@ export interface TrafficReading {
 }
 
 /** Returns a string that says why the metrics are inconclusive so far, or null if there are too few requests. */
-export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, moment: Moment): Finding | string | null {
+export function judgeTraffic(
+  { traffic, neighbours, doubt }: TrafficReading,
+  moment: CheckTiming,
+): Finding | string | null {
   const { stepMs, spanMs, before } = traffic;
   const fromMs = measurementStart(moment) + spanMs;
   const untilMs = windowEnd(moment);
   if (untilMs < fromMs) return "it is too early for metrics";
-  const steps = Math.ceil(scaled(holdMs, moment) / stepMs);
+  const steps = Math.ceil(scaleToWindow(holdMs, moment) / stepMs);
   const points = traffic.after.filter(({ atMs }) => atMs >= fromMs);
   const lastMs = traffic.after.at(-1)?.atMs ?? moment.startedAt;
   const isHeld = untilMs - fromMs >= (steps - 1) * stepMs;
   if (points.length === 0 || lastMs <= untilMs - stepMs) {
-    const isGone = isHeld && untilMs - lastMs >= steps * stepMs && perStep(before).all * steps >= minRequests;
+    const isGone = isHeld && untilMs - lastMs >= steps * stepMs && meanPerStep(before).all * steps >= minRequests;
     const message = "its requests are missing from the metrics since the change";
     return isGone ? mixedFinding({ message, brief: message }) : "there are no metrics of its requests since the change";
   }
@@ -53,8 +63,8 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
     return { ...levels, measure, present, threshold: (levels.before.errors + levels.after.errors) / 2 };
   };
   const isLasting = (rise: Rise): boolean =>
-    isHeld && isHigher(rise.before, rise.after) && lasts(rise.present, rise.measure, rise.threshold);
-  const blame = (rise: Rise, observed: Observed): Finding => {
+    isHeld && hasHigherErrorRate(rise.before, rise.after) && staysAbove(rise.present, rise.measure, rise.threshold);
+  const blame = (rise: Rise, observed: SymptomText): Finding => {
     const why = doubt ?? doubtAboutRise(traffic, rise, neighbours);
     return why === null
       ? { kind: "worse", says: `Worse: ${observed.message}.`, brief: "Worse than before." }
@@ -75,26 +85,34 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   return moment.isFinal ? mixedFinding(rise) : unknownFinding("its errors have not settled");
 }
 
-export const windowEnd = ({ now, endedAt, windowMs }: Moment): number => Math.min(now, (endedAt ?? now) + windowMs);
+export const windowEnd = ({ now, endedAt, windowMs }: CheckTiming): number =>
+  Math.min(now, (endedAt ?? now) + windowMs);
 
 /** Old pods drop requests while they terminate, so that time counts only if the rollout takes long. */
-const measurementStart = (moment: Moment): number =>
+const measurementStart = (moment: CheckTiming): number =>
   moment.state === "done" && moment.endedAt !== null
     ? moment.endedAt + Math.min(30_000, moment.windowMs / 10)
-    : moment.startedAt + scaled(2 * minuteMs, moment);
+    : moment.startedAt + scaleToWindow(2 * minuteMs, moment);
 
 const formatRise = ({ before, after }: Pick<Rise, "before" | "after">): string =>
   `from ${shareText(before)} to ${shareText(after)}`;
 
 /** Detects a sharp drop in successful responses: the requests are gone, or are answered with 4xx. */
-function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Observed | null {
+function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): SymptomText | null {
   // The lower rate is used, so that the end of a short peak does not count as a drop.
-  const goodBefore = Math.min(perStep(before).good, perStep(lastPoints(before, minuteMs / stepMs, minRequests)).good);
-  const current = perStep(present);
+  const goodBefore = Math.min(
+    meanPerStep(before).good,
+    meanPerStep(lastPoints(before, minuteMs / stepMs, minRequests)).good,
+  );
+  const current = meanPerStep(present);
   const shares = { before: levelBefore(before, notGood), after: requestShare(present, notGood) };
   const rejected = shares.after.errors - requestShare(present, failed).errors;
   const wereRejected = shares.before.errors - levelBefore(before, failed).errors;
-  if (isHigher(shares.before, shares.after) && rejected - wereRejected >= 0.1 && current.good <= 0.9 * goodBefore)
+  if (
+    hasHigherErrorRate(shares.before, shares.after) &&
+    rejected - wereRejected >= 0.1 &&
+    current.good <= 0.9 * goodBefore
+  )
     return {
       message: `errors, 4xx included, rose ${formatRise(shares)}`,
       brief: "more requests are answered with 4xx",
@@ -106,7 +124,7 @@ function findTrafficDrop({ before, stepMs }: Traffic, present: readonly TrafficP
 }
 
 /** Uses the same thresholds as `diagnose`. */
-function findSlowdown({ latency, after }: Traffic): Observed | null {
+function findSlowdown({ latency, after }: Traffic): SymptomText | null {
   if (latency === null || latency.after < Math.max(0.25, 3 * latency.before)) return null;
   if (requestShare(after, failed).count < 2 * minRequests) return null;
   const [from, to] = [latency.before, latency.after].map((seconds) => valueText(seconds, "seconds"));
@@ -114,15 +132,15 @@ function findSlowdown({ latency, after }: Traffic): Observed | null {
 }
 
 /** Finds a rise that is too small, or has too few requests, to justify an undo, but is too large for "No change". */
-function findMinorRise({ before, after }: Rise): Observed | null {
-  if (after.errors - before.errors < 0.05 || !isBeyondChance(before, after)) return null;
+function findMinorRise({ before, after }: Rise): SymptomText | null {
+  if (after.errors - before.errors < 0.05 || !isSignificant(before, after)) return null;
   return { message: `errors rose ${formatRise({ before, after })}`, brief: "errors rose" };
 }
 
 /** Finds errors that came and went, or that have only just begun. */
-function findTransientRise(points: readonly TrafficPoint[], { before, after }: Rise): Observed | null {
+function findTransientRise(points: readonly TrafficPoint[], { before, after }: Rise): SymptomText | null {
   const [whole, last] = [requestShare(points, failed), requestShare(lastPoints(points, 1, minRequests), failed)];
-  const high = [whole, after, last].find((share) => isHigher(before, share));
+  const high = [whole, after, last].find((share) => hasHigherErrorRate(before, share));
   const message =
     high && `errors rose at times, ${formatRise({ before, after: high })}, and are at ${shareText(last)} now`;
   return message === undefined ? null : { message, brief: "errors rose at times" };

@@ -4,7 +4,7 @@ import type { Traffic } from "../../core/ports/gauge.ts";
 import type { PodsBefore } from "../../core/records/after-change.ts";
 import { counted } from "../../core/text/plural.ts";
 import { openDoubts } from "./doubts.ts";
-import { type Finding, type Moment, mixedFinding, unknownFinding, withNote } from "./finding.ts";
+import { type CheckTiming, type Finding, mixedFinding, unknownFinding, withNote } from "./finding.ts";
 import { isOwnFailure, judgePods, readyText } from "./judge-pods.ts";
 import { judgeTraffic } from "./judge-traffic.ts";
 import { doubtAboutErrors } from "./pod-doubts.ts";
@@ -30,7 +30,7 @@ export interface Reading {
 /** The fallback if the earlier state is unknown. With it, no harm to the pods is certain. */
 const unknownBefore: PodsBefore = { total: 0, ready: 0, restarting: 0, stuck: 0 };
 
-export function judgeWorkload({ before, pods, metrics }: Reading, moment: Moment): Finding {
+export function judgeWorkload({ before, pods, metrics }: Reading, moment: CheckTiming): Finding {
   // Without the pods, the bot can't tell what else may have caused errors.
   if (typeof pods === "string") return { ...unknownFinding(pods), isUnread: true };
   const signs = findSigns(before ?? unknownBefore, pods, moment);
@@ -72,7 +72,7 @@ function withoutBaseline(found: Finding, signs: Signs): Finding {
 const order: readonly Finding["kind"][] = ["worse", "mixed", "unknown", "better", "same"];
 const findingRank = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (isOutage === true ? 0.5 : 0);
 
-export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut = 0): Finding & { of?: Reading } {
+export function judgeAll(readings: readonly Reading[], moment: CheckTiming, leftOut = 0): Finding & { of?: Reading } {
   const all = readings.map((of) => ({ ...judgeWorkload(of, moment), of }));
   // Ignore a workload that is scaled to zero next to others, such as the Deployment of a Rollout.
   const running = all.filter(({ of: { pods } }) => typeof pods === "string" || pods.health.state !== "scaled-to-zero");
@@ -91,7 +91,7 @@ export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut =
 }
 
 /** Whether the rollout failed because of the change's own pods. */
-export const hasFailedByItself = ({ before, pods }: Reading, moment: Moment): boolean =>
+export const hasFailedByItself = ({ before, pods }: Reading, moment: CheckTiming): boolean =>
   moment.state === "failed" &&
   before !== null &&
   typeof pods !== "string" &&

@@ -10,7 +10,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { refuseDenied } from "../decide/denied.ts";
 import type { Deps } from "../deps.ts";
 import { placeContext } from "../plan/question.ts";
-import { inSystem } from "../plan/read-question.ts";
+import { systemPlace } from "../plan/read-question.ts";
 
 /** The servers that may have metrics of a cluster. */
 export function gaugeServers({ systems }: Pick<Deps, "systems">, cluster: string): readonly GaugeServer[] {
@@ -24,7 +24,7 @@ export function checkMayReadMetrics(
   { person, query }: { readonly person: Person; readonly query: string },
 ): Refusal | null {
   const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
-    inSystem(server.system, { cluster, environment: placeContext(deps).environmentOf(cluster) }),
+    systemPlace(server.system, { cluster, environment: placeContext(deps).environmentOf(cluster) }),
   );
   const details = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), {
@@ -41,7 +41,7 @@ export const mayReadErrors = (deps: Deps, server: GaugeServer, person: Person): 
   checkMayReadMetrics(deps, server, { person, query: "errors" }) === null;
 
 /** Returns null if the server has no data on the workload's requests in that time. */
-export async function readServed(
+export async function readServedRequests(
   deps: Deps,
   server: GaugeServer,
   { person, workload, ...range }: TimeRange & { readonly person: Person; readonly workload: ObjectRef },

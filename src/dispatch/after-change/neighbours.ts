@@ -4,29 +4,33 @@ import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { changedAt } from "../../kubernetes/health/conditions.ts";
-import { containersOf, isWanted } from "../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import { judgeHealth } from "../../kubernetes/health/judge.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { podWorkloadKey } from "../../kubernetes/pod-workload.ts";
-import type { Moment } from "./finding.ts";
+import type { CheckTiming } from "./finding.ts";
 import { listAll } from "./pods.ts";
 import { findTrouble } from "./signs.ts";
 
 /** Returns null if the namespace's pods can't be read. */
-export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, moment: Moment): Promise<boolean | null> {
+export async function areNeighboursFailing(
+  cluster: Cluster,
+  object: ObjectRef,
+  moment: CheckTiming,
+): Promise<boolean | null> {
   const pods = await listAll(cluster, "pods", { namespace: object.namespace });
   if (isRefusal(pods)) return null;
   const isOther = (owner: string): boolean =>
     /^(?:Deployment|StatefulSet|DaemonSet|Rollout|Cluster)\//.test(owner) &&
     owner !== `${object.kind.kind}/${object.name}`;
-  return pods.some((pod) => isWanted(pod) && isOther(podWorkloadKey(pod)) && hasBegunToFail(pod, moment));
+  return pods.some((pod) => isActivePod(pod) && isOther(podWorkloadKey(pod)) && hasBegunToFail(pod, moment));
 }
 
 /** A failure just before the change has an earlier cause, and may reach the changed workload later. */
 const leadTimeMs = 60_000;
 
 /** Whether it was ready until about the change. A pod that is being released, or has crashed for days, is no evidence. */
-function hasBegunToFail(pod: KubeObject, { startedAt, now }: Moment): boolean {
+function hasBegunToFail(pod: KubeObject, { startedAt, now }: CheckTiming): boolean {
   const createdAt = momentAt(pod, "metadata", "creationTimestamp") ?? now;
   const since = changedAt(pod, "Ready") ?? 0;
   const isSettled = createdAt < startedAt - 2 * leadTimeMs;

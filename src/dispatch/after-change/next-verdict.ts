@@ -2,9 +2,9 @@
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type Finding, type Moment, unknownFinding, withNote } from "./finding.ts";
+import { type CheckTiming, type Finding, unknownFinding, withNote } from "./finding.ts";
 
-interface VerdictContext extends Moment {
+interface VerdictContext extends CheckTiming {
   /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
   readonly mayStillUndo?: boolean;
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodsBefore, PodTrouble } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../kubernetes/health/conditions.ts";
-import { type Container, containersOf, isLost, isWanted, runLengthMs } from "../../kubernetes/health/containers.ts";
+import { type Container, containersOf, isActivePod, isLost, runLengthMs } from "../../kubernetes/health/containers.ts";
 import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import { podStartTime, slowStartMs } from "../../kubernetes/health/starting.ts";
 import type { Symptom } from "../../kubernetes/health/symptom.ts";
@@ -15,7 +15,7 @@ import { findTrouble, podName } from "./signs.ts";
 const maxStartRestarts = 5;
 
 export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {
-  const pods = all.filter(isWanted);
+  const pods = all.filter(isActivePod);
   const containers = pods.flatMap(containersOf);
   const byName = new Map(pods.map((pod) => [podName(pod), containersOf(pod)]));
   const isStartupSymptom = ({ isPresent, pod, container }: Symptom): boolean =>

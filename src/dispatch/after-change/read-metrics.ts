@@ -6,9 +6,9 @@ import type { GaugeServer } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
-import { type Moment, scaled } from "./finding.ts";
+import { type CheckTiming, scaleToWindow } from "./finding.ts";
 import type { Metrics } from "./judge.ts";
-import { minFewRequests } from "./judge-errors.ts";
+import { minOutageRequests } from "./judge-errors.ts";
 import { holdMs, judgeTraffic, windowEnd } from "./judge-traffic.ts";
 import { gaugeServers, mayReadErrors } from "./metrics.ts";
 import { failed, lastPoints, requestShare } from "./shares.ts";
@@ -19,7 +19,7 @@ const maxSteps = 180;
 
 interface MetricsQuery {
   readonly person: Person;
-  readonly moment: Moment;
+  readonly moment: CheckTiming;
   /** No pod was ready before the change. */
   readonly wasDown: boolean;
 }
@@ -39,7 +39,7 @@ async function readFrom(
   workload: ObjectRef,
   { moment, wasDown }: MetricsQuery,
 ): Promise<Metrics> {
-  const stepMs = 1_000 * Math.ceil(scaled(10, moment));
+  const stepMs = 1_000 * Math.ceil(scaleToWindow(10, moment));
   const untilMs = windowEnd(moment);
   const before = { fromMs: moment.startedAt - baselineMs, untilMs: moment.startedAt };
   const after = { fromMs: Math.max(moment.startedAt, untilMs - maxSteps * stepMs), untilMs };
@@ -49,15 +49,18 @@ async function readFrom(
     // Pods that were down left no metrics. Running again is no improvement if their requests fail.
     const since = wasDown ? await gauge.traffic(workload, { before: after, after, stepMs }) : null;
     const points = since === null || isRefusal(since) ? [] : since.after;
-    const { count, errors } = requestShare(lastPoints(points, scaled(holdMs, moment) / stepMs, minFewRequests), failed);
-    const manyFail = count >= minFewRequests && errors >= 0.25;
+    const { count, errors } = requestShare(
+      lastPoints(points, scaleToWindow(holdMs, moment) / stepMs, minOutageRequests),
+      failed,
+    );
+    const manyFail = count >= minOutageRequests && errors >= 0.25;
     return { kind: "none", why: "there are no metrics of its requests from before", ...(manyFail && { manyFail }) };
   }
   const metrics = { kind: "read", server: key, traffic, neighbours: [] } as const;
   const found = judgeTraffic(metrics, moment);
   if (typeof found === "string" || found?.kind !== "worse") return metrics;
   // The whole namespace is queried only if the result could clear the change of blame.
-  const recent = { fromMs: untilMs - scaled(holdMs, moment) - traffic.spanMs, untilMs };
+  const recent = { fromMs: untilMs - scaleToWindow(holdMs, moment) - traffic.spanMs, untilMs };
   const neighbours = await gauge.neighbours(workload, { before, after: recent });
   return { ...metrics, neighbours: isRefusal(neighbours) ? null : neighbours };
 }

@@ -8,9 +8,9 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { mayRead } from "../decide/may-read.ts";
 import type { Deps } from "../deps.ts";
 import { isChangedSince } from "./changed-since.ts";
-import type { Moment } from "./finding.ts";
+import type { CheckTiming } from "./finding.ts";
 import { hasFailedByItself, judgeWorkload, type Metrics, type Reading } from "./judge.ts";
-import { readNeighboursFail } from "./neighbours.ts";
+import { areNeighboursFailing } from "./neighbours.ts";
 import { readPods } from "./pods.ts";
 import { readMetrics } from "./read-metrics.ts";
 
@@ -33,7 +33,7 @@ const unreadReason = ({ code }: Refusal): string =>
 export async function readWorkload(
   deps: Deps,
   workload: CheckedWorkload,
-  { person, moment, isScale }: { readonly person: Person; readonly moment: Moment; readonly isScale: boolean },
+  { person, moment, isScale }: { readonly person: Person; readonly moment: CheckTiming; readonly isScale: boolean },
 ): Promise<WorkloadRead> {
   const { object, before } = workload;
   // Without the object, the metrics can't be attributed to this change.
@@ -60,7 +60,7 @@ export async function readWorkload(
   // The whole namespace is listed only if the result could clear the change of blame.
   const alone = withPods(false);
   const isBlamed = judgeWorkload(alone, moment).kind === "worse" || hasFailedByItself(alone, moment);
-  const reading = isBlamed ? withPods(await readNeighboursFail(cluster, object, moment)) : alone;
+  const reading = isBlamed ? withPods(await areNeighboursFailing(cluster, object, moment)) : alone;
   // Read last, so that a later change is seen before anything that it caused.
   const live = await cluster.read(object);
   return isRefusal(live) ? unread(unreadReason(live)) : { workload, live, isChanged: await isChanged(live), reading };

@@ -27,7 +27,7 @@ export async function mayShowOnCard(deps: Deps, request: Request, servers: reado
 }
 
 /** The verdict in the words that this person may read. null while there is none. */
-export async function verdictFor(deps: Deps, request: Request, reader: Person): Promise<string | null> {
+export async function verdictTextFor(deps: Deps, request: Request, reader: Person): Promise<string | null> {
   const verdict = request.afterChange?.verdict;
   if (verdict === undefined) return null;
   const mayRead = await mayReadFigures(deps, request, { servers: verdict.servers, readers: [reader] });

@@ -17,7 +17,7 @@ export type CheckUpdate = Partial<Pick<AfterChange, "workloads" | "verdict" | "o
  * Every verdict and the end of every window is stored here. `read` is the request that was checked: if its check or its
  * state has moved on since, nothing is stored. Returns the request as it is now.
  */
-export async function recordFound(
+export async function recordCheck(
   deps: Deps,
   read: Request,
   { plot, verdict: judged, ...more }: CheckUpdate,

@@ -1,7 +1,7 @@
 // Measures the share of bad answers over time: its level just before a change, and whether a rise lasts. Pure.
 
 import type { Requests, ServedRequests, TrafficPoint } from "../../core/ports/gauge.ts";
-import { isBeyondChance, minFewRequests, minRequests } from "./judge-errors.ts";
+import { isSignificant, minOutageRequests, minRequests } from "./judge-errors.ts";
 
 /** How many of the requests count as bad. */
 export type Measure = (requests: Requests) => number;
@@ -33,7 +33,7 @@ export function levelBefore(points: readonly TrafficPoint[], measure: Measure): 
   let { length } = lastPoints(points, 1, minRequests);
   for (; length < points.length; length *= 2) {
     const [later, earlier] = [points.slice(-length), points.slice(-2 * length, -length)];
-    if (isBeyondChance(requestShare(later, measure), requestShare(earlier, measure))) break;
+    if (isSignificant(requestShare(later, measure), requestShare(earlier, measure))) break;
   }
   return requestShare(points.slice(-length), measure);
 }
@@ -44,12 +44,12 @@ export function currentPoints(
   steps: number,
   measure: Measure,
 ): readonly TrafficPoint[] {
-  const few = lastPoints(points, steps, minFewRequests);
+  const few = lastPoints(points, steps, minOutageRequests);
   return requestShare(few, measure).errors >= 0.9 ? few : lastPoints(points, steps, minRequests);
 }
 
 /** Whether the share is above `threshold` in each third of the time, and in the very last requests. */
-export function lasts(points: readonly TrafficPoint[], measure: Measure, threshold: number): boolean {
+export function staysAbove(points: readonly TrafficPoint[], measure: Measure, threshold: number): boolean {
   const parts = Math.min(3, points.length);
   const thirds = Map.groupBy(points, (_, index) => Math.floor((index * parts) / points.length));
   // Take enough requests that some of them would have failed.

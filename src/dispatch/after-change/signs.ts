@@ -3,11 +3,11 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodsBefore, PodTrouble } from "../../core/records/after-change.ts";
-import { type Container, containersOf, isWanted } from "../../kubernetes/health/containers.ts";
+import { type Container, containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import { revisionOfPod } from "../../kubernetes/health/pod-past.ts";
 import type { Health, Symptom } from "../../kubernetes/health/symptom.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import type { Moment } from "./finding.ts";
+import type { CheckTiming } from "./finding.ts";
 
 export interface PodsNow {
   readonly health: Health;
@@ -38,7 +38,7 @@ export interface Sign extends Symptom {
 
 export interface Signs extends PodsNow {
   readonly before: PodsBefore;
-  readonly moment: Moment;
+  readonly moment: CheckTiming;
   readonly signs: readonly Sign[];
   /** The pods that run or should run, split by whether they belong to the change. */
   readonly changed: readonly KubeObject[];
@@ -48,9 +48,9 @@ export interface Signs extends PodsNow {
 export const podName = (pod: KubeObject): string => textAt(pod, "metadata", "name");
 
 /** Kubernetes keeps times in whole seconds. */
-const isAfterStart = (ms: number | null, { startedAt }: Moment): boolean => (ms ?? 0) > startedAt - 1_000;
+const isAfterStart = (ms: number | null, { startedAt }: CheckTiming): boolean => (ms ?? 0) > startedAt - 1_000;
 
-export function findSigns(before: PodsBefore, now: PodsNow, moment: Moment): Signs {
+export function findSigns(before: PodsBefore, now: PodsNow, moment: CheckTiming): Signs {
   const isYoung = (pod: KubeObject | undefined): boolean =>
     pod === undefined || isAfterStart(momentAt(pod, "metadata", "creationTimestamp"), moment);
   // An autoscaler also adds pods of the old revision.
@@ -73,7 +73,7 @@ export function findSigns(before: PodsBefore, now: PodsNow, moment: Moment): Sig
         usualRestarts: (isYoung(object) ? before.startRestarts : before.mostRestarts) ?? 0,
       };
     });
-  const active = now.pods.filter(isWanted);
+  const active = now.pods.filter(isActivePod);
   const changed = active.filter((pod) => isOfChange(revisionOfPod(pod), pod));
   return { ...now, before, moment, signs, changed, unchanged: active.filter((pod) => !changed.includes(pod)) };
 }

@@ -3,7 +3,7 @@
 import type { BeforeAndAfter, Requests, ServedRequests, Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Doubt, openDoubts, otherCauses } from "./doubts.ts";
-import { isHigher, minFewRequests, minRequests } from "./judge-errors.ts";
+import { hasHigherErrorRate, minOutageRequests, minRequests } from "./judge-errors.ts";
 import { findRise, lastPoints, type Measure, notGood, requestShare } from "./shares.ts";
 
 export interface Rise extends BeforeAndAfter<ServedRequests> {
@@ -23,13 +23,13 @@ export function doubtAboutRise(traffic: Traffic, rise: Rise, neighbours: Neighbo
   const run = findRise(traffic.after, measure, { threshold, steps: rise.present.length });
   if (beganBefore(traffic, rise)) return otherCauses.roseBefore;
   const peaks = traffic.before.filter((point) => requestShare([point], measure).errors >= threshold);
-  const isPeak = isHigher(rise.before, requestShare(peaks, measure));
+  const isPeak = hasHigherErrorRate(rise.before, requestShare(peaks, measure));
   if (isPeak && run.length + rise.present.length <= 3 * peaks.length) return openDoubts.highBefore;
   if (failOnOldPods(traffic, rise)) return otherCauses.oldPodsErred;
   if (isUnderMoreLoad(traffic, rise)) return otherCauses.moreLoad;
   if (neighbours === null) return openDoubts.neighboursUnread;
   const isShared = neighbours.some(({ before, after }) =>
-    isHigher(requestShare([before], measure), requestShare([after], measure)),
+    hasHigherErrorRate(requestShare([before], measure), requestShare([after], measure)),
   );
   return isShared ? otherCauses.neighbourErrs : null;
 }
@@ -38,7 +38,7 @@ function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, ris
   const { measure, threshold } = rise;
   const steps = Math.ceil((minuteMs + spanMs) / stepMs);
   const earlier = requestShare(before.slice(0, -steps), measure);
-  if (isHigher(earlier, requestShare(lastPoints(before, 1, minRequests), measure))) return true;
+  if (hasHigherErrorRate(earlier, requestShare(lastPoints(before, 1, minRequests), measure))) return true;
   // With little traffic, two failures at the end may be the only sign of an outage so far.
   const endings = before.slice(-steps).map((_, index) => requestShare(before.slice(-index - 1), measure));
   if (endings.some(({ count, errors }) => errors >= threshold && errors * count >= 1.5)) return true;
@@ -54,16 +54,16 @@ function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, ris
 function failOnOldPods({ after, ofOldPods }: Traffic, { measure, threshold, before }: Rise): boolean {
   const first = after.find((point) => requestShare([point], measure).errors >= (before.errors + threshold) / 2);
   const old = requestShare(ofOldPods?.filter(({ atMs }) => atMs >= (first?.atMs ?? 0)) ?? [], measure);
-  return old.count >= minFewRequests && old.errors >= threshold;
+  return old.count >= minOutageRequests && old.errors >= threshold;
 }
 
 /** Retries also increase the requests, but not the successful ones. */
 function isUnderMoreLoad({ before, stepMs }: Traffic, { present }: Rise): boolean {
-  const [was, is] = [perStep(lastPoints(before, minuteMs / stepMs, minRequests)), perStep(present)];
+  const [was, is] = [meanPerStep(lastPoints(before, minuteMs / stepMs, minRequests)), meanPerStep(present)];
   return is.all >= 1.5 * was.all && is.good >= 1.1 * was.good;
 }
 
-export function perStep(points: readonly TrafficPoint[]): { readonly all: number; readonly good: number } {
+export function meanPerStep(points: readonly TrafficPoint[]): { readonly all: number; readonly good: number } {
   const { count, errors } = requestShare(points, notGood);
   const all = count / Math.max(1, points.length);
   return { all, good: all * (1 - errors) };

@@ -1,6 +1,6 @@
 // Checks that the plan of an undo that is due is the one that was approved with its change.
 
-import { differenceFromInverse, ownedUndoDigest } from "../../changes/inverse.ts";
+import { differenceFromInverse, ownerUndoDigest } from "../../changes/inverse.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { Store } from "../../core/ports/store.ts";
@@ -18,7 +18,7 @@ export async function checkAsApproved(ports: Ports, change: Request | null, undo
   if (approved.byOwner === undefined) return undo.digest === approved.digest ? null : notAsApproved;
   const [[applied], [planned, more]] = [change.plan.changes, undo.changes];
   if (applied === undefined || planned === undefined || more !== undefined) return notAsApproved;
-  if (ownedUndoDigest(approved, planned) !== approved.digest)
+  if (ownerUndoDigest(approved, planned) !== approved.digest)
     return { ...notAsApproved, message: differenceFromInverse(applied, planned) ?? notAsApproved.message };
   if (applied.kind !== "commit") return null;
   const landed = change.execution?.commit?.landed?.id;

@@ -1,12 +1,12 @@
 // Plans ahead the undo of a change that the workload's owner makes: the inverse of that change, by the same owner.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { invertChange, ownedUndoDigest } from "../../changes/inverse.ts";
+import { invertChange, ownerUndoDigest } from "../../changes/inverse.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import { ownerRisks } from "../../core/records/git.ts";
-import type { PreviewedChange, Shown } from "../../core/records/object-change.ts";
+import type { PreviewedChange, RedactedChange } from "../../core/records/object-change.ts";
 import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
@@ -47,7 +47,7 @@ export async function undoByOwner(
     ...plan.risks.filter(({ kind }) => kind === "runs-code"),
   ];
   const risks = [...new Map(all.map((risk) => [`${risk.kind} ${risk.object} ${risk.says}`, risk])).values()];
-  const digest = ownedUndoDigest(invocation, inverse.change);
+  const digest = ownerUndoDigest(invocation, inverse.change);
   const alsoDecidedAs = [direct.alsoDecidedAs ?? [], inverse.change.sameAs].flat();
   return {
     plan: { ...direct, title: `${direct.title}, ${inverse.by}`, risks, alsoDecidedAs, digest },
@@ -56,7 +56,7 @@ export async function undoByOwner(
 }
 
 /** Whether each field that `undo` changes goes back to its value before `forward`. An empty list or map may be left out. */
-export function onlyReverts(undo: Shown, forward: Shown): boolean {
+export function onlyReverts(undo: RedactedChange, forward: RedactedChange): boolean {
   const edits = editsBetween(undo.before, undo.after);
   const isSame = (a?: Json, b?: Json) => editsBetween(a, b).length === 0 || editsBetween(a ?? {}, b ?? {}).length === 0;
   const isReverted = edits.every(

@@ -1,6 +1,6 @@
 // Calls off the undo of a change, for `cancel`. The change stays.
 
-import { mayStop } from "../../approvals/quorum/counting-votes.ts";
+import { mayDeny } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -19,7 +19,7 @@ export async function callOffUndo(
   const change = await deps.store.transact(async (tx) => {
     const row = await tx.requests.get(id);
     if (row?.autoUndo?.state !== "armed") return row;
-    if (!isHuman(by, row.requester.human) && (row.requirement === null || !mayStop(row.requirement, by.groups)))
+    if (!isHuman(by, row.requester.human) && (row.requirement === null || !mayDeny(row.requirement, by.groups)))
       return refuse(
         "not-yours",
         `You can't call off the undo of ${id}: only ${row.requester.name} (who requested it) or its approvers can.`,

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import type { LeftState } from "../../core/records/auto-undo.ts";
+import type { StateAfterChange } from "../../core/records/auto-undo.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
 import { findCommit } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -21,14 +21,14 @@ import { workloadStateOf } from "../../kubernetes/workload-state.ts";
 const changedSince = (name: string): Refusal =>
   refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
 
-function workloadChangeIn({ changes }: Plan, { object: name }: LeftState): PreviewedChange {
+function workloadChangeIn({ changes }: Plan, { object: name }: StateAfterChange): PreviewedChange {
   const change = allObjectChanges(changes).find(({ object }) => name === undefined || fullName(object) === name);
   if (change === undefined) throw new Error("a change and its undo are about the same workload");
   return change;
 }
 
 /** `left`: the workload as the change left it. Reads with the requester's rights. */
-export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftState): Promise<Live | Refusal> {
+export async function checkUnchanged(clusters: Clusters, plan: Plan, left: StateAfterChange): Promise<Live | Refusal> {
   const change = workloadChangeIn(plan, left);
   const name = fullName(change.object);
   const live = await readLive(clusters, change.object);
@@ -48,7 +48,7 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftS
 }
 
 /** Called whenever the undo is planned again, so also after a hold, a conflict or a crash. */
-export async function checkUndoFits(clusters: Clusters, undo: Plan, left: LeftState): Promise<Refusal | null> {
+export async function checkUndoFits(clusters: Clusters, undo: Plan, left: StateAfterChange): Promise<Refusal | null> {
   const live = await checkUnchanged(clusters, undo, left);
   if (isRefusal(live)) return live;
   const cluster = requireCluster(clusters, live.ref.cluster);

@@ -1,7 +1,7 @@
 // The job of an armed undo: waits until the change turns out worse, or its window ends.
 
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { expiredUnused } from "../../core/records/auto-undo.ts";
+import { undoExpiredText } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { awaitsMerge, changeStartedAt, type Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -34,7 +34,7 @@ export async function advanceAutoUndo(
   const worse = findWorsening(change);
   if (worse === null) {
     const isOver = now >= windowEnd + graceMs || change.afterChange?.closedAt !== undefined;
-    if (isOver) return disarm(deps, change, { message: expiredUnused, notifies: false });
+    if (isOver) return disarm(deps, change, { message: undoExpiredText, notifies: false });
     const isDue = Math.floor(now / renewCheckMs) > Math.floor((dueAt - pollIntervalMs) / renewCheckMs);
     if (isDue && change.endedAt !== null && !deps.store.exclusive)
       await deps.store.transact((tx) => tx.jobs.put(checkJob(id, now)));

@@ -7,8 +7,8 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { asApprovedUndo } from "../decide/demanded-undo.ts";
 import { refuseDenied } from "../decide/denied.ts";
-import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
-import { actAs, commandContextOfRequest } from "../execute/context.ts";
+import { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
+import { commandContextOfRequest, contextAsRequester } from "../execute/context.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
@@ -29,7 +29,7 @@ export async function requestUndo(
   const planned = change.plan.undoIfWorse;
   const action = planned && deps.verbs.get(planned.verb);
   if (planned === undefined || action === undefined || autoUndo?.state !== "armed") return notAsApproved;
-  const execution = await actAs(commandDeps, change);
+  const execution = await contextAsRequester(commandDeps, change);
   if (isRefusal(execution)) return execution;
   const { requester: person, clusters } = execution;
   if (isRefusal(person)) return person;
@@ -48,7 +48,7 @@ export async function requestUndo(
   const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;
   const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, base, requestedIn(change));
+  const question = await withIncidents(deps, base, originOfRequest(change));
   if (isRefusal(question)) return question;
   const breakGlass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
   const undoes = { request: change.id, met: change.requirement, ...breakGlass, left, why, until };

@@ -13,7 +13,7 @@ import { buildQuestion } from "../plan/question.ts";
 import { decideNow, type FreezeOptions } from "./decide-now.ts";
 import { asApprovedUndo, checkDemandedUndo } from "./demanded-undo.ts";
 import { lookUpRequester } from "./requester.ts";
-import { requestedIn, withIncidents } from "./with-incidents.ts";
+import { originOfRequest, withIncidents } from "./with-incidents.ts";
 
 /** Uses the requester's current identity: a person who has left, or lost the group that let them ask, starts nothing. */
 export async function decideAgain(
@@ -41,7 +41,7 @@ export async function decideAgain(
     reason: request.reason,
     runbook: request.under?.runbook,
   });
-  const question = await withIncidents(deps, base, requestedIn(request));
+  const question = await withIncidents(deps, base, originOfRequest(request));
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question, options);
   if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);

@@ -1,7 +1,7 @@
 // Decides about undos: refuses a change without the one that a rule demands, and lets an approved one run without votes.
 
 import { ruleDemandingUndo } from "../../approvals/policy/demands-undo.ts";
-import { isEnough } from "../../approvals/policy/steps.ts";
+import { hasEnoughApprovals } from "../../approvals/policy/steps.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
@@ -43,7 +43,7 @@ export async function asApprovedUndo(
   decision: Decision | Refusal,
 ): Promise<Decision | Refusal> {
   if (isRefusal(decision) || decision.kind !== "approvals") return decision;
-  if (!isEnough(met, decision))
+  if (!hasEnoughApprovals(met, decision))
     return refuse("not-eligible", `The policy now asks for more approvals than ${request} had.`, requestItHint);
   const { rules, because, policy } = decision;
   const lapsed = isByBreakGlass === true ? await checkBreakGlassHolds(deps, request) : null;

@@ -1,7 +1,7 @@
 // Builds the refusal for a command that the policy denies, with a hint on what to type next.
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { mayBeWhyHint, signInAgainHint } from "../../core/sign-in-again.ts";
+import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 
 export interface DenialContext {
   /** The verb to pass to `can-i`. */
@@ -24,7 +24,7 @@ export function refuseDenied(decision: Denial, context: DenialContext): Refusal 
   const refusal = denialRefusal(decision, context);
   const hasHint = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
   return decision.needsFreshGroups === true && !hasHint
-    ? { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` }
+    ? { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` }
     : refusal;
 }
 

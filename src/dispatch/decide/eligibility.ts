@@ -1,10 +1,10 @@
 // Looks up everybody who could approve a request, and what approvals it still lacks.
 
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
-import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
-import { isOwn } from "../../approvals/quorum/own-request.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
+import { type Candidate, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
+import { isOwnRequest } from "../../approvals/quorum/own-request.ts";
 import { canHelp, needGroups, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
-import { bestSlotsOn, eligibilityOf } from "../../approvals/quorum/voting-rights.ts";
+import { eligibilityOf, potentialSlots } from "../../approvals/quorum/voting-rights.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
@@ -108,10 +108,10 @@ export async function findMissingApprovals(
 ): Promise<Pick<ApprovalStatus, "missing" | "eligible">> {
   if (request.requirement === null || (request.state !== "pending" && request.state !== "planned"))
     return { missing: "", eligible: [] };
-  if (request.isUnreadable === true) return { missing: unreadable(request).message, eligible: [] };
+  if (request.isUnreadable === true) return { missing: unreadableRequestRefusal(request).message, eligible: [] };
   const candidates = await listCandidates(people, request, request.requirement, also);
   if (isRefusal(candidates)) return { missing: request.says, eligible: [] };
-  const waiting = waitingFor(request, candidates);
+  const waiting = findEligibleApprovers(request, candidates);
   return { missing: waiting.message, eligible: waiting.eligible.map(({ userId, name }) => ({ userId, name })) };
 }
 
@@ -134,8 +134,8 @@ export async function possibleApprovers(
   const eligible = candidates.filter(
     (candidate) =>
       candidate.active &&
-      !isOwn(request, candidate.person.human, candidate.alsoKnownAs) &&
-      canHelp(open, [], bestSlotsOn(request, candidate.person.human, candidate)),
+      !isOwnRequest(request, candidate.person.human, candidate.alsoKnownAs) &&
+      canHelp(open, [], potentialSlots(request, candidate.person.human, candidate)),
   );
   return eligible.map(({ person: { userId, name } }) => ({ userId, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

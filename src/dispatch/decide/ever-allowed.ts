@@ -1,5 +1,5 @@
 // Refuses a verb before any lookup if no policy rule could ever allow it to this person.
-import { mayBeAskedFor, mayEverUse } from "../../approvals/policy/may-ever.ts";
+import { mayEverUse, mayNeedApprovals } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Person } from "../../core/person.ts";
@@ -22,7 +22,8 @@ export function checkEverAllowed(
   const policy = inForce();
   const { groups, unknownGroups = [] } = person;
   const atBest: Person = { ...person, assurance: "linked-step-up", groups: [...groups, ...unknownGroups] };
-  if (mayEverUse(policy, verb, verbKind, atBest, system) || mayBeAskedFor(policy, verb, verbKind, atBest)) return null;
+  if (mayEverUse(policy, verb, verbKind, atBest, system) || mayNeedApprovals(policy, verb, verbKind, atBest))
+    return null;
   const base = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
   const decision = decidePolicy(policy, { ...base, verb, verbKind, who: toPolicyRequester(person) });
   return decision.kind === "deny" ? refuseDenied(decision, { verb, agent: person.agent?.client }) : null;

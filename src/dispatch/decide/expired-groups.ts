@@ -7,7 +7,7 @@ import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { mayBeWhyHint, signInAgainHint } from "../../core/sign-in-again.ts";
+import { expiredGroupsHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
@@ -61,7 +61,7 @@ export function replyToSignInAgain(deps: ConfigDeps, person: Person, reply: Repl
 
 function withExpiryHint(refusal: Refusal): Refusal {
   if (refusal.byOthers === true || refusal.hint.includes(signInAgainHint)) return refusal;
-  return { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` };
+  return { ...refusal, hint: `${expiredGroupsHint} ${refusal.hint}` };
 }
 
 function lacksPolicyGroups({ isLapsed, unknownGroups, unconfirmedGroups }: Person): boolean {

@@ -1,12 +1,12 @@
 // Lists the verbs that each freeze blocks at a target, by simulating the policy question of every changing verb.
-import { frozenBy, withFreezes } from "../../approvals/freezes/manual-freezes.ts";
+import { findBlockingFreeze, withFreezes } from "../../approvals/freezes/manual-freezes.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeQuery, FreezeTimes } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { listFreezes } from "../emergencies/known-freezes.ts";
 import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
-import { type LiveSimulationDeps, placesSeen, simulateAtPlaces } from "../plan/simulate-live.ts";
+import { type LiveSimulationDeps, readPlaces, simulateAtPlaces } from "../plan/simulate-live.ts";
 
 type SimDeps = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;
 
@@ -26,7 +26,7 @@ export async function freezesAtTarget(
     const freeze = policy.freezes.find(({ name }) => name === times.name);
     if (freeze === undefined) return [];
     const stopped = questions.filter(
-      ({ question }) => frozenBy({ ...policy, freezes: [freeze] }, { ...question, now: at }) !== null,
+      ({ question }) => findBlockingFreeze({ ...policy, freezes: [freeze] }, { ...question, now: at }) !== null,
     );
     return stopped.length === 0 ? [] : [{ ...times, stops: stopped.map(({ verb }) => verb) }];
   });
@@ -38,7 +38,7 @@ interface VerbQuestion {
 }
 
 async function simulateAll(deps: SimDeps, { target, person }: FreezeQuery): Promise<readonly VerbQuestion[] | Refusal> {
-  const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), target);
+  const places = await readPlaces(deps.clusters.as({ kind: "person", person, role: null }), target);
   const questions: VerbQuestion[] = [];
   for (const { name: verb, kind } of deps.verbs.values()) {
     if (kind !== "change") continue;

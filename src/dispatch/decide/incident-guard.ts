@@ -24,7 +24,7 @@ export async function followMerges(store: IncidentReader, id: string): Promise<I
 }
 
 /** The incident with which the plan's grant or silence will end. A request made after the resolution keeps its own time. */
-export async function boundIncidentId(
+export async function findEndingIncidentId(
   deps: Deps,
   plan: Plan,
   incident: string | undefined,

@@ -1,5 +1,5 @@
 // Wraps an account's clusters so that it reads only what one of the people whom it reads for may read too.
-import { asGet } from "../../approvals/policy/implied.ts";
+import { getQuestions } from "../../approvals/policy/implied.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { type Kind, singularOf } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -9,7 +9,7 @@ import type { Target } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
 import { mayRead, type ReadContext } from "./may-read.ts";
-import { deniedRead } from "./readable-clusters.ts";
+import { checkReads } from "./readable-clusters.ts";
 
 type LimitContext = ReadContext & Pick<Deps, "people">;
 
@@ -62,9 +62,9 @@ function isWithinPolicy(deps: LimitContext, person: Person, read: ReadAccess & {
   if (isNamespaced && !mayRead(deps, person, { verb, places: [target] })) return false;
   const name = group === "" ? resource : `${resource}.${group}`;
   const reads = resolvePlaces(deps.clusters, target).flatMap((place) =>
-    asGet({ ...place, kind: singularOf(name) }, [name]),
+    getQuestions({ ...place, kind: singularOf(name) }, [name]),
   );
-  return deniedRead(deps, person, reads) === null;
+  return checkReads(deps, person, reads) === null;
 }
 
 function limitCluster(cluster: Cluster, check: (read: ReadAccess) => Promise<Refusal | null>): Cluster {

@@ -1,7 +1,7 @@
 // Works out what a plan needs in order to run, so that a rollback can choose among its routes.
 
 import { checkBreakGlassPlan } from "../../approvals/policy/break-glass.ts";
-import { covers } from "../../approvals/policy/steps.ts";
+import { requirementCovers } from "../../approvals/policy/steps.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,9 +10,9 @@ import type { Deps } from "../deps.ts";
 import { buildQuestion, type Verb } from "../plan/question.ts";
 import { decideNow } from "./decide-now.ts";
 import { checkDemandedUndo } from "./demanded-undo.ts";
-import { typedIn, withIncidents } from "./with-incidents.ts";
+import { originOfCommand, withIncidents } from "./with-incidents.ts";
 
-export interface Prospect {
+export interface RunRequirements {
   /** null: it runs at once. */
   readonly requirement: Requirement | null;
   readonly allowsBreakGlass: boolean;
@@ -25,11 +25,11 @@ export async function assessPlan(
   deps: Deps,
   { invoked, plan }: { readonly invoked: Verb; readonly plan: Plan | Refusal },
   commandContext: CommandContext,
-): Promise<Prospect | Refusal> {
+): Promise<RunRequirements | Refusal> {
   if (isRefusal(plan)) return plan;
   const { person, requestedAt: now, reason = null } = commandContext;
   const base = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
-  const question = await withIncidents(deps, base, typedIn(commandContext, invoked.action.name));
+  const question = await withIncidents(deps, base, originOfCommand(commandContext, invoked.action.name));
   if (isRefusal(question)) return question;
   const whole = await decide(deps, plan, question);
   const { steps = [] } = question;
@@ -39,7 +39,7 @@ export async function assessPlan(
   return !isRefusal(core) && isHarder(whole, core) ? { ...whole, burden } : whole;
 }
 
-async function decide(deps: Deps, plan: Plan, question: Question): Promise<Prospect | Refusal> {
+async function decide(deps: Deps, plan: Plan, question: Question): Promise<RunRequirements | Refusal> {
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuse(decision.code, decision.reason, "");
@@ -55,7 +55,7 @@ async function decide(deps: Deps, plan: Plan, question: Question): Promise<Prosp
 }
 
 /** Whether the approvals or break-glass that would start `b` would not start `a`. */
-export function isHarder(a: Prospect, b: Prospect): boolean {
+export function isHarder(a: RunRequirements, b: RunRequirements): boolean {
   if (a.requirement === null) return false;
-  return !covers(b.requirement, a.requirement) || (b.allowsBreakGlass && !a.allowsBreakGlass);
+  return !requirementCovers(b.requirement, a.requirement) || (b.allowsBreakGlass && !a.allowsBreakGlass);
 }

@@ -1,5 +1,5 @@
 // Wraps clusters so that no read returns what a policy rule denies to `get`, `describe` or `events`.
-import { asGet } from "../../approvals/policy/implied.ts";
+import { getQuestions } from "../../approvals/policy/implied.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { objectPlace } from "../../changes/object-places.ts";
 import { type Kind, resourceName } from "../../core/kube/kube.ts";
@@ -15,7 +15,7 @@ import type { Deps } from "../deps.ts";
 type DecisionContext = Pick<Deps, "policy" | "clock">;
 
 /** Refuses if a rule denies one of these reads. A missing rule denies nothing: the calling verb has its own rule. */
-export function deniedRead(
+export function checkReads(
   { policy, clock }: DecisionContext,
   person: Person,
   reads: readonly ImpliedQuestion[],
@@ -39,7 +39,7 @@ export function readableClusters(deps: DecisionContext, clusters: Clusters, pers
     ...clusters,
     get(name) {
       const cluster = clusters.get(name);
-      return cluster && readableCluster(cluster, (reads) => deniedRead(deps, person, reads));
+      return cluster && readableCluster(cluster, (reads) => checkReads(deps, person, reads));
     },
   };
 }
@@ -66,7 +66,7 @@ function readableCluster(cluster: Cluster, denied: (reads: readonly ImpliedQuest
     const object = { cluster: clusterName, kind, namespace, name, uid: "" };
     const place: Place = { ...objectPlace(object), environment, labels: {}, labelsKnown: false };
     const asEvents = kind.kind === "Event" ? [{ verb: "events", args: {}, places: [place] }] : [];
-    return denied([...asGet(place, [resourceName(object)]), ...asEvents]);
+    return denied([...getQuestions(place, [resourceName(object)]), ...asEvents]);
   };
   const guarded = (reads: Cluster["shared"]): Omit<Cluster["shared"], "logs"> => ({
     read: async (object) => check(object) ?? reads.read(object),

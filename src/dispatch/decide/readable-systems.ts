@@ -6,7 +6,7 @@ import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
-import { inSystem } from "../plan/read-question.ts";
+import { systemPlace } from "../plan/read-question.ts";
 
 /** A rule must name the system, as it must for the system's own verbs. */
 export function readableSystems(
@@ -19,7 +19,7 @@ export function readableSystems(
     const infos =
       server.clusters.length === 0 ? clusters.all() : server.clusters.map((cluster) => clusters.get(cluster)?.info);
     const places = infos.map((info) =>
-      inSystem(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
+      systemPlace(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
     const question = toQuestion({
       verb: name,

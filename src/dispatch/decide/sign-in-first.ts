@@ -7,7 +7,11 @@ const signInHintPattern =
   / ?(?:You are not signed in\.|Type `\/ops login`, then try again\.|To sign in(?::|, type) `\/ops login`)/g;
 
 /** Takes the reply to a command of `userId`, and returns it unchanged unless a missing sign-in may be the cause. */
-export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId: string, reply: Reply): Promise<Reply> {
+export async function withSignInHint(
+  deps: Pick<Deps, "config" | "people">,
+  userId: string,
+  reply: Reply,
+): Promise<Reply> {
   if (reply.kind !== "refusal" || !mayNeedSignIn(deps, reply.refusal)) return reply;
   const person = await deps.people.person(userId);
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;

@@ -1,6 +1,6 @@
 // Adds facts about incidents to a policy question. Nothing is read if the policy has no incident conditions.
 
-import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-incident.ts";
+import { asksAboutIncidents, mayCoverPlace } from "../../approvals/policy/match-incident.ts";
 import type { PersonRef } from "../../core/person.ts";
 import { isHuman, toPersonRef } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
@@ -18,18 +18,18 @@ import { ongoingIncidents } from "./incident-guard.ts";
 import { checkSamePerson } from "./requester.ts";
 import { withCi } from "./with-ci.ts";
 
-export interface RequestedIn extends Pick<Request, "requester" | "authors"> {
+export interface RequestOrigin extends Pick<Request, "requester" | "authors"> {
   /** The incident of the channel. */
   readonly incident?: string | undefined;
   readonly verb: string;
 }
 
 /** The channel that a private incident has left gives no powers: outsiders are still in it. */
-export function typedIn(
+export function originOfCommand(
   { incident, channelId, person }: CommandContext,
   verb: string,
   authors: readonly PersonRef[] = [],
-): RequestedIn {
+): RequestOrigin {
   return {
     incident: incident?.room.channelId === channelId ? incident.id : undefined,
     verb,
@@ -38,7 +38,7 @@ export function typedIn(
   };
 }
 
-export function requestedIn({ incident, invocation, requester, authors }: Request): RequestedIn {
+export function originOfRequest({ incident, invocation, requester, authors }: Request): RequestOrigin {
   return { incident, verb: invocation.verb, requester, authors };
 }
 
@@ -46,7 +46,7 @@ export function requestedIn({ incident, invocation, requester, authors }: Reques
 export async function withIncidents(
   deps: Deps,
   base: Question | Refusal,
-  origin?: RequestedIn,
+  origin?: RequestOrigin,
 ): Promise<Question | Refusal> {
   const question = isRefusal(base) ? base : await withFacts(deps, await withCi(deps, base));
   if (isRefusal(question) || question.verbKind !== "change" || !asksAboutIncidents(deps.policy())) return question;
@@ -55,7 +55,7 @@ export async function withIncidents(
     .filter(({ isDrill }) => !isDrill)
     .map(incidentFacts)
     .filter((item) =>
-      parts.some(({ places }) => places.length === 0 || places.some((place) => mayBeAbout(item, place))),
+      parts.some(({ places }) => places.length === 0 || places.some((place) => mayCoverPlace(item, place))),
     );
   const incident = origin?.incident === undefined ? null : await deps.store.incidents.get(origin.incident);
   if (origin === undefined || incident === null) return { ...question, incidents: { open } };
@@ -87,7 +87,7 @@ function incidentFacts({ id, severity, service, isPrivate }: Incident): OpenInci
 async function findSeveritySetter(
   deps: Deps,
   { severity, severityBy: by }: Incident,
-  { origin, gains }: { readonly origin: RequestedIn; readonly gains: string | undefined },
+  { origin, gains }: { readonly origin: RequestOrigin; readonly gains: string | undefined },
 ): Promise<SeveritySetter | Refusal> {
   if (by.kind === "proposed") return by;
   if (by.kind === "alert") return { ...by, isTrusted: deps.inForce().incidents.alerts?.trusted[by.name] === severity };

@@ -1,5 +1,5 @@
 // Finds the channels and people to notify of a break-glass use. An unknown name never blocks the use.
-import { waitingFor } from "../../approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
@@ -62,7 +62,7 @@ async function skippedApprovers(
   };
   const candidates = await listCandidates(tolerant, request, request.requirement);
   if (isRefusal(candidates)) return { userIds: [], unknown: [...unknown] };
-  const { eligible, lapsed } = waitingFor(request, candidates);
+  const { eligible, lapsed } = findEligibleApprovers(request, candidates);
   const skipped = [...eligible, ...lapsed].filter((ref) => !isHuman(by, ref.human));
   return { userIds: skipped.map(({ userId }) => userId), unknown: [...unknown] };
 }

@@ -5,7 +5,7 @@ import { jobIdParts } from "../../core/ids.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { CalendarWindow, Freezes, FreezesNow } from "../../core/ports/freezes.ts";
+import type { CalendarWindow, Freezes, ReadFreezes } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";
 import { parseKnownClusters } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
@@ -19,7 +19,7 @@ import { listFreezes } from "./known-freezes.ts";
 import { snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */
-export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): FreezesNow {
+export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): ReadFreezes {
   const read = async () => {
     const freezes = readStoredFreezes(await store.settings.get("freezes"));
     if (freezes === null) throw new Error("the stored freezes are not a list of freezes");

@@ -10,12 +10,12 @@ import { formatFreezeScope, formatFrozenScope } from "../../core/records/freezes
 import { selectsNoCluster } from "../../core/records/known-clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import type { View } from "./read-freezes.ts";
+import type { FreezeReadDeps } from "./read-freezes.ts";
 import { effectiveFreezes, snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Lists current and upcoming freezes, from the policy and from people, soonest first. */
 export async function listFreezes(
-  deps: View & Pick<Deps, "policy">,
+  deps: FreezeReadDeps & Pick<Deps, "policy">,
   now: number,
 ): Promise<readonly FreezeTimes[] | Refusal> {
   const snapshot = await snapshotOrRefusal(deps);

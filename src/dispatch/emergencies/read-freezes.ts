@@ -6,10 +6,10 @@ import { activeBreakGlassUse, type Request } from "../../core/records/request.ts
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
-export type View = Pick<Deps, "freezesNow" | "clock" | "log">;
+export type FreezeReadDeps = Pick<Deps, "freezesNow" | "clock" | "log">;
 
 /** Returns the effective freezes. While a renamed cluster has not answered, they cover more than the stored ones. */
-export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
+export async function freezesOrRefusal(deps: FreezeReadDeps): Promise<readonly StoredFreeze[] | Refusal> {
   const snapshot = await snapshotOrRefusal(deps);
   return isRefusal(snapshot) ? snapshot : effectiveFreezes(snapshot);
 }
@@ -18,7 +18,7 @@ export const effectiveFreezes = ({ freezes, clusters = [] }: FreezesSnapshot): r
   freezes.map((freeze) => ({ ...freeze, scope: withSuccessors(freeze.scope, clusters) }));
 
 /** Fail closed: without a fresh view nothing is changed, and the refusal says so. */
-export async function snapshotOrRefusal(deps: View): Promise<FreezesSnapshot | Refusal> {
+export async function snapshotOrRefusal(deps: FreezeReadDeps): Promise<FreezesSnapshot | Refusal> {
   let snapshot: FreezesSnapshot;
   try {
     snapshot = await deps.freezesNow();

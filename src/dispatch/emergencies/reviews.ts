@@ -122,7 +122,7 @@ async function recordVerdict(deps: Deps, tx: Tx, review: Review, input: GivenVer
 }
 
 /** Reminds the reviewers at half time and escalates at the deadline, each once. */
-export async function reviewDue(deps: Deps, job: Job): Promise<void> {
+export async function runReviewJob(deps: Deps, job: Job): Promise<void> {
   const id = job.id.replace(/^review:/, "").replace(/:(half|due)$/, "");
   const review = await deps.store.reviews.get(id);
   if (review === null || review.state !== "open") return;

@@ -14,10 +14,10 @@ import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { isMadeIn, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
-import { requestsLike, waitingStates } from "../request/similar-requests.ts";
+import { isChangeApplied, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
+import { listSimilarRequests, waitingStates } from "../request/similar-requests.ts";
 import { transition } from "../request/transition.ts";
-import { actAs, planAgain } from "./context.ts";
+import { contextAsRequester, planAgain } from "./context.ts";
 
 /** Grants and later stages are recorded under their own request, so no other request can replace it. */
 const canBeDoneByAnother = (request: Request): boolean =>
@@ -52,7 +52,7 @@ export async function endIfAlreadyDone(
 
 async function findLastWithSameGoal({ store }: Deps, request: Request): Promise<Request | undefined> {
   const states = ["verifying", "done", "failed", "unconfirmed", "unknown", "superseded"] as const;
-  return (await requestsLike(store.requests, request, states))
+  return (await listSimilarRequests(store.requests, request, states))
     .filter((item) => item.execution !== null && (item.endedAt ?? Infinity) >= request.createdAt)
     .toSorted((a, b) => (b.execution?.startedAt ?? 0) - (a.execution?.startedAt ?? 0))
     .find((item) => reachesSameGoal(item, request));
@@ -107,11 +107,11 @@ async function isObjectAsPlanned({ clusters }: ExecutionContext, change: Preview
   const live = await clusters.get(object.cluster)?.read(object);
   if (live === undefined || isRefusal(live)) return false;
   const exists = live !== null && (object.uid === "" || textAt(live, "metadata", "uid") === object.uid);
-  return isMadeIn(change, exists ? normalizeForChange(change, live) : null);
+  return isChangeApplied(change, exists ? normalizeForChange(change, live) : null);
 }
 
 async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
-  const open = await requestsLike(from.requests, done, [...waitingStates, "approved"]);
+  const open = await listSimilarRequests(from.requests, done, [...waitingStates, "approved"]);
   return open.filter((item) => item.isUnreadable !== true && canBeDoneByAnother(item) && reachesSameGoal(done, item));
 }
 
@@ -128,7 +128,7 @@ export async function endDuplicates(executionDeps: ExecutionDeps, id: RequestId)
   for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
     // The approvers of a planned start want the state at that time.
     if ((request.plan.notBefore ?? 0) > executionDeps.deps.clock.now()) continue;
-    const execution = await actAs(executionDeps, request);
+    const execution = await contextAsRequester(executionDeps, request);
     if (!isRefusal(execution)) await endIfAlreadyDone(execution, request, await planAgain(execution, request));
   }
   return undefined;

@@ -10,7 +10,7 @@ import { writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
+import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { beforeChange, commitInFeature, executeInFeature } from "../hooks.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
@@ -25,8 +25,8 @@ import { setSetting } from "./set-setting.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 import { resolveUnknownOutcome } from "./unknown-outcome.ts";
-import { untilVerifying } from "./verify.ts";
-import { formatChangedPaths, sameChange, type WriteResult, writeChange } from "./write-change.ts";
+import { eventsAfterLastWrite } from "./verify.ts";
+import { formatChangedPaths, hasSameMeaning, type WriteResult, writeChange } from "./write-change.ts";
 
 /** How often a write is tried when it conflicts. */
 const maxAttempts = 5;
@@ -108,7 +108,7 @@ function formatWrittenCount(request: Request): string {
   return done === 0 ? "Nothing was written." : `${done} of ${all} changes were written, ${all - done} were not.`;
 }
 
-type StepDone = { readonly kind: "stepped"; readonly request: Request } | { readonly kind: "left" } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | { readonly kind: "left" } | EarlyOutcome;
 
 async function applyObjectChange(
   execution: ExecutionContext,
@@ -163,7 +163,7 @@ async function applyObjectChange(
 
 type SendResult = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
 
-type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: SendResult } | CutShort;
+type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: SendResult } | EarlyOutcome;
 
 /** The intent is durable before the call; a lease that is over by then sends nothing. */
 async function send(execution: ExecutionContext, request: Request, task: ChangeStep<PreviewedChange>): Promise<Sent> {
@@ -206,7 +206,7 @@ async function stopBeforeSend(
   request: Request,
   task: ChangeStep<PreviewedChange>,
   refusal: Refusal,
-): Promise<CutShort> {
+): Promise<EarlyOutcome> {
   const isKnown = request.execution?.steps.some(({ index }) => index === task.index) === true;
   const unsent = isKnown
     ? await recordChangeStep(execution, request, task, { state: "refused", says: `Not sent: ${refusal.message}` })
@@ -234,7 +234,7 @@ async function recordResult(
   if (result.kind === "written") {
     const text = isEviction(task.change.call) ? "Evicted." : writtenAsApproved;
     const isLast = task.index === request.plan.changes.length - 1 && !needsFinishing(task.change);
-    const ending = { ...task, followedBy: isLast ? untilVerifying(task.holder) : [] };
+    const ending = { ...task, followedBy: isLast ? eventsAfterLastWrite(task.holder) : [] };
     const step = await recordChangeStep(execution, request, ending, {
       state: "written",
       says: text,
@@ -281,7 +281,7 @@ async function replanChange(
   if (isRefusal(plan)) return plan;
   const name = fullName(approved.object);
   const replanned = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
-  if (replanned !== undefined && sameChange(replanned, approved)) return replanned;
+  if (replanned !== undefined && hasSameMeaning(replanned, approved)) return replanned;
   return {
     kind: "refusal",
     code: "plan-drifted",

@@ -4,13 +4,13 @@ import { effectView } from "../../changes/effect.ts";
 import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
-import { isOnlyAnswered, notReadBack } from "../../core/records/http-call.ts";
+import { isHttpCall, notReadBackNote } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
@@ -18,7 +18,7 @@ import { openEffect } from "./effects.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 
-type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 type EffectStep = ChangeStep<EffectChange> & { readonly maySend: MaySend };
 
 const maxAttempts = 3;
@@ -82,7 +82,7 @@ async function inspectBeforeSend(
     return handleRefusal(execution, request, task, `${changeName(change)} changed since it was looked at.`);
   if (!isUnknown) return { kind: "to-send", request };
   const step = findStep(request, task.index);
-  if (isOnlyAnswered(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
+  if (isHttpCall(change) && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
   const refusal = await task.maySend(request);
   if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
@@ -142,7 +142,7 @@ async function handleRefusal(
   return { kind: "stopped", outcome: "failed", message: `Stopped at ${changeName(task.change)}: ${text}` };
 }
 
-function unknownOutcome(change: EffectChange, why: string): CutShort {
+function unknownOutcome(change: EffectChange, why: string): EarlyOutcome {
   const message = `Outcome unknown for ${changeName(change)}: ${why}. Check it before you request it again.`;
   return { kind: "stopped", outcome: "unknown", message };
 }
@@ -154,7 +154,7 @@ const findStep = ({ execution }: Request, index: number): StepRecord | undefined
 
 function answeredOutcome(step: StepRecord | undefined): GoalOutcome {
   if (step?.state !== "written") return { kind: "aborted", message: "no answer was recorded" };
-  return { kind: "reached", message: `${step.says} ${notReadBack}` };
+  return { kind: "reached", message: `${step.says} ${notReadBackNote}` };
 }
 
 /** A system may be slow to show a change that it has accepted. */
@@ -168,7 +168,7 @@ export async function watchEffect(
 ): Promise<GoalOutcome> {
   const change = request.plan.changes[goal.change];
   if (change?.kind !== "effect") throw new Error(`change ${goal.change} of ${request.id} is in no outside system`);
-  if (isOnlyAnswered(change)) return answeredOutcome(findStep(request, goal.change));
+  if (isHttpCall(change)) return answeredOutcome(findStep(request, goal.change));
   const effect = openEffect(deps, request, { change, index: goal.change });
   if (isRefusal(effect)) return { kind: "aborted", message: effect.message };
   if (effect.follow !== undefined)

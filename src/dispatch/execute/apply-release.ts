@@ -7,14 +7,14 @@ import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from 
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs } from "./context.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 
-type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 type ReleaseStep = ChangeStep<ReleaseChange> & { readonly maySend: MaySend };
 type ReleaseOutcome = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly message: string };
 

@@ -32,7 +32,10 @@ export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; r
  * Uses the requester's current link and groups, never the stored ones. Refuses if the account now belongs to somebody
  * else, or if the directory refuses.
  */
-export async function actAs(execution: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
+export async function contextAsRequester(
+  execution: ExecutionDeps,
+  request: Request,
+): Promise<ExecutionContext | Refusal> {
   const { deps } = execution;
   const requester = await lookUpRequester(deps, request);
   if (isRefusal(requester)) return requester;

@@ -1,7 +1,7 @@
 // Executes an approved request: locks, replans, decides again, claims, writes each change once, then verifies.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -25,17 +25,17 @@ import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { ReadsOnce } from "../plan/reads-once.ts";
 import { recordAudit } from "../record-audit.ts";
-import { haltNow } from "../request/on-hold.ts";
+import { currentHaltText } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { plannedSync } from "../syncs/started.ts";
 import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
 import { applyChanges } from "./apply-changes.ts";
-import { actAs, type JobOutcome, leaseMs, planAgain } from "./context.ts";
+import { contextAsRequester, type JobOutcome, leaseMs, planAgain } from "./context.ts";
 import { isStillPlanned, type JustPlanned, takeJustPlanned } from "./just-planned.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
-import { handOver, startVerification, supersedeWatchers, untilVerifying } from "./verify.ts";
+import { eventsAfterLastWrite, handOver, startVerification, supersedeWatchers } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
@@ -48,7 +48,7 @@ export async function execute(executor: ExecutionDeps, id: RequestId, mustLeave:
   const { request, waits } = locked;
   if (waits !== null) return retryLater(deps, request, waits);
   refreshIdentities(deps, request);
-  const execution = await actAs(executor, request);
+  const execution = await contextAsRequester(executor, request);
   if (isRefusal(execution)) return giveUp(deps, request, execution);
   const claimed = await replanAndClaim(execution, request, justPlanned);
   if (isRefusal(claimed)) return giveUp(deps, request, claimed);
@@ -60,7 +60,7 @@ export async function execute(executor: ExecutionDeps, id: RequestId, mustLeave:
     await freeUnlessClaimed(deps, id);
     return { kind: "done" };
   }
-  await interrupt(executor, claimed);
+  await stopEarlierWatches(executor, claimed);
   const holder: Holder = { runner: deps.runner, fence: claimed.execution.fence };
   const carried = await applyChanges(execution, claimed, {
     holder,
@@ -89,12 +89,12 @@ async function lockTargets(
 
 /** A halt stops everything except changes to the bot's own settings, or nobody could lift it. */
 async function reasonToWait(deps: Deps, tx: Tx, request: Request): Promise<string | null> {
-  if (request.isUnreadable === true) return unreadable(request).message;
+  if (request.isUnreadable === true) return unreadableRequestRefusal(request).message;
   const unknown = versionMismatch(deps, request);
   if (unknown !== null) return unknown;
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked.message;
-  return changesOnlySettings(request.plan) ? null : haltNow({ store: tx }, request.requester);
+  return changesOnlySettings(request.plan) ? null : currentHaltText({ store: tx }, request.requester);
 }
 
 /** Shows on the card what the request waits for, such as a lock's holder, a halt or a freeze. */
@@ -109,7 +109,7 @@ async function retryLater(deps: Deps, request: Request, message: string): Promis
 }
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
-export async function interrupt(executor: ExecutionDeps, request: Request): Promise<void> {
+export async function stopEarlierWatches(executor: ExecutionDeps, request: Request): Promise<void> {
   // Until the pull request of an undo is merged, its change is still watched: the harm may end.
   if (request.undoes !== undefined)
     return supersedeWatchers(executor, request, isUnmerged(request) ? [] : [request.undoes.request]);
@@ -266,7 +266,7 @@ export async function finishExecution(
     return;
   }
   if (carried.request.state === "verifying") return startVerification(execution, carried.request, holder);
-  const [event, ...followedBy] = untilVerifying(holder);
+  const [event, ...followedBy] = eventsAfterLastWrite(holder);
   const written = await transition(deps, request.id, event, { followedBy });
   if (isRefusal(written)) {
     deps.log.error("written but not recorded as such", { request: request.id, says: written.message });

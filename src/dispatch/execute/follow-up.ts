@@ -1,6 +1,6 @@
 // Creates a separate request for the next stage of a plan, once the first stage is done.
 
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { refuseDenied } from "../decide/denied.ts";
 import { lookUpRequester } from "../decide/requester.ts";
-import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
+import { originOfRequest, withIncidents } from "../decide/with-incidents.ts";
 import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
@@ -63,7 +63,7 @@ async function notifyRefused(tx: Tx, first: Request, refusal: Refusal): Promise<
 
 async function requestNextStage(commandDeps: CommandDeps, first: Request): Promise<RequestId | Refusal | null> {
   const { deps } = commandDeps;
-  if (first.isUnreadable === true) return unreadable(first);
+  if (first.isUnreadable === true) return unreadableRequestRefusal(first);
   const { followUp } = first.plan;
   const action = followUp === null ? undefined : deps.verbs.get(followUp.verb);
   if (followUp === null || action === undefined) return null;
@@ -88,7 +88,7 @@ async function requestNextStage(commandDeps: CommandDeps, first: Request): Promi
     dryRun: false,
     reason: first.reason,
   });
-  const question = await withIncidents(deps, base, requestedIn(first));
+  const question = await withIncidents(deps, base, originOfRequest(first));
   if (isRefusal(question)) return question;
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return decision;

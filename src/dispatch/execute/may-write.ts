@@ -1,7 +1,7 @@
 // Checks whether a request may write right now. Called before each change, and again just before sending it.
 
 import { isInForce } from "../../approvals/freezes/freeze.ts";
-import { frozenBy } from "../../approvals/freezes/manual-freezes.ts";
+import { findBlockingFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { changesOnlySettings, findRunbookChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -54,7 +54,7 @@ async function checkNotFrozen(deps: Deps, request: Request): Promise<Refusal | n
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
   const scoped = findRunbookChange(request.plan) === undefined ? question : { ...question, steps: [] };
-  const freeze = frozenBy({ ...policy, freezes: inForce }, scoped);
+  const freeze = findBlockingFreeze({ ...policy, freezes: inForce }, scoped);
   return freeze === null
     ? null
     : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");

@@ -2,7 +2,7 @@
 // On SQLite a restart takes over at once, because the file lock proves that the old process is gone.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { requireEach } from "../../approvals/policy/strictest.ts";
 import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -26,8 +26,8 @@ import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { haltFor } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { applyChanges } from "./apply-changes.ts";
-import { actAs, type JobOutcome, leaseMs } from "./context.ts";
-import { finishExecution, interrupt } from "./execute.ts";
+import { contextAsRequester, type JobOutcome, leaseMs } from "./context.ts";
+import { finishExecution, stopEarlierWatches } from "./execute.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { startVerification } from "./verify.ts";
@@ -68,7 +68,7 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
   }
   refreshIdentities(deps, taken);
   const { undoes } = taken;
-  if (undoes !== undefined) await interrupt(executor, taken);
+  if (undoes !== undefined) await stopEarlierWatches(executor, taken);
   const carried = await applyChanges(acting, taken, {
     holder,
     mustLeave,
@@ -81,9 +81,9 @@ export async function recover(executor: ExecutionDeps, id: RequestId, mustLeave:
 
 /** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */
 async function recoveryContext(executor: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
-  if (request.isUnreadable === true) return unreadable(request);
+  if (request.isUnreadable === true) return unreadableRequestRefusal(request);
   const { deps } = executor;
-  const execution = await actAs(executor, request);
+  const execution = await contextAsRequester(executor, request);
   if (!isRefusal(execution) || execution.code === "identity-unknown") return execution;
   const objects = objectChanges(request.plan.changes);
   const impersonates = objects.some(({ object }) => clusterConfig(deps, object.cluster)?.impersonation !== undefined);

@@ -11,14 +11,14 @@ import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
-import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { recordAudit } from "../record-audit.ts";
 import { transition } from "../request/transition.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { findEntry, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
 
-type StepDone = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 
 /** Writes the setting and its audit record in one transaction. */
 export async function setSetting(

@@ -4,7 +4,7 @@ import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 
 export async function recordChangeStep(
@@ -26,7 +26,7 @@ export async function recordChangeStep(
   return transition(execution.deps, request.id, { kind: "step-recorded", ...holder, step: record }, { followedBy });
 }
 
-export function lostOrHalted(refusal: Refusal): CutShort {
+export function lostOrHalted(refusal: Refusal): EarlyOutcome {
   if (refusal.code === "halted")
     return {
       kind: "stopped",

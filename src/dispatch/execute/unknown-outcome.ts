@@ -8,7 +8,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
-import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
+import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
@@ -26,7 +26,7 @@ export type ResolvedOutcome =
   | { readonly kind: "stepped"; readonly request: Request }
   /** It did not land and cannot any more: it may be sent again. */
   | { readonly kind: "not-done" }
-  | CutShort;
+  | EarlyOutcome;
 
 /** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
 const settleMs = 2 * writeDeadlineMs;
@@ -58,14 +58,14 @@ export async function resolveUnknownOutcome(
     // A later version of the pod would not stop a late eviction: it names the uid alone.
     if (change.operation === "create" || fresh === null || isEviction(change.call)) break;
     // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
-    const fenced = await fence(cluster, { change, fresh, request });
+    const fenced = await fenceObject(cluster, { change, fresh, request });
     if (fenced.kind === "written") return { kind: "not-done" };
     if (fenced.kind !== "stale") break;
   }
   return waitOut(execution, request, { ...task, cluster });
 }
 
-type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
+type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | EarlyOutcome;
 
 async function readWithRetries(
   execution: ExecutionContext,
@@ -139,7 +139,7 @@ async function confirmDone(
 }
 
 /** Bumps the resourceVersion by a new request annotation. It names the current version, as a repeated value bumps nothing. */
-export async function fence(
+export async function fenceObject(
   cluster: Cluster,
   {
     change,

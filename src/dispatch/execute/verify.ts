@@ -15,7 +15,7 @@ import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
 import { confirmResult, goalWatcher } from "../hooks.ts";
-import { otherHalt } from "../request/on-hold.ts";
+import { otherHaltText } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
@@ -35,7 +35,7 @@ const shutdownReason = "leaving";
 const heartbeatMs = 10_000;
 
 /** The events after a request's last write. */
-export function untilVerifying(holder: Holder): readonly [LifecycleEvent, LifecycleEvent] {
+export function eventsAfterLastWrite(holder: Holder): readonly [LifecycleEvent, LifecycleEvent] {
   return [
     { kind: "written-all", ...holder },
     { kind: "heartbeat", ...holder, leaseMs: watchLeaseMs },
@@ -200,7 +200,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   const { deps, clusters } = execution;
   if (goal.kind === "setting") {
     const outcome = checkSettingGoal(goal, await deps.store.settings.get(goal.setting));
-    const other = isHalt(goal.setting) && goal.value === false ? await otherHalt(deps, goal.setting) : null;
+    const other = isHalt(goal.setting) && goal.value === false ? await otherHaltText(deps, goal.setting) : null;
     return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };
   }
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });

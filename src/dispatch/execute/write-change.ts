@@ -176,7 +176,7 @@ export function mayBeOverwritten(change: PreviewedChange, live: KubeObject | nul
 export const patchesStatus = ({ call, object }: PreviewedChange): boolean => call.path === pathOf(object, "status");
 
 /** Compares a replanned change with the approved one, by the parts that carry meaning. */
-export function sameChange(a: PreviewedChange, b: PreviewedChange): boolean {
+export function hasSameMeaning(a: PreviewedChange, b: PreviewedChange): boolean {
   return meaningDigest(a) === meaningDigest(b);
 }
 

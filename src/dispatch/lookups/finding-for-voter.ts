@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
 import type { ShownFinding } from "../render/context.ts";
 import type { DiagnosedFinding } from "./diagnoses.ts";
-import { findingFor, maxFindingLength, withImpact } from "./finding.ts";
+import { formatFinding, maxFindingLength, withImpact } from "./finding.ts";
 import { createAudience } from "./readers.ts";
 
 /** A diagnosis takes some twenty calls, and Slack lets a form be opened for three seconds after the press. */
@@ -38,7 +38,7 @@ export async function findingForVoter(deps: Deps, findingQuery: FindingQuery): P
   const { at, isBackground, wordings } = stored;
   let best: ShownFinding = { at, isBackground, message: null, isUnknown: true };
   const lookUp = async (): Promise<ShownFinding> => {
-    const message = await findingFor(stored, createAudience(deps, [voter]));
+    const message = await formatFinding(stored, createAudience(deps, [voter]));
     if (message !== null) best = { at, isBackground, message };
     // The stored finding requires every right of the person who found it, and lacks what they could not read.
     const isWhole = message?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);

@@ -67,7 +67,7 @@ async function rightsFor(
 }
 
 /** The fullest wording that the audience may read, with the impact if they may read that. Null if there is none. */
-export async function findingFor({ wordings, impact }: Finding, audience: Audience): Promise<string | null> {
+export async function formatFinding({ wordings, impact }: Finding, audience: Audience): Promise<string | null> {
   const readable = async (fact: GuardedFact | null): Promise<string | null> =>
     fact !== null && (await Promise.all(fact.needs.map(audience))).every(Boolean) ? fact.says : null;
   const [impactText = null, ...texts] = await Promise.all([impact, ...wordings].map(readable));

@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { refreshCard } from "../request/refresh-card.ts";
 import type { DiagnosedFinding } from "./diagnoses.ts";
-import { findingFor, toFinding } from "./finding.ts";
+import { formatFinding, toFinding } from "./finding.ts";
 import { lookUp, lookupSubjects } from "./look-up.ts";
 import { cardAudience } from "./readers.ts";
 
@@ -77,7 +77,7 @@ async function gather(deps: Deps, request: Request, findCause?: FindCause): Prom
     const diagnosed = (await findCause?.()) ?? null;
     if (diagnosed === null) return {};
     const found = await toFinding(deps, diagnosed);
-    return { finding: { ...found, onCard: await findingFor(found, audience).catch(logFailure(deps, null)) } };
+    return { finding: { ...found, onCard: await formatFinding(found, audience).catch(logFailure(deps, null)) } };
   };
   const parts = await Promise.all([lookups(), finding()].map((part) => part.catch(logFailure(deps, {}))));
   return Object.assign({}, ...parts);

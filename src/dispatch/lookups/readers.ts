@@ -1,7 +1,7 @@
 // Finds who reads a request's card, and whether all of them may read a fact, by the policy and in the cluster.
 // A card is one message for many people, so the requester's own rights would show others too much.
 
-import { asGet } from "../../approvals/policy/implied.ts";
+import { getQuestions } from "../../approvals/policy/implied.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -14,7 +14,7 @@ import { targetCluster } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import { listCandidates } from "../decide/eligibility.ts";
 import { mayRead } from "../decide/may-read.ts";
-import { deniedRead } from "../decide/readable-clusters.ts";
+import { checkReads } from "../decide/readable-clusters.ts";
 import { readableSystems } from "../decide/readable-systems.ts";
 import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
@@ -73,11 +73,11 @@ function policyAllows(deps: Deps, person: Person, { verb, target, access, signal
   const gets =
     verb === "status" || target.kind !== "object"
       ? []
-      : places.flatMap((place) => asGet(place, [resourceName(target.object)]));
+      : places.flatMap((place) => getQuestions(place, [resourceName(target.object)]));
   const logs = access.some(({ subresource }) => subresource === "log")
     ? [{ verb: "logs", args: { target: exactTarget(target) ?? "" }, places }]
     : [];
-  return deniedRead(deps, person, [...gets, ...logs]) === null;
+  return checkReads(deps, person, [...gets, ...logs]) === null;
 }
 
 /** Returns null if the readers are too many or unknown, or include a guest, who may read nothing. */

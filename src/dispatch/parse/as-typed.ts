@@ -40,7 +40,7 @@ export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndTe
     }
     const flag = /^(--[A-Za-z][^ ]*|-n(?=[ =]))/.exec(left)?.[0];
     if (flag !== undefined && (flag !== "-n" || hasTarget())) {
-      const value = takesNext(action, flag) ? (/^ +([^ ]+)/.exec(typed.slice(at + flag.length)) ?? []) : [];
+      const value = flagTakesValue(action, flag) ? (/^ +([^ ]+)/.exec(typed.slice(at + flag.length)) ?? []) : [];
       flags.push(flag, ...value.slice(1));
       at += flag.length + (value[0]?.length ?? 0);
       continue;
@@ -65,7 +65,7 @@ function matchKeyword({ params }: AnyAction, left: string): string | null {
 }
 
 /** Whether the flag's value is the next word: without one it is refused. */
-export function takesNext(action: AnyAction, flag: string): boolean {
+export function flagTakesValue(action: AnyAction, flag: string): boolean {
   const alone = readFlags(action, [flag], "strict");
   return "kind" in alone && alone.code === "missing-argument";
 }

@@ -1,7 +1,7 @@
 // Takes Slack's code format off the words of a command. Reasons, free text and text in another language keep theirs.
 
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { asTypedParam, takesNext } from "./as-typed.ts";
+import { asTypedParam, flagTakesValue } from "./as-typed.ts";
 import { flagName } from "./command-text.ts";
 import { proseParam } from "./prose.ts";
 
@@ -73,7 +73,7 @@ function pieceRole(piece: string, before: readonly string[], verb: FoundVerb | n
 function isValueFlag(action: AnyAction, word: string): boolean {
   const isFlag = proseParam(action) === null && asTypedParam(action) === null ? /^--?[a-z][^=]*$/i : /^(?:--[^=]+|-n)$/;
   const isOwn = proseParam(action) === null || Object.keys(action.params).some((key) => word === `--${flagName(key)}`);
-  return isFlag.test(word) && isOwn && takesNext(action, word);
+  return isFlag.test(word) && isOwn && flagTakesValue(action, word);
 }
 
 /** `cancel ID REASON` needs no `because`. */

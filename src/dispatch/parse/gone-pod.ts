@@ -9,7 +9,7 @@ import type { TargetParts } from "./target.ts";
 import type { TargetQuery } from "./target-query.ts";
 
 /** null where the words can't mean exactly one pod, or the verb works on live ones only. */
-export async function gonePod(
+export async function findDeletedPod(
   clusters: Clusters,
   { spec }: Pick<TargetQuery, "spec">,
   { kind, namespace, name }: TargetParts,

@@ -7,13 +7,19 @@ import type { Target } from "../../core/verbs/params.ts";
 import { findAccessScope } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { type Invoked, readInvocation } from "./invoke-again.ts";
-import { backToText, isText } from "./last-word.ts";
+import { isText, moveTargetToText } from "./last-word.ts";
 import type { Parsed } from "./parsed.ts";
-import { inEnvironment } from "./promotion.ts";
+import { narrowToEnvironment } from "./promotion.ts";
 import { resolveTarget } from "./resolve.ts";
 import { resolveInClusters } from "./several-clusters.ts";
 import type { DefaultScope } from "./target-query.ts";
-import { exampleText, formatMissingArgument, type Incomplete, needsTarget, withWholeCommand } from "./whole-command.ts";
+import {
+  exampleText,
+  formatMissingArgument,
+  type Incomplete,
+  withTargetHint,
+  withWholeCommand,
+} from "./whole-command.ts";
 
 export type { Invoked };
 
@@ -31,7 +37,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
     if (param.target === undefined) continue;
     const resolve = param.target.isInSeveralClusters ? resolveInClusters : resolveTarget;
     const find = param.target.scope === "place" ? findAccessScope : resolve;
-    const search = inEnvironment({ clusters, context }, parsed, key);
+    const search = narrowToEnvironment({ clusters, context }, parsed, key);
     if (isRefusal(search)) return search;
     const query = {
       verb: parsed.action.name,
@@ -45,10 +51,10 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
     };
     let target = await find(search.clusters, query);
     if (isRefusal(target) && isText(param.target, target) && typed[key] !== undefined) {
-      backToText(param.target, typed, key);
+      moveTargetToText(param.target, typed, key);
       target = await find(clusters, { ...query, text: undefined });
     }
-    if (isRefusal(target)) return needsTarget(incomplete(), key, target);
+    if (isRefusal(target)) return withTargetHint(incomplete(), key, target);
     targets[key] = target;
     const exact = exactTarget(target);
     if (exact !== null) typed[key] = exact;

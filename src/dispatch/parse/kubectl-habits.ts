@@ -2,7 +2,7 @@
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /** `undo` and `abort` are for Rollouts, but people also type them about a Deployment or a request. */
-export function withHabit(refusal: Refusal, verb: string, typed: string): Refusal {
+export function withKubectlHint(refusal: Refusal, verb: string, typed: string): Refusal {
   const request = /^abort (r-\w{7})\b/.exec(typed)?.[1];
   const isRollback = verb === "undo" && (refusal.code === "wrong-kind" || refusal.code === "cluster-forbids");
   if (request === undefined && !isRollback) return refusal;
@@ -13,7 +13,7 @@ export function withHabit(refusal: Refusal, verb: string, typed: string): Refusa
 }
 
 /** The kubectl flags that no verb here has, and what to do instead. */
-export const flagHabits: ReadonlyMap<string, string> = new Map([
+export const kubectlFlagHints: ReadonlyMap<string, string> = new Map([
   ["output", "For YAML: `/ops describe TARGET --yaml`. For all columns, add --wide."],
   ["follow", "Logs can't be followed. For new lines, repeat the command with --since 1m."],
   ["watch", "Repeat the command to see what changed."],

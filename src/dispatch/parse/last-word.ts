@@ -32,7 +32,7 @@ export function isText({ endsText }: TargetSpec, { code }: Refusal): boolean {
   return endsText !== undefined && notTargetCodes.includes(code);
 }
 
-export function backToText({ endsText = "" }: TargetSpec, typed: Record<string, string>, key: string): void {
+export function moveTargetToText({ endsText = "" }: TargetSpec, typed: Record<string, string>, key: string): void {
   typed[endsText] = [typed[endsText], typed[key]].filter((words) => words !== undefined).join(" ");
   delete typed[key];
 }

@@ -4,7 +4,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
-import { verbNamed } from "../../core/verbs/verb-aliases.ts";
+import { resolveVerbName } from "../../core/verbs/verb-aliases.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { asTypedParam, splitFlagsFromText } from "./as-typed.ts";
 import { withoutCodeFormat } from "./code-format.ts";
@@ -78,7 +78,7 @@ export function withoutProgram(words: readonly string[]): readonly string[] {
   const isProgram = rest.length > 1 && ["kubectl", "k"].includes((rest[0] ?? "").toLowerCase());
   if (isProgram) return rest.slice(1);
   const [first = "help", ...others] = rest;
-  return [verbNamed(first.toLowerCase()), ...others];
+  return [resolveVerbName(first.toLowerCase()), ...others];
 }
 
 function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; rest: readonly string[] } | Refusal {
@@ -92,7 +92,7 @@ function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; 
       rest: [...(system === undefined ? [] : [`--system=${system}`]), ...withBareFlag(action, words.slice(length))],
     };
   }
-  return unknownVerb(words, verbs, (verb) => wholeCommand(verbs.get(verbNamed(verb)), words.slice(1)));
+  return unknownVerb(words, verbs, (verb) => wholeCommand(verbs.get(resolveVerbName(verb)), words.slice(1)));
 }
 
 function wholeCommand(action: AnyAction | undefined, words: readonly string[]): string | null {

@@ -22,7 +22,7 @@ interface Search {
 }
 
 /** The workload has the same name in each environment. A typed cluster stays, and the verb checks it. */
-export function inEnvironment(search: Search, parsed: Parsed, key: string): Search | Refusal {
+export function narrowToEnvironment(search: Search, parsed: Parsed, key: string): Search | Refusal {
   const { clusters, context } = search;
   const param = parsed.action.params[key]?.target?.inEnvironment ?? "";
   const environment = parsed.typed[param];

@@ -1,17 +1,17 @@
 // Translates plain questions into commands: “why is checkout broken?” becomes `diagnose checkout`.
 import { parseRequestId } from "../../core/ids.ts";
 
-export const asks: readonly RegExp[] = [
+export const diagnoseQuestions: readonly RegExp[] = [
   /^why (?:is|are|isn't|aren't|does|doesn't|do|don't|did|didn't|has|have|was|were|can't|won't) /,
   /^what(?:'s| is|s| has| could be| might be)? (?:wrong|broken|up|happening|going on|failing)(?: (?:with|in|on|at|to|for))?(?: |$)/,
   /^what(?:'s| has|s)? happened (?:to|with|in|on|at)(?: |$)/,
 ];
 
 /** “what changed in shop since 6h” is `changes shop --since 6h`. */
-export const asksForChanges = /^what(?:'s| has|s)? changed(?: (?:with|in|on|at|to|for))?(?: |$)/;
-export const sinceWhen = /(?:^| )since ((?:\d+[smhd]){1,4})$/;
+export const changesQuestion = /^what(?:'s| has|s)? changed(?: (?:with|in|on|at|to|for))?(?: |$)/;
+export const sincePattern = /(?:^| )since ((?:\d+[smhd]){1,4})$/;
 /** `changes` reaches back a day at most. */
-export const aDay = /(?:^| )(?:since )?(?:today|yesterday|last night)$/;
+export const dayPattern = /(?:^| )(?:since )?(?:today|yesterday|last night)$/;
 
 /** “who can delete pods in shop” is `who-can delete pods -n shop`. */
 const whoCanQuestion =
@@ -33,33 +33,34 @@ export const states: ReadonlySet<string> = new Set(
 );
 
 /** Matches punctuation at the end. The lookbehind tries each run of marks only once, however long it is. */
-export const marks = /(?<![?!.])[?!.]+$/;
+export const endMarks = /(?<![?!.])[?!.]+$/;
 
 /** The words of the command that is meant, or the same words where no such question is asked. */
 export function questionAsCommand(words: readonly string[]): readonly string[] {
   const flagAt = words.findIndex((word) => word.startsWith("-"));
   const flags = flagAt === -1 ? [] : words.slice(flagAt);
   const positional = words.slice(0, flagAt === -1 ? undefined : flagAt);
-  const text = positional.join(" ").toLowerCase().replace(marks, "");
+  const text = positional.join(" ").toLowerCase().replace(endMarks, "");
   const [match, action, kind, namespace] = whoCanQuestion.exec(text) ?? [];
   if (match !== undefined && action !== undefined && kind !== undefined)
     return ["who-can", action, kind, ...(namespace === undefined ? [] : ["-n", namespace]), ...flags];
   const stateStart = states.has(text.split(" ").at(-1) ?? "") ? /^(?:is|are) /.exec(text)?.[0] : undefined;
-  const ask = stateStart ?? asks.map((item) => item.exec(`${text}`)?.[0]).find((item) => item !== undefined);
+  const ask =
+    stateStart ?? diagnoseQuestions.map((item) => item.exec(`${text}`)?.[0]).find((item) => item !== undefined);
   if (ask !== undefined)
     return ["diagnose", ...findTargetWords(text.slice(ask.length).split(" "), positional), ...flags];
-  const changed = asksForChanges.exec(text)?.[0];
+  const changed = changesQuestion.exec(text)?.[0];
   if (changed !== undefined) {
     const rest = text.slice(changed.length);
-    const since = sinceWhen.exec(rest)?.[1] ?? (aDay.test(rest) ? "24h" : undefined);
-    const target = findTargetWords(rest.replace(sinceWhen, "").replace(aDay, "").split(" "), positional);
+    const since = sincePattern.exec(rest)?.[1] ?? (dayPattern.test(rest) ? "24h" : undefined);
+    const target = findTargetWords(rest.replace(sincePattern, "").replace(dayPattern, "").split(" "), positional);
     return ["changes", ...target, ...(since === undefined ? [] : ["--since", since]), ...flags];
   }
   const [first, second = "", ...others] = positional;
   // `why r-4k7m2qx` asks about a request, also where its id is mistyped.
   const isWhy = first?.toLowerCase() === "why" && second !== "" && others.length === 0;
   return isWhy && parseRequestId(second) === null && !/^r-/i.test(second)
-    ? ["diagnose", second.replace(marks, ""), ...flags]
+    ? ["diagnose", second.replace(endMarks, ""), ...flags]
     : words;
 }
 
@@ -70,5 +71,5 @@ function findTargetWords(rest: readonly string[], typed: readonly string[]): rea
   const [first, second] = left;
   if (first === undefined) return [];
   const name = kinds.has(first) && second !== undefined ? `${first}/${second}` : first;
-  return [typed.find((word) => word.toLowerCase().replace(marks, "") === name)?.replace(marks, "") ?? name];
+  return [typed.find((word) => word.toLowerCase().replace(endMarks, "") === name)?.replace(endMarks, "") ?? name];
 }

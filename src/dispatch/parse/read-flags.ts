@@ -5,7 +5,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
 import { flagName } from "./command-text.ts";
-import { flagHabits } from "./kubectl-habits.ts";
+import { kubectlFlagHints } from "./kubectl-habits.ts";
 import { commonFlags, formatPlaceholder } from "./usage.ts";
 
 export interface Flags {
@@ -152,7 +152,7 @@ function unknownFlag(action: AnyAction, word: string): Refusal {
   const typed = /^--?([A-Za-z-]+)/.exec(word)?.[1] ?? "";
   const takesManifest = Object.values(action.params).some((param) => param.place === "document");
   const name = typed === "f" ? (takesManifest ? "filename" : "follow") : (aliases.get(typed) ?? typed.toLowerCase());
-  const habit = flagHabits.get(name);
+  const habit = kubectlFlagHints.get(name);
   const own = Object.entries(action.params)
     .filter(([, param]) => param.place === "flag" || param.place === "switch")
     .map(([key]) => `--${flagName(key)}`);

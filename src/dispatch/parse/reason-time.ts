@@ -1,6 +1,6 @@
 // Distinguishes a reason that gives a time from one that gives a cause.
 
-import { findTimes, maxLength, type Timed, withoutTimes } from "./times.ts";
+import { findTimes, maxLength, type TimePhrase, withoutTimes } from "./times.ts";
 
 const fillerWords =
   /\b(?:do|it|is|that|this|please|pls|only|just|but|and|or|then|not|now|yet|ideally|maybe|thanks|sharp)\b/gi;
@@ -41,5 +41,5 @@ const mainClause = new RegExp(
   "i",
 );
 
-const hasMainClause = ({ text }: Timed): boolean =>
+const hasMainClause = ({ text }: TimePhrase): boolean =>
   /^(?:if|when|whenever|once|unless|until|after|before|during|while) /i.test(text) && mainClause.test(text);

@@ -10,11 +10,11 @@ import type { Target, TargetSpec } from "../../core/verbs/params.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
-import { gonePod } from "./gone-pod.ts";
+import { findDeletedPod } from "./gone-pod.ts";
 import { isBuiltInKind } from "./kind-names.ts";
-import { withHabit } from "./kubectl-habits.ts";
+import { withKubectlHint } from "./kubectl-habits.ts";
 import { ambiguous, noSuchCluster, notFound, wrongKind } from "./not-found.ts";
-import { findScope, saysCluster, theCluster } from "./scope.ts";
+import { chooseCluster, findScope, isClusterWord } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";
 import type { TargetQuery } from "./target-query.ts";
 
@@ -41,8 +41,9 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
     if (scope !== null) return scope;
   }
   const found = await findObject(clusters, query, parts, candidates);
-  if (isRefusal(found) && found.code === "no-such-target" && saysCluster(query)) return theCluster(query, candidates);
-  return isRefusal(found) ? withHabit(found, query.verb, query.commandWith(query.text)) : found;
+  if (isRefusal(found) && found.code === "no-such-target" && isClusterWord(query))
+    return chooseCluster(query, candidates);
+  return isRefusal(found) ? withKubectlHint(found, query.verb, query.commandWith(query.text)) : found;
 }
 
 /** `-n shop` and no target: the namespace, of the cluster that is named, or the channel's, or the default or only one. */
@@ -146,7 +147,7 @@ async function findObject(
   const found = await search(clusters, query, { ...parts, namespace: given }, candidates);
   if (isRefusal(found)) return found;
   if (found.exact.length > 0) return chooseOne(query, found.exact);
-  const gone = await gonePod(clusters, query, { ...parts, namespace: given ?? fromPlace }, candidates);
+  const gone = await findDeletedPod(clusters, query, { ...parts, namespace: given ?? fromPlace }, candidates);
   return gone ?? notFound(clusters, query, { ...parts, namespace: given }, { near: found.others, candidates });
 }
 

@@ -22,7 +22,7 @@ export async function respell(
 }
 
 /** The same for a command that comes without a manifest; null where it has no other spelling. */
-export function spelledOut({ verbs, systems }: Omit<RespellDeps, "manifests">, text: string): string | null {
+export function findSystemSpelling({ verbs, systems }: Omit<RespellDeps, "manifests">, text: string): string | null {
   return respellByWords(
     offeredVerbs(verbs, (system) => systems.instances(system).length > 0),
     text,

@@ -36,14 +36,14 @@ export async function findScope(
 }
 
 /** `diagnose cluster`. Where a text ends with the word, as in `search lost cluster`, it stays text. */
-export const saysCluster = ({ text, spec, namespace }: TargetQuery): boolean =>
+export const isClusterWord = ({ text, spec, namespace }: TargetQuery): boolean =>
   text?.toLowerCase() === "cluster" &&
   namespace === null &&
   spec.scope === "object-or-scope" &&
   (spec.endsText ?? spec.afterName) === undefined;
 
 /** Returns the only cluster, or the channel's. If there are several, the person picks one. */
-export function theCluster({ commandWith }: TargetQuery, candidates: readonly ClusterInfo[]): Target | Refusal {
+export function chooseCluster({ commandWith }: TargetQuery, candidates: readonly ClusterInfo[]): Target | Refusal {
   const [only] = candidates;
   if (candidates.length === 1 && only !== undefined) return { kind: "cluster", cluster: only.name };
   const choices = candidates.map(({ name }) => ({ label: name, command: commandWith(`${name}:`) }));

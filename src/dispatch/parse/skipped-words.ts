@@ -1,6 +1,15 @@
 // Finds the words of a plain question that the parser skips.
 
-import { aDay, asks, asksForChanges, fillers, marks, questionAsCommand, sinceWhen, states } from "./question.ts";
+import {
+  changesQuestion,
+  dayPattern,
+  diagnoseQuestions,
+  endMarks,
+  fillers,
+  questionAsCommand,
+  sincePattern,
+  states,
+} from "./question.ts";
 import { plainText } from "./tokens.ts";
 
 /** The words of a question that its command does not have: “and payments” in “why are cart and payments slow”. */
@@ -16,12 +25,16 @@ export function findSkippedWords(slackText: string): readonly string[] {
     .slice(0, flagAt === -1 ? undefined : flagAt)
     .join(" ")
     .toLowerCase()
-    .replace(marks, "");
+    .replace(endMarks, "");
   const ask =
-    [...asks, asksForChanges, /^(?:is|are|why) /].map((item) => item.exec(text)?.[0]).find((item) => item) ?? "";
+    [...diagnoseQuestions, changesQuestion, /^(?:is|are|why) /]
+      .map((item) => item.exec(text)?.[0])
+      .find((item) => item) ?? "";
   // A day does not reach back to the start of yesterday.
   const subject =
-    command[0] === "changes" && !text.endsWith("yesterday") ? text.replace(sinceWhen, "").replace(aDay, "") : text;
+    command[0] === "changes" && !text.endsWith("yesterday")
+      ? text.replace(sincePattern, "").replace(dayPattern, "")
+      : text;
   const kept = command.flatMap((word) => [word.toLowerCase(), ...word.toLowerCase().split("/")]);
   const rest = subject.slice(ask.length).split(" ");
   const isLost = (word: string): boolean =>

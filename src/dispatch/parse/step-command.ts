@@ -9,7 +9,7 @@ import type { Parsed, Verbs } from "./parsed.ts";
 import { readTarget } from "./target.ts";
 
 /** Parses a complete command. A word that still holds a `{{placeholder}}` counts as valid. */
-export function stepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
+export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
   const parsed = parse(text, verbs);
   if (isRefusal(parsed)) return parsed;
   const { usableBy, name } = parsed.action;

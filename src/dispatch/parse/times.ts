@@ -1,6 +1,6 @@
 // Finds the times and the conditions in a line, so that none is taken for a reason, a number or a name.
 
-export interface Timed {
+export interface TimePhrase {
   /** `time` and `condition` put off the start. `end` says how long it lasts. `other` looks back, or sets a deadline. */
   readonly kind: "time" | "condition" | "end" | "other";
   readonly text: string;
@@ -71,12 +71,12 @@ const pattern = new RegExp(
 export const maxLength = 400;
 
 /** Returns the times in order. Quoted text and flag values are skipped. */
-export function findTimes(line: string): readonly Timed[] {
+export function findTimes(line: string): readonly TimePhrase[] {
   const text = line.slice(0, maxLength);
   const masked = text
     .replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
     .replaceAll(/"[^"]*"|(?<!\S)--(?:since|until|from|for|every|ends|due) \S+/g, (kept) => "_".repeat(kept.length));
-  const found: Timed[] = [];
+  const found: TimePhrase[] = [];
   let isAfterMoment = false;
   for (const { 0: match, index: from, groups = {} } of masked.matchAll(pattern)) {
     const to = from + match.replace(/[\s.!?]+$/, "").length;
@@ -90,7 +90,7 @@ export function findTimes(line: string): readonly Timed[] {
   return found;
 }
 
-function timeKind(text: string, otherwise: "time" | "condition"): Timed["kind"] {
+function timeKind(text: string, otherwise: "time" | "condition"): TimePhrase["kind"] {
   if (/^(?:(?:but|only|just) )*(?:until|till?|while) /i.test(text)) return "end";
   const isOther =
     otherwise === "time" ? /^(?:to|since|of) |\b(?:yesterday|last|ago)\b/i : /^(?:(?:but|just|right) )*before /i;
@@ -98,5 +98,5 @@ function timeKind(text: string, otherwise: "time" | "condition"): Timed["kind"] 
 }
 
 /** Replaces the times with spaces, so that all other text keeps its position. */
-export const withoutTimes = (line: string, times: readonly Timed[]): string =>
+export const withoutTimes = (line: string, times: readonly TimePhrase[]): string =>
   times.reduce((text, { from, to }) => text.slice(0, from) + " ".repeat(to - from) + text.slice(to), line);

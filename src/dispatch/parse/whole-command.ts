@@ -16,7 +16,7 @@ export type Incomplete = Parsed;
 /**
  * Improves the refusal for a target that is missing, or has only a kind or namespace. Other refusals stay as they are.
  */
-export function needsTarget(incomplete: Incomplete, key: string, refusal: Refusal): Refusal {
+export function withTargetHint(incomplete: Incomplete, key: string, refusal: Refusal): Refusal {
   const { action, typed, namespace } = incomplete;
   const text = typed[key];
   if (text === undefined && refusal.code === "missing-argument") {
@@ -73,7 +73,7 @@ export function withWholeCommand(incomplete: Incomplete, refusal: Refusal): Refu
 function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string, string>> = {}): string {
   const { action, typed, cluster, namespace } = incomplete;
   const missing = Object.entries(action.params).flatMap(([key, param]) =>
-    isNeeded(param) && (typed[key] ?? "") === "" ? [[key, sampleCommand(action, key) ?? param.usage] as const] : [],
+    isNeeded(param) && (typed[key] ?? "") === "" ? [[key, exampleValue(action, key) ?? param.usage] as const] : [],
   );
   const whole = { ...typed, ...Object.fromEntries(missing), ...overrides };
   return `\`/ops ${commandText(action, whole, { ...incomplete, place: { cluster, namespace } })}\``;
@@ -82,7 +82,7 @@ function wholeCommand(incomplete: Incomplete, overrides: Readonly<Record<string,
 const isNeeded = ({ optional, place }: Param<unknown>): boolean => !optional && place !== "document";
 
 /** Returns the value that the verb's own examples use there. */
-export function sampleCommand(action: AnyAction, key: string): string | undefined {
+export function exampleValue(action: AnyAction, key: string): string | undefined {
   const alone = new Map([[action.name, action]]);
   for (const example of action.examples) {
     const parsed = parse(example, alone);

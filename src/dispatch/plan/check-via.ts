@@ -6,7 +6,7 @@ import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { type CommitChange, findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { type Via, viaIn } from "../../core/verbs/via.ts";
+import { type Via, viaArgument } from "../../core/verbs/via.ts";
 import type { PlanInput } from "./plan-input.ts";
 
 export function checkVia(
@@ -14,7 +14,7 @@ export function checkVia(
   { args, commandContext }: PlanInput,
   routed: DryRunDraft | Refusal,
 ): DryRunDraft | Refusal {
-  const via = viaIn(args);
+  const via = viaArgument(args);
   if (via === undefined || isRefusal(routed) || commandContext.owner === "cluster") return routed;
   const hint = "Type it without --via.";
   const commit = findCommit(routed.changes);

@@ -12,7 +12,7 @@ import type { PlannedAccess } from "../../core/records/access.ts";
 import type { Goal, Invocation, PlannedChange } from "../../core/records/plan.ts";
 import type { PlannedEnd } from "../../core/records/temporary-change.ts";
 
-export interface Meaning {
+export interface DigestInput {
   readonly verb: string;
   readonly schema: number;
   readonly changes: readonly PlannedChange[];
@@ -31,7 +31,7 @@ export interface Meaning {
  * it, for how long, and the role's rules. Status, resourceVersion, generation and unchanged fields are left out.
  * Secret values enter as HMAC-SHA-256 under the request's key.
  */
-export function planDigest(plan: Meaning, key: string, identities: Identities): Digest {
+export function planDigest(plan: DigestInput, key: string, identities: Identities): Digest {
   return digestOf({
     verb: plan.verb,
     schema: plan.schema,

@@ -1,7 +1,7 @@
 // Builds a plan from an invocation: observes, decides, dry-runs, adds risks and a digest. It changes nothing.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { asApproved } from "../../changes/bound-fields.ts";
+import { withApprovedBinding } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
 import { systemKey } from "../../changes/effect.ts";
 import { changeView } from "../../changes/view.ts";
@@ -73,7 +73,7 @@ async function planDirectly({ config }: PlanContext, ports: Ports, input: PlanIn
   if (isRefusal(decided)) return decided;
   const changes = await previewAll(
     { config, clusters: ports.clusters, isApproved: approved !== undefined },
-    decided.changes.map((change) => asApproved(change, approved)),
+    decided.changes.map((change) => withApprovedBinding(change, approved)),
   );
   if (isRefusal(changes)) return changes;
   const draft = await throughRollouts(ports.clusters, decided, changes);

@@ -3,7 +3,7 @@
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { toQuestion } from "../../approvals/policy/question.ts";
 import type { ChangePlaceContext } from "../../changes/change-view.ts";
-import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
+import { addTypedObjectQuestions, impliedByPlan } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
@@ -17,7 +17,7 @@ import { findRunbookChange, type Invocation, objectChanges, type Plan } from "..
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
-import { type RisksAsked, risksAsked } from "./risk-kinds.ts";
+import { type RiskFields, riskFields } from "./risk-kinds.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlaces } from "./step-questions.ts";
 
@@ -56,13 +56,13 @@ export async function buildQuestion(
   if (isRefusal(beneficiary)) return beneficiary;
   const procedure = findRunbookChange(plan);
   const where = placeContext({ clusters, effects });
-  const scope = aboutPlan(plan, where);
+  const scope = planScope(plan, where);
   const runbookArg = context.runbook === undefined ? {} : { runbook: context.runbook };
   const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
-  const command = { verb: decided.invocation.verb, args: base(decided, context).args };
+  const command = { verb: decided.invocation.verb, args: baseQuestion(decided, context).args };
   const typed = plan.typedAs?.verb ?? command.verb;
   const withName = (step: StepQuestion): StepQuestion => ({ ...step, args: { ...step.args, ...runbookArg } });
-  const otherSteps = alsoAsked(invoked, plan, scope);
+  const otherSteps = otherVerbQuestions(invoked, plan, scope);
   const marked = otherSteps.filter(({ sideEffect }) => sideEffect !== undefined);
   const sideEffects = [...sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf }), ...marked];
   const extraSteps = [
@@ -85,12 +85,12 @@ export async function buildQuestion(
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
     ...planImplied,
-    ...withTypedPlaces([], command, typedPlaces(procedure?.steps ?? [])),
-    ...typedWordQuestions(words, { ...command, ...scope }, base(invoked, context).args),
+    ...addTypedObjectQuestions([], command, typedPlaces(procedure?.steps ?? [])),
+    ...typedWordQuestions(words, { ...command, ...scope }, baseQuestion(invoked, context).args),
   ];
   const repository = findCommit(plan.changes)?.repository;
   return toQuestion({
-    ...base(decided, context),
+    ...baseQuestion(decided, context),
     ...(repository !== undefined && { repository }),
     verb: command.verb,
     typed,
@@ -106,17 +106,17 @@ export async function buildQuestion(
 export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, plan: Plan): readonly StepQuestion[] {
   const { verb, args } = undo.invocation;
   const where = placeContext(deps);
-  const scope = aboutPlan(plan, where);
+  const scope = planScope(plan, where);
   const implied = impliedByPlan(plan, { verb, args, intent: undo.action.intent }, where.environmentOf);
   const own = { ...scope, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
-  return [own, ...alsoAsked(undo, plan, scope)].map((step) => ({ ...step, step: "undo", typed: verb }));
+  return [own, ...otherVerbQuestions(undo, plan, scope)].map((step) => ({ ...step, step: "undo", typed: verb }));
 }
 
 /** Returns the questions for the other verbs that a rule must also allow, whether the plan or only the verb names them. */
-export function alsoAsked(
+export function otherVerbQuestions(
   { action, invocation }: Verb,
   plan: Pick<Plan, "alsoDecidedAs" | "changes">,
-  scope: ReturnType<typeof aboutPlan>,
+  scope: ReturnType<typeof planScope>,
 ): readonly StepQuestion[] {
   const planned = [
     plan.alsoDecidedAs ?? [],
@@ -140,14 +140,14 @@ export function placeContext({
 }
 
 /** Returns the parts of a question that come from a plan: a place for each state of each object, and the risks. */
-export function aboutPlan(
+export function planScope(
   plan: Pick<Plan, "changes" | "access" | "risks">,
   snapshot: Omit<ChangePlaceContext, "namespace">,
-): Pick<Question, "places"> & RisksAsked {
+): Pick<Question, "places"> & RiskFields {
   const grantedIn = plan.access?.credential === "token" ? placeOfBinding(plan) : undefined;
   const where = { ...snapshot, ...(grantedIn === undefined ? {} : { namespace: grantedIn }) };
   const places = plan.changes.flatMap((change) => changeView(change).places(where));
-  return { places, ...risksAsked(plan.risks) };
+  return { places, ...riskFields(plan.risks) };
 }
 
 export async function lookUpPolicyRequester(
@@ -165,7 +165,10 @@ function placeOfBinding({ changes }: Pick<Plan, "changes">): string | null | und
   return objectChanges(changes).at(-1)?.object.namespace;
 }
 
-export function base(invoked: Verb, context: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
+export function baseQuestion(
+  invoked: Verb,
+  context: QuestionContext,
+): Omit<Question, "places" | "risks" | "beneficiary"> {
   const { person, now, dryRun, reason, runbook } = context;
   return {
     verb: invoked.action.name,

@@ -8,7 +8,7 @@ import type { SystemPlace } from "../../core/verbs/context.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
-import { base, lookUpPolicyRequester, type QuestionContext, type QuestionDeps } from "./question.ts";
+import { baseQuestion, lookUpPolicyRequester, type QuestionContext, type QuestionDeps } from "./question.ts";
 
 /** `declared` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
 export function questionOfRead(
@@ -29,17 +29,17 @@ export function questionOfRead(
           clusters,
           namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
         );
-  return toQuestion({ ...base(invoked, context), beneficiary: null, places, risks: [] });
+  return toQuestion({ ...baseQuestion(invoked, context), beneficiary: null, places, risks: [] });
 }
 
 function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
   if (of !== undefined) return resolvePlaces(clusters, of).map((place) => ({ ...place, keptIn: system }));
   const environment = cluster === null ? "" : (clusters.get(cluster)?.info.environment ?? "");
-  return [inSystem(system, { cluster: cluster ?? "", environment })];
+  return [systemPlace(system, { cluster: cluster ?? "", environment })];
 }
 
 /** A read in that system may be about anything in the cluster. */
-export function inSystem(system: string, { cluster, environment }: Pick<Place, "cluster" | "environment">): Place {
+export function systemPlace(system: string, { cluster, environment }: Pick<Place, "cluster" | "environment">): Place {
   return { cluster, environment, namespace: null, kind: system, name: "", labels: {}, system };
 }
 

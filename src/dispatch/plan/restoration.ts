@@ -83,7 +83,10 @@ async function leftBySync(clusters: Clusters, { object, template }: Restores): P
 }
 
 /** Tells the owner's verb which revision the plain rollback would restore. */
-export function restoringAs<T extends Pick<PlanInput, "commandContext">>({ restored, changes }: Plan, context: T): T {
+export function withRestoredRevision<T extends Pick<PlanInput, "commandContext">>(
+  { restored, changes }: Plan,
+  context: T,
+): T {
   const [change] = objectChanges(changes);
   if (restored === undefined || change === undefined) return context;
   const restores = { ...restored, template: podTemplate(change.after) };

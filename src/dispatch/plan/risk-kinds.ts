@@ -3,9 +3,9 @@
 import type { Question } from "../../core/policy/policy.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 
-export type RisksAsked = Pick<Question, "risks" | "newRisks" | "cataloguedRisks">;
+export type RiskFields = Pick<Question, "risks" | "newRisks" | "cataloguedRisks">;
 
-export function risksAsked(risks: readonly RiskFact[]): RisksAsked {
+export function riskFields(risks: readonly RiskFact[]): RiskFields {
   const known = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
   const all = [...new Set(risks.map((risk) => risk.kind))];
   const catalogued = all.filter((kind) => !known.has(kind));

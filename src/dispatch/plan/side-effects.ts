@@ -1,7 +1,7 @@
 // Builds the policy questions about what a plan changes besides what was asked for. Each is asked as if it had been typed.
 // They are derived from the stored plan, so they also hold at execution, at the merge, and for requests of older versions.
 
-import { commandsFor, isAskedFor } from "../../changes/implied-verbs.ts";
+import { equivalentCommands, isCoveredByCommand } from "../../changes/implied-verbs.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import { isReleaseField } from "../../changes/release-fields.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
@@ -14,7 +14,7 @@ import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changedImages } from "../../kubernetes/find-images.ts";
-import { risksAsked } from "./risk-kinds.ts";
+import { riskFields } from "./risk-kinds.ts";
 
 interface Context {
   readonly plan: Pick<Plan, "changes" | "risks" | "typedAs">;
@@ -51,7 +51,7 @@ function committedObjectQuestions(context: Context, change: PreviewedChange): re
   // A promotion names no images: all that the typed workload gets are the promoted ones.
   if (asked.verb === promotionVerb && !isOther) return [];
   const promoted = asked.verb === promotionVerb && direct.length > 0 ? [targetStep(context, change, typed)] : [];
-  const others = direct.filter((call) => !isAskedFor(call, asked));
+  const others = direct.filter((call) => !isCoveredByCommand(call, asked));
   return [...promoted, ...others.map((call) => typedStep(context, change, { ...typed, ...call }))];
 }
 
@@ -62,7 +62,7 @@ function targetStep(context: Context, change: PreviewedChange, typed: CausedComm
 }
 
 const releaseCommands = (change: PreviewedChange): readonly Invocation[] =>
-  commandsFor(change, "scale", []).filter(({ verb }) => verb === "scale" || verb === "set image");
+  equivalentCommands(change, "scale", []).filter(({ verb }) => verb === "scale" || verb === "set image");
 
 /** Leaves out the fields that the bot's own commit overwrites: they never reach the cluster. */
 function waitingQuestions(context: Context, commit: CommitChange, change: PreviewedChange): readonly StepQuestion[] {
@@ -73,7 +73,7 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
   const fields = differences.filter(({ path }) => !overwritten.includes(path));
   if (fields.length === 0 && differences.length > 0) return [];
   const containers = own === undefined ? new Map<string, string>() : changedImages(own);
-  return commandsFor(change, "apply", []).flatMap(({ verb, args }): readonly StepQuestion[] => {
+  return equivalentCommands(change, "apply", []).flatMap(({ verb, args }): readonly StepQuestion[] => {
     const images = args.images?.split(" ").filter((pair) => !containers.has(pair.split("=")[0] ?? ""));
     if (images?.length === 0 || (verb === "scale" && overwritten.includes("spec.replicas"))) return [];
     const left = images === undefined ? args : { ...args, images: images.join(" ") };
@@ -87,7 +87,7 @@ function waitingQuestions(context: Context, commit: CommitChange, change: Previe
 function syncQuestions({ plan }: Context, { apps }: CommitChange, { args, places }: SameAs): readonly StepQuestion[] {
   const app = apps.find((call) => exactName(call.app) === args.target)?.app;
   const risks = plan.risks.filter(({ object }) => app === undefined || object === fullName(app));
-  const shared = { verbKind: "change", typed: "sync", places, ...risksAsked(risks), sideEffect: waitingCause } as const;
+  const shared = { verbKind: "change", typed: "sync", places, ...riskFields(risks), sideEffect: waitingCause } as const;
   const cluster = places[0]?.cluster ?? "";
   const implied = [{ verb: "apply", args: { cluster, namespace: app?.namespace ?? "" }, places }];
   return [
@@ -106,7 +106,9 @@ function upgradeQuestions(context: Context): readonly StepQuestion[] {
     typedAs.verb === promotionVerb ? { verb: "set image", args: { target: typedAs.args.target ?? "" } } : typedAs;
   return release.objects.flatMap((change) => {
     const cause = `The upgrade also changes ${change.object.name}`;
-    const others = commandsFor(change, "scale", []).filter((call) => call.verb !== "apply" && !isAskedFor(call, asked));
+    const others = equivalentCommands(change, "scale", []).filter(
+      (call) => call.verb !== "apply" && !isCoveredByCommand(call, asked),
+    );
     const isPromoted = typedAs.verb === promotionVerb && others.some(({ verb }) => verb === "set image");
     const steps = others.map((call) => typedStep(context, change, { ...call, cause }));
     return isPromoted ? [targetStep(context, change, { ...typedAs, cause }), ...steps] : steps;
@@ -132,7 +134,7 @@ function typedStep({ plan, environmentOf }: Context, change: PreviewedChange, ty
     verbKind: "change",
     args,
     places: placesOfChange(change, environmentOf(change.object.cluster)),
-    ...risksAsked(plan.risks.filter((risk) => risk.object === fullName(change.object) && concernsVerb(risk))),
+    ...riskFields(plan.risks.filter((risk) => risk.object === fullName(change.object) && concernsVerb(risk))),
     sideEffect: cause,
   };
 }

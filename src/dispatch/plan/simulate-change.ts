@@ -1,5 +1,5 @@
 // Simulates the policy question of a change from the verb's definition alone, without a plan.
-import { countsAsApply, withTypedPlaces } from "../../changes/implied-verbs.ts";
+import { addTypedObjectQuestions, countsAsApply } from "../../changes/implied-verbs.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { ImpliedQuestion, Place, Question } from "../../core/policy/policy.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -19,7 +19,7 @@ export function simulateChange(
     .map(({ operation: _, replicas: __, ...place }) => place);
   const all = [...places, ...evictedPlaces(action, places)].flatMap((place) => impliedAt(action, place, args));
   const others = all.filter(({ verb }) => verb !== action.name);
-  const implied = withTypedPlaces(others, { verb: action.name, args }, typedPlaces);
+  const implied = addTypedObjectQuestions(others, { verb: action.name, args }, typedPlaces);
   return { places, ...(implied.length === 0 ? {} : { implied }) };
 }
 

@@ -2,7 +2,7 @@
 import type { QuestionInput } from "../../approvals/policy/question.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
-import { credentialFor } from "../../changes/grants/grant-time.ts";
+import { chooseCredential } from "../../changes/grants/grant-time.ts";
 import { asClusterName, asHumanId, type RequestId } from "../../core/ids.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
@@ -18,7 +18,7 @@ export function simulateGrant(
   { verb, args, places }: Pick<QuestionInput, "verb" | "args" | "places">,
 ): Pick<Plan, "changes" | "access" | "risks"> {
   const role = roles.find(({ name }) => name === args.role) ?? anyRole;
-  const requested = credentialFor(role, args.as?.toLowerCase());
+  const requested = chooseCredential(role, args.as?.toLowerCase());
   const credential = isRefusal(requested) ? "binding" : requested;
   const isExtension = verb === "extend";
   const access: PlannedAccess = {

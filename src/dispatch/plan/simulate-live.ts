@@ -1,6 +1,6 @@
 // Builds the simulated policy question for `can-i` and `freezes`, from the live target and the person's identity.
 
-import { boundRules } from "../../changes/grants/catalogue-role.ts";
+import { readRoleRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import type { Person } from "../../core/person.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
@@ -27,7 +27,7 @@ export async function simulateLive(
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
   const places =
     command.kind === undefined
-      ? await placesSeen(clusters, command.target)
+      ? await readPlaces(clusters, command.target)
       : await placesOfKind(clusters, deps.verbs.get(command.waiting ?? command.verb), {
           ...command,
           kind: command.kind,
@@ -116,7 +116,7 @@ async function findBeneficiary(
 type PlaceLookup = (operation: "update" | "delete") => readonly Place[];
 
 /** Reads the object once, with the requester's own rights. Anything that they may not see counts as unknown. */
-export async function placesSeen(clusters: Clusters, target: Target): Promise<PlaceLookup> {
+export async function readPlaces(clusters: Clusters, target: Target): Promise<PlaceLookup> {
   const places = resolvePlaces(clusters, target);
   const live = target.kind === "object" ? await readLive(clusters, target.object) : null;
   if (live === null || isRefusal(live)) return () => places;
@@ -137,7 +137,7 @@ async function withRights(
   const role = access.roles.find((entry) => entry.name === name);
   const cluster = target.kind === "namespace" || target.kind === "cluster" ? clusters.get(target.cluster) : null;
   if (role === undefined || role.rules !== null || role.bound.kind === "membership" || cluster === null) return access;
-  const rules = await boundRules(cluster, role, target.kind === "namespace" ? target.namespace : null);
+  const rules = await readRoleRules(cluster, role, target.kind === "namespace" ? target.namespace : null);
   if (isRefusal(rules)) return access;
   return { ...access, roles: access.roles.map((entry) => (entry === role ? { ...role, rules } : entry)) };
 }

@@ -4,8 +4,8 @@ import { type QuestionInput, toQuestion } from "../../approvals/policy/question.
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { aboutPlan, alsoAsked } from "./question.ts";
-import { inSystem } from "./read-question.ts";
+import { otherVerbQuestions, planScope } from "./question.ts";
+import { systemPlace } from "./read-question.ts";
 import { simulateChange } from "./simulate-change.ts";
 import { simulateGrant } from "./simulate-grant.ts";
 
@@ -50,7 +50,7 @@ function simulateVerb(
   const { verb, places } = input;
   if (verb === "grant" || verb === "extend") {
     const plan = simulateGrant(access, input);
-    const scope = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
+    const scope = planScope(plan, { environmentOf, clustersOf: () => [] });
     const args = { ...scopeArg(places), ...input.args };
     return toQuestion({
       ...input,
@@ -65,7 +65,7 @@ function simulateVerb(
     return toQuestion({ ...input, ...placesFor(action, input), verb: "schedule", typed: "schedule" });
   const scope = { ...placesFor(action, input), risks: input.risks };
   const { implied: _, ...shared } = scope;
-  const others = alsoAsked({ action, invocation: input }, { changes: [] }, shared);
+  const others = otherVerbQuestions({ action, invocation: input }, { changes: [] }, shared);
   const steps = others.map((step) => ({ ...step, typed: verb, args: { ...windowArgs(input), ...step.args } }));
   return toQuestion({ ...input, ...scope, ...(steps.length === 0 ? {} : { steps }) });
 }
@@ -80,7 +80,7 @@ function placesFor(action: SimulatedVerb, input: QuestionInput): Pick<Question, 
   const system = action.system ?? systemNamed(action, input);
   if (system !== undefined) {
     const scope = places.length === 0 ? [{ cluster: "", environment: "" }] : places;
-    return { places: scope.map((place) => inSystem(system, place)) };
+    return { places: scope.map((place) => systemPlace(system, place)) };
   }
   // An access review reads a cluster, but its start changes only the bot.
   if (!hasPlace(action) || action.name === "access review start") return { places: [] };

@@ -1,7 +1,7 @@
 // Builds the policy questions for the steps of a runbook or a schedule, without duplicates.
 
 import { typedWordQuestions } from "../../approvals/policy/implied.ts";
-import { withTypedPlaces } from "../../changes/implied-verbs.ts";
+import { addTypedObjectQuestions } from "../../changes/implied-verbs.ts";
 import { placesOfSteps } from "../../changes/runbook.ts";
 import { undoTime } from "../../core/cron/undo-time.ts";
 import type { Place, StepQuestion } from "../../core/policy/policy.ts";
@@ -32,7 +32,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
     const start = { verb: "run runbook", args: runbookArg };
     const isShorthand = repeat !== null && !/\brun\s+runbook\s/i.test(repeat.command);
     const implied = [
-      ...withTypedPlaces([], start, typedPlaces(steps)),
+      ...addTypedObjectQuestions([], start, typedPlaces(steps)),
       ...typedWordQuestions(isShorthand ? ["run"] : [], { ...start, places: scope.places }),
     ];
     all.push({

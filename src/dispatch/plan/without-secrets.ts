@@ -1,7 +1,7 @@
 // Adds to a plan the copies of its objects that people may see, with secret values hidden.
 
-import { commitAsShown } from "../../changes/commit.ts";
-import { asShown } from "../../changes/release.ts";
+import { withOnlyShownFields } from "../../changes/commit.ts";
+import { shownReleaseChange } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -17,9 +17,9 @@ import { collectSecretValues } from "../../kubernetes/redact-values.ts";
 export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
   // A release is the only change of its plan.
   const release = releaseIn(plan.changes);
-  if (release !== undefined) return { ...plan, changes: [asShown(release)] };
+  if (release !== undefined) return { ...plan, changes: [shownReleaseChange(release)] };
   if (findCommit(plan.changes) === undefined) return withObjectsShown(plan, clusters);
-  const changes = plan.changes.map((change) => (change.kind === "commit" ? commitAsShown(change) : change));
+  const changes = plan.changes.map((change) => (change.kind === "commit" ? withOnlyShownFields(change) : change));
   return withObjectsShown({ ...plan, changes }, clusters);
 }
 

@@ -4,7 +4,7 @@ import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { commitSummary } from "../../changes/commit.ts";
 import { changeDisplay } from "../../changes/display/index.ts";
-import { moreInDiff, operationLabel, operationLine, valueText } from "../../changes/format.ts";
+import { moreInDiffNote, operationLabel, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
@@ -82,7 +82,7 @@ export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): r
 }
 
 /** Lists every changed field, since the card shows only some. A path is shortened only where that is unambiguous. */
-export function formLines(change: PlannedChange): ChangeCardContent {
+export function formContent(change: PlannedChange): ChangeCardContent {
   const whole = changeDisplay(change).card();
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
   const title = `${operationLabel(change)} ${fullName(change.object)}`;
@@ -111,7 +111,7 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   if (lines.length === 0) return [];
   const hidden = lines.length - linesShown;
   const shown = hidden > 1 ? lines.slice(0, linesShown) : lines;
-  return [{ kind: "code", text: shown.join("\n") }, ...(hidden > 1 ? [moreInDiff(hidden)] : [])];
+  return [{ kind: "code", text: shown.join("\n") }, ...(hidden > 1 ? [moreInDiffNote(hidden)] : [])];
 }
 
 const indented = (line: string): string => `  ${line}`;

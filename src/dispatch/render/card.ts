@@ -47,7 +47,7 @@ import { commitStepParts } from "./commit-steps.ts";
 import { contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
 import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
-import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts";
+import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
 
 export interface CardFacts {
   readonly request: Request;
@@ -207,7 +207,7 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   const isComplete = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
   if (isComplete) return stateLabel;
   // "Cancelled by ben" says that it was cancelled.
-  const message = saysText(request);
+  const message = outcomeText(request);
   return request.says.startsWith(state) ? message : [...stateLabel, ...spaced(message)];
 }
 
@@ -294,7 +294,7 @@ function votingButtons(request: Request, value: string): Part {
   return buttons.length === 0 ? { kind: "buttons", buttons: more } : { kind: "buttons", buttons, more };
 }
 
-export interface AskedFacts {
+export interface RequestedFacts {
   readonly request: Request;
   readonly approvalStatus: ApprovalStatus | null;
   readonly approvalsChannel: string;
@@ -305,7 +305,13 @@ export interface AskedFacts {
 }
 
 /** The immediate reply to the requester, where they typed the command. */
-export function askedMessage({ request, approvalStatus, approvalsChannel, halted, isShared }: AskedFacts): Message {
+export function requestedMessage({
+  request,
+  approvalStatus,
+  approvalsChannel,
+  halted,
+  isShared,
+}: RequestedFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
   if (request.requirement === null && halted !== null)
     return message(`${request.id} is on hold: ${request.plan.title}`, [
@@ -370,6 +376,9 @@ function resultText(request: Request): Text {
   if (access !== null) return [`${formatState(request)}: `, ...access];
   // "Denied by ben" and "Cancelled by ben" name the state themselves.
   const namesState = says.startsWith(formatState(request).replace(/^was /, "")) && alreadyDone === undefined;
-  if (namesState) return [`${plan.title}. `, ...(denialText(request) ?? saysText(request))];
-  return [`${formatState(request)}: ${plan.title}.`, ...(alreadyDone === undefined ? spaced(saysText(request)) : [])];
+  if (namesState) return [`${plan.title}. `, ...(denialText(request) ?? outcomeText(request))];
+  return [
+    `${formatState(request)}: ${plan.title}.`,
+    ...(alreadyDone === undefined ? spaced(outcomeText(request)) : []),
+  ];
 }

@@ -51,7 +51,7 @@ export function requestLine(request: Request, linkTo: LinkTo): Text {
   ];
 }
 
-export function quietMessage(now: number): Message {
+export function emptyDigestMessage(now: number): Message {
   return message("Nothing waits for you any more.", [
     { kind: "text", icon: "ok", text: ["Nothing waits for you any more. As of ", time(now), "."] },
   ]);

@@ -1,6 +1,6 @@
 // Renders the messages to a grant's holder: it is active, was extended, ends soon or has ended.
 
-import { doneButton, fetchButton, isToFetch } from "../../changes/render/grant.ts";
+import { awaitsTokenFetch, doneButton, fetchButton } from "../../changes/render/grant.ts";
 import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
@@ -59,7 +59,7 @@ function holderMessage(summary: string, text: readonly Span[], grant: Grant): Me
   const extend: Button = { action: "run-command", label: "Extend", value: `extend ${grant.id} for ${extendBy}` };
   return message(summary, [
     { kind: "text", icon: "run", text },
-    { kind: "buttons", buttons: [...(isToFetch(grant) ? [fetchButton(grant)] : []), doneButton(grant), extend] },
+    { kind: "buttons", buttons: [...(awaitsTokenFetch(grant) ? [fetchButton(grant)] : []), doneButton(grant), extend] },
   ]);
 }
 

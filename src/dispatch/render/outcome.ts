@@ -24,7 +24,7 @@ export function denialText(request: Request): Text | null {
 }
 
 /** Returns what was read back, or why it ended. "As written" is left out, because it adds nothing to "verified". */
-export function saysText({ state, says }: Request): Text {
+export function outcomeText({ state, says }: Request): Text {
   const detail = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
   return detail === "" ? [] : sentenceText(detail);
 }

@@ -21,7 +21,7 @@ import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { incidentParts } from "./card-incident.ts";
-import { canaryParts, formLines, sortRisks } from "./card-plan.ts";
+import { canaryParts, formContent, sortRisks } from "./card-plan.ts";
 import { lookupParts, type ShownContext, whyParts } from "./context.ts";
 
 export interface FormFacts extends ShownContext {
@@ -41,7 +41,7 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
     ...riskParts(open),
     ...accessParts(plan),
     ...canaryParts(plan),
-    ...changeParts(plan.changes, formLines),
+    ...changeParts(plan.changes, formContent),
     ...notRestoredParts(plan),
     ...highlightParts(plan),
     ...plannedUndoParts(plan),

@@ -3,7 +3,7 @@
 import { approversToCall } from "../../approvals/lifecycle/approvers-to-call.ts";
 import { checkRemind } from "../../approvals/lifecycle/call.ts";
 import { escalationJobId } from "../../approvals/lifecycle/escalation.ts";
-import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
+import { type Candidate, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import { isOpenAt, nextOpening } from "../../approvals/quorum/hours.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -18,7 +18,7 @@ import type { Deps } from "../deps.ts";
 import { onCallByGroup } from "./card-status.ts";
 import { remindDirectly } from "./direct-cards.ts";
 import { transition } from "./transition.ts";
-import { toAsk } from "./whom-to-ask.ts";
+import { findPeopleToAsk } from "./whom-to-ask.ts";
 
 /** A drill wakes nobody who would not be called otherwise. */
 const isUrgent = (incident: Incident | null): boolean =>
@@ -55,7 +55,7 @@ async function readSituation(deps: Deps, request: Request, incident: Incident | 
   const members = request.requirement === null ? [] : await listCandidates(deps.people, request, request.requirement);
   if (isRefusal(members)) return members;
   // Where anybody may approve, the policy names nobody, but the incident does.
-  const isAnybody = incident?.isPrivate === false && waitingFor(request, members).isAnybody;
+  const isAnybody = incident?.isPrivate === false && findEligibleApprovers(request, members).isAnybody;
   return { incident, candidates: isAnybody ? await withCandidates(deps.people, members, incident.people) : members };
 }
 
@@ -95,12 +95,12 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
   const urgency = incidentUrgency(incident);
   if (incident?.isPrivate === true && request.incident !== undefined) {
     // Each of them gets the card itself.
-    const { eligible, lapsed } = waitingFor(request, candidates);
+    const { eligible, lapsed } = findEligibleApprovers(request, candidates);
     const people = [...eligible, ...lapsed];
     return people.length === 0 ? withoutCall("unknown") : { ...request, called: { people, ...urgency } };
   }
   if (requirement.ping === "none") return withoutCall("rule");
-  const mentioned = (await toAsk(deps, request, { ring: 1, candidates })).people;
+  const mentioned = (await findPeopleToAsk(deps, request, { ring: 1, candidates })).people;
   const chosen = await whomToCall(deps, request, { ...situation, notified: userIdsOf(mentioned), isReminder: false });
   const others = chosen.filter(({ userId }) => !userIdsOf(mentioned).includes(userId));
   const people = [...mentioned, ...others];
@@ -117,7 +117,7 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
  * Calls the approvers that the first call could not know of. `change` means that the required approvals have changed.
  * Returns when to try again, or null. Idempotent.
  */
-export async function callMissing(
+export async function callRemainingApprovers(
   deps: Deps,
   request: Request,
   after: "posting" | "change" | "raise",

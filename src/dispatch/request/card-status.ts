@@ -1,8 +1,8 @@
 // Builds a card's status line: which approvals are missing, who of the approvers is on call, and who else can.
 
 import type { OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notify.ts";
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
-import { inAnotherWay, waitingFor } from "../../approvals/quorum/eligible.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
+import { alternativeApproversText, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import { formatWhoCanApprove } from "../../approvals/quorum/format-approvers.ts";
 import { needGroups } from "../../approvals/quorum/quorum.ts";
 import type { GroupName } from "../../core/ids.ts";
@@ -19,18 +19,18 @@ export async function cardStatus(
 ): Promise<ApprovalStatus> {
   const { requirement } = request;
   const plain = { missing: request.says, eligible: [], because: "" };
-  if (request.isUnreadable === true) return { ...plain, missing: unreadable(request).message };
+  if (request.isUnreadable === true) return { ...plain, missing: unreadableRequestRefusal(request).message };
   if (requirement === null) return { ...plain, missing: "" };
   const candidates = await listCandidates(deps.people, request, requirement);
   if (isRefusal(candidates)) return plain;
-  const { eligible, easiest, message, needed, isAnybody, unsure } = waitingFor(request, candidates);
+  const { eligible, easiest, message, needed, isAnybody, unsure } = findEligibleApprovers(request, candidates);
   // If anybody can approve, the card lists no names.
   if (isAnybody) return { ...plain, missing: message };
   const shifts = await onCallByGroup(deps, request);
   const onShift = new Set([...shifts.values()].flatMap((users) => [...(users ?? [])]));
   const later = unsure === 0 ? "" : `; ${unsure} more once they sign in`;
   const others = eligible.length - easiest.length;
-  const instead = others === 0 ? "" : `; ${others} more ${inAnotherWay}`;
+  const instead = others === 0 ? "" : `; ${others} more ${alternativeApproversText}`;
   return { missing: `${needed} (${formatWhoCanApprove(easiest, onShift)}${instead}${later})`, eligible, because: "" };
 }
 

@@ -17,8 +17,8 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
-import { boundIncidentId } from "../decide/incident-guard.ts";
-import { isFirst } from "../dedupe.ts";
+import { findEndingIncidentId } from "../decide/incident-guard.ts";
+import { markDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { cardContext, type FindCause } from "../lookups/for-card.ts";
@@ -27,11 +27,11 @@ import { idOnly } from "../privacy/messages.ts";
 import { inIncidentChannel } from "../privacy/private-cards.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { withFirstCall } from "./calls.ts";
-import { checkDeploymentNotRequested, notAsStep } from "./deployments.ts";
-import { duplicatedBy, isStricter } from "./duplicates.ts";
-import { asProposed, proposedBefore } from "./proposals.ts";
+import { checkDeploymentNotRequested, deploymentStepRefusal } from "./deployments.ts";
+import { findDuplicate, isStricter } from "./duplicates.ts";
+import { asProposed, findEarlierProposal } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
-import { findRepeatedRequest, waitingBy } from "./repeated-command.ts";
+import { findRepeatedRequest, findWaitingFromDelivery } from "./repeated-command.ts";
 import { writeEffects } from "./transition.ts";
 
 export interface NewRequest {
@@ -85,7 +85,7 @@ export async function createRequest(
   const people = requirement === null ? [] : await votersFor(deps.people, requirement);
   if (isRefusal(people)) return people;
   const { step } = input;
-  if (step !== undefined && input.plan.triggeredBy !== undefined) return notAsStep();
+  if (step !== undefined && input.plan.triggeredBy !== undefined) return deploymentStepRefusal();
   // A request without approvals keeps its card where it was typed. Others go to the approvals channel.
   const staysHere = input.commandContext.incident?.isPrivate === true || (requirement === null && step === undefined);
   const channelId = staysHere ? input.askedIn.channelId : deps.channels.approvals;
@@ -112,14 +112,14 @@ export async function createRequest(
     undoes: input.undoes,
     incident,
     powers: "powers" in input.decision ? input.decision.powers : undefined,
-    endsWith: await boundIncidentId(deps, input.plan, incident),
+    endsWith: await findEndingIncidentId(deps, input.plan, incident),
   });
   if (isRefusal(opened)) return opened;
   const withCall = await withFirstCall(deps, opened.request);
   const context = await cardContext(deps, opened.request, input);
   const stored = await deps.store.transact(async (tx): Promise<AlreadyRequested | DeliverySeen | Request | Refusal> => {
-    if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, input.deliveryKey, deps.clock))))
-      return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
+    if (!(await (step?.claim(tx, opened.request) ?? markDelivery(tx, input.deliveryKey, deps.clock))))
+      return { kind: "seen", waiting: await findWaitingFromDelivery(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
     const privateIn = await findPrivateIncident(tx, opened.request);
     const repeated = await findRepeated(deps, tx, opened.request, input);
@@ -129,7 +129,7 @@ export async function createRequest(
     // An agent is always answered with its own earlier plan, which has counted the repetition.
     if (isShown && (input.proposal !== undefined || !isStricter(repeated, opened.request)))
       return { kind: "asked-before", first: repeated };
-    const first = input.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
+    const first = input.isTyped === true ? await findDuplicate(tx, opened.request, decided) : null;
     if (first !== null) return { kind: "asked-before", first };
     const blocker =
       (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await input.admits?.(tx)) ?? null;
@@ -164,6 +164,6 @@ function findRepeated(
   next: Request,
   { step, proposal, undoes }: NewRequest,
 ): Promise<Request | Refusal | null> | null {
-  if (proposal !== undefined) return proposedBefore(deps, tx, next, proposal);
+  if (proposal !== undefined) return findEarlierProposal(deps, tx, next, proposal);
   return step === undefined && undoes === undefined ? findRepeatedRequest(tx.requests, next) : null;
 }

@@ -18,7 +18,7 @@ export async function whoTriggered(requests: Reads, trigger: TriggeredBy): Promi
   return [...trigger.userIds, ...found.filter(isTrigger).map(({ requester }) => requester.userId)];
 }
 
-export async function requestFor(requests: Reads, key: string): Promise<Request | undefined> {
+export async function findDeploymentRequest(requests: Reads, key: string): Promise<Request | undefined> {
   return (await requests.list({ object: key, limit: 1 }))[0];
 }
 
@@ -31,7 +31,7 @@ export function endedUnapproved(request: Request): boolean {
 /** A deployment has one request, so that nobody gets around a denial by asking others. */
 export async function checkDeploymentNotRequested(requests: Reads, { plan }: Request): Promise<Refusal | null> {
   const key = plan.triggeredBy && effectChanges(plan.changes)[0]?.foundBy;
-  const first = key === undefined ? undefined : await requestFor(requests, key);
+  const first = key === undefined ? undefined : await findDeploymentRequest(requests, key);
   if (first === undefined || first.state === "unknown") return null;
   return refuse(
     "already-so",
@@ -41,7 +41,7 @@ export async function checkDeploymentNotRequested(requests: Reads, { plan }: Req
 }
 
 /** The person who triggered the deployment could have approved the runbook. */
-export function notAsStep(): Refusal {
+export function deploymentStepRefusal(): Refusal {
   return refuse(
     "not-eligible",
     "A runbook or a schedule can't approve a deployment.",

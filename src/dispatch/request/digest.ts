@@ -1,6 +1,6 @@
 // Keeps one direct message per person up to date with the requests that wait for them, instead of many pings.
 
-import { waitingFor } from "../../approvals/quorum/eligible.ts";
+import { findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
@@ -11,10 +11,10 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { listCandidates, withCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
+import { digestMessage, emptyDigestMessage, movedMessage } from "../render/digest.ts";
 
 /** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
-export const gatherMs = 2 * minuteMs;
+export const digestWindowMs = 2 * minuteMs;
 
 /** A message lists at most this many waiting requests, the newest ones. */
 const maxRequests = 100;
@@ -105,7 +105,7 @@ async function eligibleAskedUsers(deps: DigestDeps, request: Request): Promise<r
   if ((await findPrivateIncident(deps.store, request)) !== null) return [];
   const members = await listCandidates(deps.people, request, requirement);
   if (isRefusal(members)) return members;
-  const { eligible } = waitingFor(request, await withCandidates(deps.people, members, asked.userIds));
+  const { eligible } = findEligibleApprovers(request, await withCandidates(deps.people, members, asked.userIds));
   return eligible.map(({ userId }) => userId).filter((userId) => asked.userIds.includes(userId));
 }
 
@@ -138,9 +138,9 @@ async function updateDigest(deps: DigestDeps, tx: Tx, { known, request, waits, o
     rest.length === 0 ? [] : (await others()).filter((other) => rest.includes(other.id) && !hasExpired(other, now));
   const requests = waits ? [request, ...kept] : kept;
   const ids = requests.map(({ id }) => id);
-  const message = requests.length === 0 ? quietMessage(now) : digestMessage(requests, deps.linkTo);
+  const message = requests.length === 0 ? emptyDigestMessage(now) : digestMessage(requests, deps.linkTo);
   const openKey = known.requests.length > 0 ? known.key : null;
-  const isFresh = now >= known.openedAt && now - known.openedAt < gatherMs;
+  const isFresh = now >= known.openedAt && now - known.openedAt < digestWindowMs;
   if (openKey !== null && !isAlert && (isListed || isFresh)) {
     // After a vote that does not decide, this edit goes out with the card's, and may be replaced meanwhile.
     await post(tx, { userId, key: openKey, message, routine: !waits && request.state === "pending" });

@@ -2,13 +2,13 @@
 // The new one is then not stored, and its requester is pointed to the first.
 
 import { checkBreakGlassPlan } from "../../approvals/policy/break-glass.ts";
-import { covers } from "../../approvals/policy/steps.ts";
+import { requirementCovers } from "../../approvals/policy/steps.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";
-import { requestsLike, waitingStates } from "./similar-requests.ts";
+import { listSimilarRequests, waitingStates } from "./similar-requests.ts";
 
 interface PolicyInput {
   readonly policy: Policy;
@@ -19,8 +19,8 @@ interface PolicyInput {
  * Call it in the transaction that would store `next`, so that of two at the same moment one finds the other. A request that has
  * written everything is left out: if there is still something to change, that is a new change.
  */
-export async function duplicatedBy(tx: Tx, next: Request, input: PolicyInput): Promise<Request | null> {
-  const open = await requestsLike(tx.requests, next, [...waitingStates, "approved", "executing"]);
+export async function findDuplicate(tx: Tx, next: Request, input: PolicyInput): Promise<Request | null> {
+  const open = await listSimilarRequests(tx.requests, next, [...waitingStates, "approved", "executing"]);
   for (const first of open.toReversed()) {
     if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, input)) continue;
     // A restart that has begun does not pick up what the second requester has changed since.
@@ -46,7 +46,7 @@ function wouldHoldUp(first: Request, next: Request, { policy, question }: Policy
 
 /** Whether `first` still waits for approvals that `next` would not need. */
 export function isStricter({ state, requirement }: Request, next: Request): boolean {
-  return waitingStates.includes(state) && requirement !== null && !covers(next.requirement, requirement);
+  return waitingStates.includes(state) && requirement !== null && !requirementCovers(next.requirement, requirement);
 }
 
 const typedVerb = ({ plan }: Request): string => plan.typedAs?.verb ?? plan.verb;

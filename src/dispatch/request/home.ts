@@ -1,6 +1,6 @@
 // Renders App Home: what is broken, what waits for the person, and their targets, requests and access.
 
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { formatState, lookingParts, stateIcons } from "../../changes/render/request.ts";
@@ -169,7 +169,7 @@ function moreNote(all: number): readonly Part[] {
 
 function unreadableText(request: Request): Text {
   if (request.isUnreadable !== true) return [];
-  const { message, hint } = unreadable(request);
+  const { message, hint } = unreadableRequestRefusal(request);
   return sentence(`. ${message} ${hint}`);
 }
 

@@ -11,7 +11,7 @@ const roundsPerCheck = 12;
 const maxRequests = 5_000;
 
 /** Checks the requests at startup, after each change of the policy, and every minute. */
-export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise<void> {
+export async function watchForLostGroups(deps: Deps, signal: AbortSignal): Promise<void> {
   let lastDigest: Digest | null = null;
   for (let round = 0; !signal.aborted; round += 1) {
     const { digest } = deps.policy();

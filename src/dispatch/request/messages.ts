@@ -1,7 +1,7 @@
 // Builds the outbox messages for a request's transitions. Pure, so that they are stored in the same transaction.
 
 import type { Effect } from "../../approvals/lifecycle/events.ts";
-import { type IsMatched, matchedRisks } from "../../approvals/policy/matched-risks.ts";
+import { type IsMatched, matchedRiskFilter } from "../../approvals/policy/matched-risks.ts";
 import { reviewButton } from "../../changes/render/review.ts";
 import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
@@ -69,7 +69,7 @@ export function buildCard(
   const needed = missing ?? (isWaiting ? request.says : undefined);
   const approvalStatus = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
   const facts = { request, approvalStatus, progress, undoCommand: undoCommand(deps, request) };
-  const isMatched: IsMatched = (risk) => matchedRisks(deps.policy(), request)(risk);
+  const isMatched: IsMatched = (risk) => matchedRiskFilter(deps.policy(), request)(risk);
   return card(request, requestCard({ ...facts, isMatched }));
 }
 

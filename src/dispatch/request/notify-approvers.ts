@@ -1,7 +1,7 @@
 // The job that notifies a request's approvers at each escalation level, looking up who can approve at that time.
 
-import { isRaisedJob, parseEscalationJob } from "../../approvals/lifecycle/escalation.ts";
-import { waitingFor } from "../../approvals/quorum/eligible.ts";
+import { isSeverityRaisedJob, parseEscalationJob } from "../../approvals/lifecycle/escalation.ts";
+import { findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
@@ -9,11 +9,11 @@ import { isRefusal } from "../../core/refusal.ts";
 import { listCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { callMissing } from "./calls.ts";
-import { gatherMs, markNotified } from "./digest.ts";
+import { callRemainingApprovers } from "./calls.ts";
+import { digestWindowMs, markNotified } from "./digest.ts";
 import { remindDirectly, sendDirectCards } from "./direct-cards.ts";
 import { transition } from "./transition.ts";
-import { toAsk } from "./whom-to-ask.ts";
+import { findPeopleToAsk } from "./whom-to-ask.ts";
 
 /** Retry delay while the directory is down, so that nobody is asked wrongly or forgotten. */
 const retryDelayMs = 30_000;
@@ -25,7 +25,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   const due = parseEscalationJob(job.id);
   const request = await deps.store.requests.get(job.request);
   if (request === null || request.requirement === null || hasExpired(request, deps.clock.now())) return undefined;
-  if (due === null) return isRaisedJob(job.id) ? callOthers(deps, request, "raise") : undefined;
+  if (due === null) return isSeverityRaisedJob(job.id) ? callOthers(deps, request, "raise") : undefined;
   const isPrivate = (await findPrivateIncident(deps.store, request)) !== null;
   // An approved request can be vetoed until it starts.
   if (isPrivate && request.state === "approved" && !(await sendDirectCards(deps, request, [])))
@@ -35,11 +35,11 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   if (isRefusal(candidates)) return { againAt: deps.clock.now() + retryDelayMs };
 
   if (isPrivate) {
-    const { eligible, lapsed } = waitingFor(request, candidates);
+    const { eligible, lapsed } = findEligibleApprovers(request, candidates);
     if (!(await sendDirectCards(deps, request, [...eligible, ...lapsed])))
       return { againAt: deps.clock.now() + retryDelayMs };
   }
-  const { people, why } = await toAsk(deps, request, { ring: due.ring, candidates });
+  const { people, why } = await findPeopleToAsk(deps, request, { ring: due.ring, candidates });
   const { mentioned, named } = await splitByRecentPing(deps, people);
   const event = { kind: "ring", version: due.version, ring: due.ring, mentioned, named, why } as const;
   const updated = await transition(deps, request.id, event, {
@@ -61,9 +61,9 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
 async function callOthers(
   deps: Deps,
   request: Request,
-  after: Parameters<typeof callMissing>[2],
+  after: Parameters<typeof callRemainingApprovers>[2],
 ): Promise<undefined | { readonly againAt: number }> {
-  const retryAt = await callMissing(deps, request, after);
+  const retryAt = await callRemainingApprovers(deps, request, after);
   if (retryAt === null) return undefined;
   return { againAt: retryAt === "soon" ? deps.clock.now() + callRetryMs : retryAt };
 }
@@ -77,7 +77,7 @@ async function splitByRecentPing(
   const isRecent = await Promise.all(
     people.map(async ({ userId }) => {
       const digest = await deps.store.digests.get(userId);
-      return digest !== null && now >= digest.pingedAt && now - digest.pingedAt < gatherMs;
+      return digest !== null && now >= digest.pingedAt && now - digest.pingedAt < digestWindowMs;
     }),
   );
   return {

@@ -13,7 +13,7 @@ import { visible } from "../../core/text/visible.ts";
 type Settings = Pick<Store, "settings">;
 type Requester = Pick<PersonRef, "agent">;
 
-export interface Halted {
+export interface HaltDeps {
   readonly store: Settings;
 }
 
@@ -48,17 +48,17 @@ function haltRefusal(halted: Json): Refusal {
 }
 
 /** Returns the text of the current halt, or null. Without a requester, only the halt of all changes counts. */
-export async function haltNow({ store }: Halted, requester: Requester = {}): Promise<string | null> {
+export async function currentHaltText({ store }: HaltDeps, requester: Requester = {}): Promise<string | null> {
   return formatHalt(await haltFor(store, requester));
 }
 
 /** A person who ends one halt is told that the other is still in force. */
-export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<string | null> {
+export async function otherHaltText({ store }: HaltDeps, ended: HaltSetting): Promise<string | null> {
   return formatHalt(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
 }
 
 /** Returns the refusal for agents while they are halted. A halt of all changes doesn't count: it allows reads and votes. */
-export async function agentsHalted({ settings }: Settings): Promise<Refusal | null> {
+export async function checkAgentsNotHalted({ settings }: Settings): Promise<Refusal | null> {
   const halted = await settings.get("agents-halted");
   return halted === null ? null : haltRefusal(halted);
 }

@@ -58,7 +58,7 @@ const maxSwept = 100;
  * After a crash between Slack's answer and its record, the outbox knows the card's position and the request does not.
  * This pages through the open requests while the bot is already running, and resolves when done or stopped.
  */
-export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void> {
+export async function recoverPostedCards(deps: Deps, signal: AbortSignal): Promise<void> {
   let after: Pick<Request, "id" | "createdAt"> | null = null;
   while (!signal.aborted) {
     try {

@@ -1,6 +1,6 @@
 // Decides again on a waiting request that an incident relaxed: at each vote, and when the incident changes.
 
-import { powersAfter } from "../../approvals/lifecycle/incident-powers.ts";
+import { changedPowers } from "../../approvals/lifecycle/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -20,7 +20,7 @@ export async function recheckIncidentPowers(deps: Deps, request: Request): Promi
   const decision = await decideAgain(deps, request, plan, { throughFreezes: true });
   if (isRefusal(decision)) return request;
   const isDenied = decision.kind === "deny" && finalDenials.has(decision.code);
-  if (!isDenied && powersAfter(request, decision) === null) return request;
+  if (!isDenied && changedPowers(request, decision) === null) return request;
   const next = await transition(
     deps,
     id,

@@ -20,7 +20,7 @@ import { waitingStates } from "./similar-requests.ts";
 const maxKeys = 100;
 
 /** Returns the request that was proposed with this idempotency key, or null if the key is new. */
-export async function proposedWith(
+export async function findByIdempotencyKey(
   requests: Pick<RequestReads, "list">,
   { key, manifest }: ProposalOptions,
 ): Promise<Request | Refusal | null> {
@@ -50,7 +50,7 @@ export function asProposed(request: Request, proposal: ProposalOptions | undefin
  * Runs in the transaction that would store `next`. Returns the request that it repeats, with its new count, or null if
  * it may be stored.
  */
-export async function proposedBefore(
+export async function findEarlierProposal(
   deps: Deps,
   tx: Tx,
   next: Request,
@@ -59,7 +59,7 @@ export async function proposedBefore(
   const limits = deps.inForce().agents?.limits;
   if (limits === undefined) return agentsOff();
   if (next.requirement === null) throw new Error("an agent's proposal must never run without an approval");
-  const byKey = await proposedWith(tx.requests, proposalOptions);
+  const byKey = await findByIdempotencyKey(tx.requests, proposalOptions);
   if (byKey !== null) return byKey;
   const first = await findRepeated(tx.requests, next, limits);
   if (first === null) return checkProposalLimits(tx.requests, next, limits);

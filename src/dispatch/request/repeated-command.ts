@@ -47,7 +47,7 @@ export async function isStillMeant(requests: Reads, first: Request, next: Reques
  * Returns the request that the same delivery made before, if it still waits for votes. An edited message now means
  * another change.
  */
-export async function waitingBy(requests: Reads, next: Request): Promise<RequestId | null> {
+export async function findWaitingFromDelivery(requests: Reads, next: Request): Promise<RequestId | null> {
   const waiting = await requests.list({
     states: waitingStates,
     requesterUserId: next.requester.userId,

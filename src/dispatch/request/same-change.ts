@@ -43,7 +43,7 @@ export function reachesSameGoal(done: Request, request: Request): boolean {
   return request.plan.changes.every((change) => {
     if (change.kind !== "object") return false;
     const same = applied.find(({ object }) => fullName(object) === fullName(change.object));
-    return same !== undefined && same.object.uid === change.object.uid && isMadeIn(change, same.after);
+    return same !== undefined && same.object.uid === change.object.uid && isChangeApplied(change, same.after);
   });
 }
 
@@ -52,7 +52,7 @@ const hasSameResult = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
   done.fingerprint === wanted.fingerprint && done.chart?.digest === wanted.chart?.digest;
 
 /** Whether the object has every value that the change would write. null: there is no such object. */
-export function isMadeIn({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
+export function isChangeApplied({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
   if (after === null || object === null) return after === object;
   const written = fieldDifferences(before ?? {}, after).filter(({ path }) => !path.endsWith(changeCause));
   const differing = fieldDifferences(after, object).filter((diff) => before !== null || diff.before !== undefined);

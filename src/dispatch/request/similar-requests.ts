@@ -11,7 +11,7 @@ export const waitingStates: readonly RequestState[] = ["planned", "pending"];
 const maxCompared = 50;
 
 /** The newest other requests that may change the same thing. New objects can have their request's id in their name. */
-export async function requestsLike(
+export async function listSimilarRequests(
   requests: Pick<RequestReads, "list">,
   { id, plan }: Request,
   states: readonly RequestState[],

@@ -5,26 +5,26 @@ import { isJsonObject, type JsonObject, numberAt, textAt } from "../../core/json
 import { bold, code, type Part, time } from "../../core/messages/message.ts";
 import type { EffectSystem } from "../../core/ports/effects.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
 import { isInForce } from "../../core/records/delegation.ts";
 import { haltTexts } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
 import { listFreezes } from "../emergencies/known-freezes.ts";
-import { type Halted, haltSetting } from "./on-hold.ts";
+import { type HaltDeps, haltSetting } from "./on-hold.ts";
 
 /** Renders the halts and freezes that apply to everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
   return [...(await activeHalts(deps)).map(haltPart), ...(await activeFreezes(deps)).map(freezePart)];
 }
 
-async function activeHalts({ store }: Halted): Promise<readonly JsonObject[]> {
+async function activeHalts({ store }: HaltDeps): Promise<readonly JsonObject[]> {
   return [await store.settings.get("halted"), await store.settings.get("agents-halted")].filter(isJsonObject);
 }
 
 /** Lists the current halts for `temp`. */
-export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
+export async function temporaryHalts(deps: HaltDeps): Promise<readonly ExpiringItem[]> {
   return (await activeHalts(deps)).map((halted) => {
     const { what, unhalt } = haltTexts[haltSetting(halted)];
     const message = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
@@ -82,7 +82,7 @@ async function allFreezes(deps: TemporaryView): Promise<readonly FreezeTimes[]> 
 /**
  * Lists current freezes, and upcoming ones that people set, for `temp`. `freezes` shows the policy's recurring ones.
  */
-export async function freezeThings(deps: TemporaryView): Promise<readonly TemporaryThing[]> {
+export async function temporaryFreezes(deps: TemporaryView): Promise<readonly ExpiringItem[]> {
   const all = await allFreezes(deps);
   return all
     .filter(({ inForce, by, hasNoCluster }) => inForce || (by !== null && hasNoCluster !== true))
@@ -96,10 +96,10 @@ export async function freezeThings(deps: TemporaryView): Promise<readonly Tempor
 }
 
 /** Lists everybody's delegations for `temp`. */
-export async function delegationThings({
+export async function temporaryDelegations({
   store,
   clock,
-}: Pick<Deps, "store" | "clock">): Promise<readonly TemporaryThing[]> {
+}: Pick<Deps, "store" | "clock">): Promise<readonly ExpiringItem[]> {
   const now = clock.now();
   const found = (await store.delegations.inForce(now)).filter((entry) => isInForce(entry, now));
   return found.map(({ id, from, to, groups, until }) => {
@@ -114,9 +114,9 @@ export async function delegationThings({
 }
 
 /** Lists what requests created in outside systems, for `temp`. A system that does not answer is named instead. */
-export async function effectThings(
+export async function temporaryEffects(
   systems: readonly { readonly key: string; readonly effects: EffectSystem | null }[],
-): Promise<readonly TemporaryThing[]> {
+): Promise<readonly ExpiringItem[]> {
   const found = await Promise.all(
     systems.map(async ({ key, effects }) => {
       const things = (await effects?.temporary?.()) ?? [];

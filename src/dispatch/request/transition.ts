@@ -1,7 +1,7 @@
 // Applies one event to a request, and stores the new state with all its effects in one durable transaction.
 
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "../../approvals/lifecycle/events.ts";
-import { stepThrough } from "../../approvals/lifecycle/step-through.ts";
+import { applyEvents } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
@@ -105,7 +105,7 @@ async function applyStep(
         halted: halt !== null,
         halt: haltSetting(halt),
       };
-      const next = stepThrough(request, [event, ...(options.followedBy ?? [])], context);
+      const next = applyEvents(request, [event, ...(options.followedBy ?? [])], context);
       if (isRefusal(next)) return next;
       const refusal = (await options.also?.(tx, next.request)) ?? null;
       if (refusal !== null) return refusal;

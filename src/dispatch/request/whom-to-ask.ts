@@ -2,8 +2,8 @@
 
 import { approversToNotify, type OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notify.ts";
 import type { EscalationLevel } from "../../approvals/lifecycle/events.ts";
-import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
-import { isOwn } from "../../approvals/quorum/own-request.ts";
+import { type Candidate, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
+import { isOwnRequest } from "../../approvals/quorum/own-request.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
@@ -12,13 +12,13 @@ import { isDeactivated } from "../deactivated.ts";
 import type { Deps } from "../deps.ts";
 import { onCallByGroup } from "./card-status.ts";
 
-export async function toAsk(
+export async function findPeopleToAsk(
   deps: Deps,
   request: Request,
   { ring, candidates }: { ring: EscalationLevel | "turn"; candidates: readonly Candidate[] },
 ): Promise<ReturnType<typeof approversToNotify>> {
   const requirement = request.requirement ?? { ping: "none" };
-  const { eligible, lapsed } = waitingFor(request, candidates);
+  const { eligible, lapsed } = findEligibleApprovers(request, candidates);
   const able = [...eligible, ...lapsed].map((person) => ({ person, groups: requiredGroups(candidates, person) }));
   const shifts = await onCallByGroup(deps, request);
   const skipsOnCall = requirement.ping !== "none" && (await hasDeactivatedShift(deps, shifts));
@@ -54,5 +54,5 @@ async function escalationContacts(deps: Deps, request: Request): Promise<readonl
   const voted = new Set(activeVotes(request).map((vote) => vote.human));
   return members
     .flatMap((found) => (isRefusal(found) ? [] : found.map(({ isLapsed: _, ...person }) => person)))
-    .filter(({ human }) => !isOwn(request, human) && !voted.has(human));
+    .filter(({ human }) => !isOwnRequest(request, human) && !voted.has(human));
 }

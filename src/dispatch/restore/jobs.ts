@@ -22,7 +22,7 @@ interface RestoreState {
   waiting(): object | null;
 }
 
-export function heldAfterRestore(handlers: JobHandlers, restores: RestoreState, clock: Clock): JobHandlers {
+export function withRestoreHold(handlers: JobHandlers, restores: RestoreState, clock: Clock): JobHandlers {
   const held =
     (kind: string, run: JobHandler): JobHandler =>
     (job, signal) =>

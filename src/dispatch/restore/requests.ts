@@ -1,6 +1,6 @@
 // Resets requests after a restore, so that none runs on the backup's approvals or runs a second time.
 
-import { endedByRestore, reopen } from "../../approvals/lifecycle/restored.ts";
+import { endAfterRestore, reopen } from "../../approvals/lifecycle/restored.ts";
 import { newNonce } from "../../core/ids.ts";
 import type { JobKind, Tx } from "../../core/ports/store.ts";
 import { awaitsFollowUp, openStates, type Request } from "../../core/records/request.ts";
@@ -10,16 +10,16 @@ import { isRepeatable } from "../request/same-change.ts";
 import { storeStep } from "../request/transition.ts";
 
 /** A limit that no store reaches. */
-export const everything = 2 ** 31 - 1;
+export const unlimited = 2 ** 31 - 1;
 
 export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
   const now = deps.clock.now();
-  for (const { id } of (await tx.requests.list({ states: openStates, limit: everything })).toReversed()) {
+  for (const { id } of (await tx.requests.list({ states: openStates, limit: unlimited })).toReversed()) {
     // Read it again, because ending an undo also changes the request that it undoes.
     const request = await tx.requests.get(id);
     if (request === null) continue;
     const nonce = newNonce(deps.random);
-    const next = mayAskAgain(request, now) ? reopen(request, { nonce, now }) : endedByRestore(request, now);
+    const next = mayAskAgain(request, now) ? reopen(request, { nonce, now }) : endAfterRestore(request, now);
     await storeStep(deps, tx, { before: request, next, now });
   }
   for await (const change of requestsWithJob(tx, "auto-undo")) {
@@ -47,7 +47,7 @@ export function mayAskAgain(request: Request, now: number): boolean {
 }
 
 async function* requestsWithJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
-  for (const job of await tx.jobs.listDue({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: everything })) {
+  for (const job of await tx.jobs.listDue({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: unlimited })) {
     const request = await tx.requests.get(job.request);
     if (request !== null) yield request;
   }

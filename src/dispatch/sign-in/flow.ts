@@ -5,13 +5,13 @@ import type { Authentication, IdentityProvider, SignInDemands } from "../../core
 import { requestOfPurpose, type SignIn, type SignInProgress, type SignInPurpose } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import {
+  advanceSignIn,
   alreadyOpenedRefusal,
   beginSignIn,
   checkAccount,
   checkSignInOpen,
   isSameSecret,
   outOfOrderRefusal,
-  step,
 } from "../../identity/session.ts";
 import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
 import { appendAudit } from "../append-audit.ts";
@@ -101,8 +101,12 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     return { signIn, proven };
   }
 
-  async function advance(current: SignIn, event: Parameters<typeof step>[1], leg: Leg): Promise<SignIn | Refusal> {
-    const next = step(current, event, clock.now());
+  async function advance(
+    current: SignIn,
+    event: Parameters<typeof advanceSignIn>[1],
+    leg: Leg,
+  ): Promise<SignIn | Refusal> {
+    const next = advanceSignIn(current, event, clock.now());
     if (isRefusal(next)) return refused(current, leg, next);
     const isStored = await store.transact((tx) => tx.signIns.replace(next, current.revision));
     return isStored ? next : refused(current, leg, outOfOrderRefusal(current));
@@ -145,7 +149,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const isSameBrowser = cookie !== null && isSameSecret(signIn.browserHash, hashOf(cookie));
       const browser = isSameBrowser ? cookie : newSecret(random);
       const secrets = newSecrets(random);
-      const next = step(signIn, { kind: "opened", browserHash: hashOf(browser), secrets }, clock.now());
+      const next = advanceSignIn(signIn, { kind: "opened", browserHash: hashOf(browser), secrets }, clock.now());
       if (isRefusal(next)) return refused(signIn, "link", next);
       const to = await providers.slack.begin(secrets, address(signInPaths.slackCallback), {});
       if (isRefusal(to)) return refused(signIn, "slack", to);
@@ -201,7 +205,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       if (!isSameSecret(current.half.formToken, formToken))
         return refused(current.signIn, "agree", refuseOtherForm(current.signIn));
       if (proven === null) return refused(current.signIn, "agree", refuseForgotten(current.signIn));
-      const next = step(current.signIn, { kind: "agreed" }, clock.now());
+      const next = advanceSignIn(current.signIn, { kind: "agreed" }, clock.now());
       if (isRefusal(next)) return refused(current.signIn, "agree", next);
       const done = await bindPurpose(purposes, current.signIn).finish(next, proven);
       return isRefusal(done) ? refused(current.signIn, "agree", done, "ends") : done;

@@ -12,7 +12,7 @@ import { checkSubject } from "../../identity/session.ts";
 import type { LinkDeps, SignInDeps } from "./deps.ts";
 import type { SignInFlow } from "./flow.ts";
 import type { Purpose } from "./purposes.ts";
-import { useUp } from "./use-up.ts";
+import { consumeSignIn } from "./use-up.ts";
 
 export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
   const { title } = deps.providers.company;
@@ -42,7 +42,7 @@ export function handOverPurpose(deps: SignInDeps): Purpose<HandOverPurpose> {
     async finish({ signIn, next, purpose, proven }) {
       const grant = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(grant)) return grant;
-      const used = await useUp(deps, { signIn, next, proven });
+      const used = await consumeSignIn(deps, { signIn, next, proven });
       if (isRefusal(used)) return used;
       const minted = await deps.ends().handOverKubeconfig(grant.id, signIn.account.userId);
       if (isRefusal(minted)) return minted;

@@ -2,7 +2,7 @@
 
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { step } from "../../identity/session.ts";
+import { advanceSignIn } from "../../identity/session.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { personRate } from "../rate.ts";
@@ -27,7 +27,8 @@ export function createRefusalRecorder(deps: SignInDeps): RecordRefusal {
   const rate = personRate("refused sign-ins", recordedPerMinute);
   return async (signIn, leg, refusal, effect = "goes on") => {
     const limited = await rate.take(signIn?.id ?? "unknown");
-    const failed = signIn === null || effect === "goes on" ? null : step(signIn, { kind: "failed" }, clock.now());
+    const failed =
+      signIn === null || effect === "goes on" ? null : advanceSignIn(signIn, { kind: "failed" }, clock.now());
     if (limited !== null) log.warn("a refused sign-in was not recorded: too many in a minute", { leg });
     if (limited !== null && failed === null) return refusal;
     const details = {

@@ -5,7 +5,7 @@ import { type HeldRefreshToken, StoreUnavailable, type Tx } from "../../core/por
 import type { AccountLink } from "../../core/records/sign-in.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { isStale } from "../../identity/membership.ts";
-import { hasChanged, isDue, type RenewalSettings, renewedLink, withoutRenewal } from "../../identity/renewal.ts";
+import { hasChanged, isRenewalDue, type RenewalSettings, renewedLink, withoutRenewal } from "../../identity/renewal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { scheduleRecounts } from "../request/recount.ts";
@@ -52,7 +52,7 @@ async function claim(deps: RenewDeps, id: string): Promise<ClaimedToken | null> 
   const { link, held } = await store.transact(async (tx) => {
     const link = await storedLink(tx, id);
     const now = clock.now();
-    if (!isRenewing(link) || !isDue(link.link, settings, now)) return { link, held: null };
+    if (!isRenewing(link) || !isRenewalDue(link.link, settings, now)) return { link, held: null };
     const found = await tx.refreshTokens.get(link);
     if (found === null)
       return { link: await endRenewal(deps, tx, link, { how: "stopped", message: undecryptable }), held: null };

@@ -3,7 +3,7 @@ import type { IdentityConfig } from "../../core/config/config.ts";
 import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
 import type { AccountLink } from "../../core/records/sign-in.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { isDue, type RenewalSettings, reasonToStop } from "../../identity/renewal.ts";
+import { isRenewalDue, type RenewalSettings, reasonToStop } from "../../identity/renewal.ts";
 import { renewLink, stopRenewing, type TokenDeps } from "./renew.ts";
 
 export interface RenewalsDeps extends TokenDeps {
@@ -79,7 +79,7 @@ async function renewDue(
   if (signIn === null || settings === null) return;
   const renewing = { ...deps, provider: signIn.provider, settings, stopping };
   const isWanted = ({ link }: AccountLink): boolean =>
-    reasonToStop(link, settings, clock.now()) === null && isDue(link, settings, clock.now());
+    reasonToStop(link, settings, clock.now()) === null && isRenewalDue(link, settings, clock.now());
   const due = linkCache.renewing().filter(isWanted);
   const dueIds = new Set(due.map(({ id }) => id));
   for (const id of failedAt.keys()) if (!dueIds.has(id)) failedAt.delete(id);

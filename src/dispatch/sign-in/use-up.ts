@@ -17,7 +17,10 @@ export interface FinishContext {
 }
 
 /** Returns the person once the sign-in's end and its audit record are durable. A second use is refused. */
-export async function useUp(deps: SignInDeps, { signIn, next, proven }: FinishContext): Promise<Person | Refusal> {
+export async function consumeSignIn(
+  deps: SignInDeps,
+  { signIn, next, proven }: FinishContext,
+): Promise<Person | Refusal> {
   const { store, people, channels } = deps;
   const person = await people.person(signIn.account.userId);
   if (isRefusal(person)) return person;

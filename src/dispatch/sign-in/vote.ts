@@ -12,7 +12,7 @@ import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
 import type { SignInDeps } from "./deps.ts";
 import { directChannelId, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
-import { useUp } from "./use-up.ts";
+import { consumeSignIn } from "./use-up.ts";
 
 const warning = "If Slack shows another code, or you did not just approve this, stop here and tell your security team.";
 
@@ -53,7 +53,7 @@ export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
     async finish({ signIn, next, purpose, proven }) {
       const checked = await checkProof(deps, { signIn, purpose, proven });
       if (isRefusal(checked)) return checked;
-      const used = await useUp(deps, { signIn, next, proven });
+      const used = await consumeSignIn(deps, { signIn, next, proven });
       if (isRefusal(used)) return used;
       // The voter is always the owner of the sign-in, whatever the stored input says.
       const input = { ...purpose.input, origin: { ...purpose.input.origin, account: signIn.account } };

@@ -14,7 +14,7 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { checkSamePerson, lookUpRequester } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { clustersAs, writeDeadlineMs } from "../execute/context.ts";
-import { fence } from "../execute/unknown-outcome.ts";
+import { fenceObject } from "../execute/unknown-outcome.ts";
 import { hasIntent, recordDelay, recordEnd, recordIntent, type StopContext } from "./record.ts";
 import { findStartedSync, stopClaim } from "./started.ts";
 
@@ -55,7 +55,8 @@ async function tryToStop(deps: Deps, context: StopContext): Promise<"over" | "st
     if (step.kind === "terminating") return "under-way";
     if (step.kind === "over") {
       // The call may still be in flight. Bumping the object's version makes it fail.
-      const fenced = isSame && mayLandLate(request) && (await fence(cluster, { change: { object }, fresh, request }));
+      const fenced =
+        isSame && mayLandLate(request) && (await fenceObject(cluster, { change: { object }, fresh, request }));
       if (fenced && fenced.kind === "refused") return fenced.refusal;
       if (fenced && fenced.kind !== "written") continue;
       await recordEnd(deps, context, step.phase);

@@ -7,7 +7,7 @@ import type { Person } from "../../core/person.ts";
 import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
@@ -130,7 +130,7 @@ export async function checkTimeNotOver(
   return refuse("expired", "The time of this change is over.", `See what happened: \`/ops audit ${id}\``);
 }
 
-export async function temporaryChangeThings({ store }: Deps): Promise<readonly TemporaryThing[]> {
+export async function listTemporaryChanges({ store }: Deps): Promise<readonly ExpiringItem[]> {
   return (await store.temporaryChanges.all())
     .filter(({ outcome }) => outcome === null)
     .map(({ id, title, trouble, ending, endsAt, as }) => ({

@@ -10,7 +10,7 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { routeSplit, splitPatch } from "../../kubernetes/routes.ts";
 import type { Deps } from "../deps.ts";
 import { writeDeadlineMs } from "../execute/context.ts";
-import { fence } from "../execute/unknown-outcome.ts";
+import { fenceObject } from "../execute/unknown-outcome.ts";
 import { recordIntent, recordOutcome, recordUndoProblem } from "./record-undo.ts";
 
 export interface LiveTarget {
@@ -79,7 +79,7 @@ async function restoreField(
     // The change may still be in flight. Bumping the object's version makes it fail.
     const sent = await (outcome === null
       ? send(cluster, temporary, fresh)
-      : fence(cluster, { change: temporary, fresh, request: temporary }));
+      : fenceObject(cluster, { change: temporary, fresh, request: temporary }));
     if (sent.kind === "refused") return sent.refusal;
     if (sent.kind === "written" && outcome !== null) return outcome;
   }

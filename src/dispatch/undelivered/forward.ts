@@ -9,7 +9,7 @@ import { channelOf } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import type { OutboxRow } from "../../core/records/outbox.ts";
 import { approvingUsers, type Request } from "../../core/records/request.ts";
-import { isFirst } from "../dedupe.ts";
+import { markDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
 import { requestOfCard } from "../request/card-key.ts";
 
@@ -32,7 +32,7 @@ export async function forward(deps: Deps, tx: Tx, dropped: DroppedMessage): Prom
   if (/^(?:summary|checklist):/.test(key)) return;
   const newChannel = findNewChannel(dropped);
   if (newChannel !== null && incident?.isPrivate === true && requestOfCard(key) !== null) return;
-  if (!(await isFirst(tx, `undelivered:${row.id}:${row.createdAt}`, deps.clock))) return;
+  if (!(await markDelivery(tx, `undelivered:${row.id}:${row.createdAt}`, deps.clock))) return;
   const copy = (channelId: string, name: string, message: Message) =>
     tx.outbox.put({
       key: `${name}:${channelId}:${key}`,

@@ -13,7 +13,7 @@ import {
 } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { isFirst } from "../dedupe.ts";
+import { markDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
 import { storeWithCard } from "../request/direct-cards.ts";
 import { forward } from "./forward.ts";
@@ -68,7 +68,7 @@ async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }:
     return;
   }
   // A message that the bot keeps updating sends its files again with each update.
-  if (!(await isFirst(tx, `file:${row.key}:${name}`, deps.clock))) return;
+  if (!(await markDelivery(tx, `file:${row.key}:${name}`, deps.clock))) return;
   const { channelId, thread, ephemeralTo } = row.to;
   const to =
     ephemeralTo === undefined

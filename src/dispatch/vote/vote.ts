@@ -1,10 +1,10 @@
 // Opens the vote form from the stored request, and casts or withdraws a vote.
 
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
-import { matchedRisks } from "../../approvals/policy/matched-risks.ts";
+import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
+import { matchedRiskFilter } from "../../approvals/policy/matched-risks.ts";
 import { formatExamples } from "../../approvals/policy/reason.ts";
 import { checkVote } from "../../approvals/quorum/may-vote.ts";
-import { stepUpFor } from "../../approvals/quorum/step-up.ts";
+import { requiredStepUp } from "../../approvals/quorum/step-up.ts";
 import { formatState, sentence } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { code, type Message, message, person } from "../../core/messages/message.ts";
@@ -48,7 +48,7 @@ export async function openVote(
     return refusal;
   }
   const context = await formContext(deps, { request, voter, diagnoseAs });
-  const facts = { ...context, isMatched: matchedRisks(deps.policy(), request) };
+  const facts = { ...context, isMatched: matchedRiskFilter(deps.policy(), request) };
   const rule = choice === "deny" ? "required" : (request.requirement?.reasonToApprove.kind ?? "optional");
   return {
     request: request.id,
@@ -103,7 +103,7 @@ async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promise<Refus
   }
   const wrong = (await isOwnCard(deps, request, card)) ? null : await checkAwayFromCard(deps, input);
   if (wrong !== null) return wrong;
-  if (request.isUnreadable === true && choice === "approve") return unreadable(request);
+  if (request.isUnreadable === true && choice === "approve") return unreadableRequestRefusal(request);
   const { eligibilities } = await lookUpVoters(deps.people, request, voter.account.userId);
   return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), eligibilities });
 }
@@ -179,12 +179,12 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
   }
   // Tell the voter if their denial does not end the request.
   const closesForm = choice === "approve" || voted.state === "denied";
-  return { kind: "message", message: thanks(voted, choice), audience: "asker", closesForm };
+  return { kind: "message", message: voteRecordedMessage(voted, choice), audience: "asker", closesForm };
 }
 
 async function stepUpDemands({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
   const { eligibilities } = await lookUpVoters(people, request, voter.account.userId);
-  return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, eligibilities);
+  return requiredStepUp(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, eligibilities);
 }
 
 async function offerSignIn(deps: Deps, pending: PendingStepUp): Promise<Reply> {
@@ -239,7 +239,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
   });
 }
 
-export function thanks(request: Request, choice: "approve" | "deny"): Message {
+export function voteRecordedMessage(request: Request, choice: "approve" | "deny"): Message {
   const text = formatVoteOutcome(request, choice);
   return message(`Your ${choice === "approve" ? "approval" : "denial"} of ${request.id} is recorded.`, [
     {

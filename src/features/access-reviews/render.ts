@@ -1,6 +1,6 @@
 // Renders the messages of an access review. They hold only counts, because the details are for reviewers.
 
-import { notRead } from "../../changes/render/gaps.ts";
+import { incompleteWarningParts } from "../../changes/render/gaps.ts";
 import { type Message, message, type Part, personName, time } from "../../core/messages/message.ts";
 import { type AccessReview, formatAccessReviewScope, formatUnansweredRule } from "../../core/records/access-review.ts";
 
@@ -32,7 +32,7 @@ export function accessReviewMessage(review: AccessReview, text = formatAccessRev
   ];
   return message(text, [
     { kind: "text", icon: "info", text: [text] },
-    ...notRead(review.gaps),
+    ...incompleteWarningParts(review.gaps),
     ...(review.state === "open" ? question : []),
   ]);
 }

@@ -24,7 +24,7 @@ import { parse } from "../../dispatch/parse/parse.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
 import { bindingDigest } from "./model/gather.ts";
 import { recordItem, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
-import { deleteUnanswered, endUnanswered } from "./unanswered.ts";
+import { deleteUnansweredBinding, endUnansweredGrant } from "./unanswered.ts";
 
 type Result = Pick<AccessReviewItem, "state" | "request" | "says">;
 
@@ -87,7 +87,7 @@ async function endGrant(revocation: Revocation, id: RequestId): Promise<Result> 
     const person = await findRevoker(revocation);
     if (isRefusal(person)) return refusedResult(person);
     const refusal = await (revocation.answer.by === null
-      ? endUnanswered(revocation, person, id)
+      ? endUnansweredGrant(revocation, person, id)
       : runRevokeCommand(revocation, person, `revoke ${id}`));
     if (refusal !== null && refusal.code !== "grant-over") return refusedResult(refusal);
   }
@@ -131,7 +131,7 @@ async function deleteBinding(
   if (!/^[\w.:@-]+$/.test(object.name))
     return { state: "not revoked", says: "Its name can't be typed in a command. Delete it with kubectl." };
   const refusal = await (answer.by === null
-    ? deleteUnanswered(revocation, person, object)
+    ? deleteUnansweredBinding(revocation, person, object)
     : runRevokeCommand(revocation, person, command));
   return refusal === null ? requestResult(await findDeleteRequest()) : refusedResult(refusal);
 }

@@ -11,7 +11,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
@@ -31,7 +31,7 @@ interface UnansweredItem {
 const deletionReason = ({ id }: AccessReviewItem): string => `access review ${id}: nobody answered in time`;
 
 /** The bot ends the grant by itself, as it ends one that expires. */
-export async function endUnanswered(
+export async function endUnansweredGrant(
   { handling, campaign, item }: UnansweredItem,
   person: Person,
   id: RequestId,
@@ -64,7 +64,7 @@ export async function endUnanswered(
 }
 
 /** `person` runs as the unattended account. The votes for the review do not count for the deletion. */
-export async function deleteUnanswered(
+export async function deleteUnansweredBinding(
   { handling, campaign, item }: UnansweredItem,
   person: Person,
   binding: Locator,
@@ -107,7 +107,7 @@ export async function deleteUnanswered(
     askedIn: { channelId, ts: null },
     step: {
       under: { request: campaign.request, met: null, step: item.id, account, why: "No reviewer answered in time." },
-      claim: (tx) => isFirst(tx, deliveryKey, deps.clock),
+      claim: (tx) => markDelivery(tx, deliveryKey, deps.clock),
     },
   });
   return isRefusal(created) ? created : null;

@@ -2,14 +2,14 @@
 
 import type { Tx } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { everything } from "../../dispatch/restore/requests.ts";
-import { changeGrantIn } from "./store-grant.ts";
+import { unlimited } from "../../dispatch/restore/requests.ts";
+import { changeGrantInTx } from "./store-grant.ts";
 
 export async function resetGrantsAfterRestore(deps: Deps, tx: Tx): Promise<void> {
   const end = { kind: "end", how: "not-confirmed", by: null, reason: "the store was restored" } as const;
-  for (const grant of await tx.grants.list({ states: ["planned", "active"], limit: everything })) {
+  for (const grant of await tx.grants.list({ states: ["planned", "active"], limit: unlimited })) {
     if (grant.tokenOf !== null) await tx.grantTokens.erase(grant.tokenOf);
     const mayHaveBegun = grant.state === "planned" && (grant.notBefore ?? 0) <= deps.clock.now();
-    if (mayHaveBegun) await changeGrantIn(deps, tx, grant.id, end);
+    if (mayHaveBegun) await changeGrantInTx(deps, tx, grant.id, end);
   }
 }

@@ -3,7 +3,7 @@ import type { GrantReads } from "../../core/ports/store.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { Rename } from "../../core/records/known-clusters.ts";
 import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
-import { whereText } from "./model/grant-draft.ts";
+import { formatGrantScope } from "./model/grant-draft.ts";
 
 /** Returns undefined for a membership in another system. */
 export const clusterOfGrant = ({ objects }: Grant): string | undefined => objects.at(-1)?.cluster;
@@ -31,7 +31,7 @@ function renameGrantCluster(grant: Grant, rename: Rename): Grant | null {
   return {
     ...grant,
     revision: grant.revision + 1,
-    where: whereText(cluster, binding.namespace),
+    where: formatGrantScope(cluster, binding.namespace),
     objects: grant.objects.map((object) => ({ ...object, cluster })),
     probe: grant.probe && { ...grant.probe, cluster },
   };

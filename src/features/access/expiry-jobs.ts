@@ -8,10 +8,10 @@ import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { clusterOfGrant } from "./cluster-records.ts";
-import { endJob, endRetryDelayMs, nextWarning, warningDue } from "./model/grant-jobs.ts";
+import { endJob, endRetryDelayMs, findDueWarning, nextWarningOrPollAt } from "./model/grant-jobs.ts";
 import { notifyGrantHolder } from "./notify.ts";
-import { isOutlived } from "./overlap.ts";
-import { isOfGrant, removeGrant } from "./remove.ts";
+import { hasLongerGrant } from "./overlap.ts";
+import { isGrantObject, removeGrant } from "./remove.ts";
 import { changeGrant } from "./store-grant.ts";
 
 type JobResult = undefined | { readonly againAt: number };
@@ -79,15 +79,15 @@ export async function watchGrant(deps: Deps, job: Job): Promise<JobResult> {
   }
   const now = deps.clock.now();
   await warn(deps, grant, now);
-  const next = nextWarning(grant, now);
+  const next = nextWarningOrPollAt(grant, now);
   return next === null ? undefined : { againAt: next };
 }
 
 /** Sends each warning once, even if the job runs again. */
 async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
-  const due = warningDue(grant, now);
+  const due = findDueWarning(grant, now);
   const endsAt = grant.endsAt ?? 0;
-  if (due === null || (await isOutlived(deps, grant))) return;
+  if (due === null || (await hasLongerGrant(deps, grant))) return;
   await deps.store.transact(async (tx) => {
     if (!(await tx.seen.mark(`grant-warn:${grant.id}:${endsAt}:${due}`, endsAt + dayMs))) return;
     await notifyGrantHolder(tx, grant, "ends-soon", endsAt - now);
@@ -102,7 +102,7 @@ async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
   const cluster = binding === undefined ? null : deps.clusters.get(binding.cluster);
   if (binding === undefined || cluster === null) return false;
   const live = await cluster.read(binding);
-  if (isRefusal(live) || (live !== null && isOfGrant(live, grant, binding))) return false;
+  if (isRefusal(live) || (live !== null && isGrantObject(live, grant, binding))) return false;
   return !isRefusal(await cluster.identity("fresh")) && !(await wasRenamed(deps, grant));
 }
 

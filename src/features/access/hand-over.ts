@@ -9,7 +9,7 @@ import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { changeGrantIn, grantEvent } from "./store-grant.ts";
+import { changeGrantInTx, grantEvent } from "./store-grant.ts";
 
 /**
  * Only the holder gets it. The hand-over is recorded and the token erased in one durable transaction before it is
@@ -42,7 +42,7 @@ async function takeToken(
   if (refusal !== null) return refusal;
   const issued = grant.tokenOf === null ? null : await tx.grantTokens.take(grant.tokenOf);
   if (issued === null) return refuseNoToken(grant);
-  const marked = await changeGrantIn(deps, tx, id, { kind: "handed-over", to });
+  const marked = await changeGrantInTx(deps, tx, id, { kind: "handed-over", to });
   if (isRefusal(marked)) throw new Error(`grant ${id} changed within its own transaction`);
   return { grant: marked, issued };
 }

@@ -7,7 +7,7 @@ import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
 import { resetGrantsAfterRestore } from "./after-restore.ts";
 import { grantRecords } from "./cluster-records.ts";
 import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
-import { makeTokenFirst } from "./make-token.ts";
+import { createTokenBeforeBinding } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
 import { grantsPort } from "./port.ts";
 import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
@@ -35,7 +35,7 @@ export const accessFeature: Feature = {
   onRestore: resetGrantsAfterRestore,
   clusterRecords: grantRecords,
   onTransition: syncGrantWithRequest,
-  beforeChange: makeTokenFirst,
+  beforeChange: createTokenBeforeBinding,
   effect(deps, id, change) {
     const membership = findMembership(change);
     if (membership === null) return null;

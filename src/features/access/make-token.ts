@@ -18,7 +18,7 @@ import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { leaseMs } from "../../dispatch/execute/context.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import type { NextChange } from "../../dispatch/feature.ts";
-import type { CutShort, ExecutionContext } from "../../dispatch/handling.ts";
+import type { EarlyOutcome, ExecutionContext } from "../../dispatch/handling.ts";
 import { findTokenObject } from "../../dispatch/plan/token-right.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
@@ -29,11 +29,11 @@ const toleranceMs = 5_000;
  * Runs before the last change of a token plan, which is the binding. The token grants nothing until the binding exists,
  * and never outlives the period that starts then. If a crash loses the token, nobody has seen it, so another is made.
  */
-export async function makeTokenFirst(
+export async function createTokenBeforeBinding(
   execution: ExecutionContext,
   request: Request,
   { index, holder, isResumed }: NextChange,
-): Promise<null | CutShort> {
+): Promise<null | EarlyOutcome> {
   const { plan } = request;
   if (plan.access?.credential !== "token" || index !== plan.changes.length - 1) return null;
   const { deps } = execution;
@@ -99,7 +99,7 @@ async function storeToken(
   deps: Deps,
   request: Request,
   input: { readonly holder: Holder; readonly wanted: TokenRequest; readonly issued: IssuedToken },
-): Promise<null | CutShort> {
+): Promise<null | EarlyOutcome> {
   const { holder, wanted, issued } = input;
   const isStored = await deps.store.transact(async (tx) => {
     const now = await tx.requests.get(request.id);
@@ -142,6 +142,6 @@ function tokenCallEvent(request: Request, { account }: TokenRequest, { code, mes
   });
 }
 
-function stoppedOutcome(refusal: Refusal): CutShort {
+function stoppedOutcome(refusal: Refusal): EarlyOutcome {
   return { kind: "stopped", outcome: "failed", message: `No token was made: ${refusal.message} ${refusal.hint}` };
 }

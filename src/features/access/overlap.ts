@@ -31,7 +31,7 @@ export async function overlappingGrants(
 }
 
 /** Whether the holder has a longer grant of the same role, scope and credential, and so won't notice this one end. */
-export async function isOutlived({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
+export async function hasLongerGrant({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
   const { role, where, credential, beneficiary } = grant;
   if (credential === "token") return false;
   const held = await store.grants.list({ states: ["active"], beneficiaryUserId: beneficiary.userId, limit: maxGrants });

@@ -1,15 +1,15 @@
 // Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
 import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
-import { canFill } from "../../approvals/quorum/quorum.ts";
+import { isNamedByNeed } from "../../approvals/quorum/quorum.ts";
 import { grantOverRefusal, noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
-import type { Grant, TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem, Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
-import { temporaryChangeThings } from "../../dispatch/temporary/record.ts";
+import { listTemporaryChanges } from "../../dispatch/temporary/record.ts";
 import { checkMayEndGrant } from "./model/may-end.ts";
 import type { EndGrantOptions, Grants } from "./model/port.ts";
 import { shortenGrant } from "./shorten.ts";
@@ -66,7 +66,7 @@ async function isWritten(deps: Deps, id: RequestId): Promise<boolean> {
 export async function isRequestApprover(deps: Deps, id: RequestId, person: Person): Promise<boolean> {
   const requirement = (await deps.store.requests.get(id))?.requirement ?? null;
   if (requirement === null) return false;
-  return canFill(requirement.need, person.groups) || isVetoer(requirement, person.groups);
+  return isNamedByNeed(requirement.need, person.groups) || isVetoer(requirement, person.groups);
 }
 
 /** This only waits. The `grant-end` job does the removal. */
@@ -83,7 +83,7 @@ async function waitUntilGone(deps: Deps, ending: Grant): Promise<Grant> {
 const maxListed = 200;
 
 /** Lists grants, planned starts and everything else that ends by itself, soonest end first. */
-async function listTemporary(deps: Deps): Promise<readonly TemporaryThing[]> {
+async function listTemporary(deps: Deps): Promise<readonly ExpiringItem[]> {
   const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: maxListed });
   const starts = await deps.store.requests.list({ states: ["approved"], limit: maxListed });
   const others = await Promise.all([
@@ -93,19 +93,19 @@ async function listTemporary(deps: Deps): Promise<readonly TemporaryThing[]> {
   const now = deps.clock.now();
   const planned = starts
     .filter(({ plan }) => plan.access === undefined && (plan.notBefore ?? now) > now)
-    .map(({ id, plan, requester }): TemporaryThing => {
+    .map(({ id, plan, requester }): ExpiringItem => {
       return { id, what: plan.title, userId: requester.userId, from: plan.notBefore ?? null, until: null };
     });
   const all = [
     ...grants.map((grant) => toTemporaryThing(grant)),
     ...planned,
-    ...(await temporaryChangeThings(deps)),
+    ...(await listTemporaryChanges(deps)),
     ...others.flat(),
   ];
   return all.sort((a, b) => (a.until ?? a.from ?? 0) - (b.until ?? b.from ?? 0));
 }
 
-function toTemporaryThing(grant: Grant): TemporaryThing {
+function toTemporaryThing(grant: Grant): ExpiringItem {
   const { id, role, where, beneficiary, notBefore, lengthMs, endsAt } = grant;
   const isPlanned = grant.state === "planned";
   const until = endsAt ?? (notBefore === null ? null : notBefore + lengthMs);

@@ -110,11 +110,11 @@ async function removeObject(
 async function readOwnObject(cluster: Cluster, grant: Grant, object: ObjectRef): Promise<KubeObject | null | string> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live.message;
-  return live !== null && isOfGrant(live, grant, object) ? live : null;
+  return live !== null && isGrantObject(live, grant, object) ? live : null;
 }
 
 /** Anyone who may write the object can remove its label, but its uid stays. */
-export function isOfGrant(live: KubeObject, grant: Grant, object: ObjectRef): boolean {
+export function isGrantObject(live: KubeObject, grant: Grant, object: ObjectRef): boolean {
   const isSame = object.uid !== "" && textAt(live, "metadata", "uid") === object.uid;
   return isSame || readGrantId(mapAt(live, "metadata", "labels")) === grant.id;
 }

@@ -10,8 +10,8 @@ import type { Invocation } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
-import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import { actAs, commandContextOfRequest } from "../../dispatch/execute/context.ts";
+import { originOfRequest, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { commandContextOfRequest, contextAsRequester } from "../../dispatch/execute/context.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke-again.ts";
 import { planChanges } from "../../dispatch/plan/drift.ts";
@@ -39,7 +39,7 @@ export async function shortenGrant(executionDeps: ExecutionDeps, input: ShortenI
   const action = deps.verbs.get(invocation.verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, requestAgainHint(request));
-  const execution = await actAs(executionDeps, request);
+  const execution = await contextAsRequester(executionDeps, request);
   if (isRefusal(execution)) return execution;
   const { requester } = execution;
   if (isRefusal(requester)) return requester;
@@ -54,7 +54,7 @@ export async function shortenGrant(executionDeps: ExecutionDeps, input: ShortenI
   const question = await withIncidents(
     deps,
     await buildQuestion(deps, invoked, plan, questionContext),
-    requestedIn(request),
+    originOfRequest(request),
   );
   if (isRefusal(question)) return question;
   const decision = decidePolicy(deps.policy(), question);

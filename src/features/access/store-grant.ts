@@ -14,13 +14,13 @@ import { notifyGrantHolder } from "./notify.ts";
 
 /** Applies the event in a transaction of its own. If it is refused, nothing changes. */
 export async function changeGrant(deps: Deps, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
-  const changed = await deps.store.transact((tx) => changeGrantIn(deps, tx, id, event));
+  const changed = await deps.store.transact((tx) => changeGrantInTx(deps, tx, id, event));
   if (!isRefusal(changed)) deps.nudge();
   return changed;
 }
 
 /** Like `changeGrant`, but within the caller's transaction. */
-export async function changeGrantIn(deps: Deps, tx: Tx, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
+export async function changeGrantInTx(deps: Deps, tx: Tx, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
   const grant = await tx.grants.get(id);
   if (grant === null) return noSuchGrant(id);
   const stepped = stepGrant(grant, event, deps.clock.now());

@@ -10,7 +10,7 @@ import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { GrantToken } from "./model/grant-lifecycle.ts";
-import { changeGrantIn } from "./store-grant.ts";
+import { changeGrantInTx } from "./store-grant.ts";
 
 /** A new grant's objects, as read back from the cluster. */
 export interface Activation {
@@ -35,7 +35,7 @@ export async function syncGrantWithRequest(deps: Deps, tx: Tx, request: Request)
     await storePlanned(tx, request, existing);
   if (existing === null || existing.state !== "planned" || !isOver(request) || request.state === "done") return;
   const written = request.execution?.steps.some((step) => step.state !== "not-started") ?? false;
-  await changeGrantIn(
+  await changeGrantInTx(
     deps,
     tx,
     request.id,
@@ -141,7 +141,7 @@ export async function activateGrant(
   const { access } = request.plan;
   if (access === undefined) return null;
   const { objects, activeAt, token } = activation;
-  const changed = await changeGrantIn(
+  const changed = await changeGrantInTx(
     deps,
     tx,
     access.grant,

@@ -3,7 +3,7 @@
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall } from "../../core/ports/agents.ts";
-import type { AccountOf } from "../../core/ports/resource-server.ts";
+import type { FindAccount } from "../../core/ports/resource-server.ts";
 import { type AgentsConfig, agentsOff, identifyAgent } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -12,7 +12,7 @@ import { type PersonRate, personRate } from "../../dispatch/rate.ts";
 /** Returns the person with their agent if the token has one of these scopes. Each call counts against the limits. */
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
 
-export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
+export function makeAdmit(deps: Deps, accountOf: FindAccount): Admit {
   const checkRate = createRateCheck();
   return async ({ bearer, ownName }, ...scopes) => {
     const { agents } = deps.inForce();

@@ -8,15 +8,15 @@ import { plainText } from "../../core/messages/plain-text.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import type { Agent } from "../../core/records/agent.ts";
-import { isOnlyAnswered } from "../../core/records/http-call.ts";
+import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, planRemarks } from "../../core/records/plan.ts";
 import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
-import { verdictFor } from "../../dispatch/after-change/readers.ts";
+import { verdictTextFor } from "../../dispatch/after-change/readers.ts";
 import { findMissingApprovals } from "../../dispatch/decide/eligibility.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { haltNow } from "../../dispatch/request/on-hold.ts";
+import { currentHaltText } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 const maxWaitMs = 30_000;
@@ -96,8 +96,10 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
   const { missing, eligible } = await findMissingApprovals(deps.people, request);
   const message = missing === "" ? request.says || `It ${formatState(request)}.` : `Waiting for ${missing}.`;
   // An approved plan already says what blocks it.
-  const halted = missing === "" ? null : await haltNow(deps, request.requester);
-  const more = [halted, await verdictFor(deps, request, person)].flatMap((note) => (note === null ? [] : [` ${note}`]));
+  const halted = missing === "" ? null : await currentHaltText(deps, request.requester);
+  const more = [halted, await verdictTextFor(deps, request, person)].flatMap((note) =>
+    note === null ? [] : [` ${note}`],
+  );
   return {
     id,
     version,
@@ -133,6 +135,6 @@ const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollow
 
 function verificationReach({ plan }: Request): PlanView["reach"] {
   if (plan.followUp !== null) return "first-part";
-  if (plan.changes.some(isOnlyAnswered)) return "answer";
+  if (plan.changes.some(isHttpCall)) return "answer";
   return findRunbookChange(plan)?.repeat ? "schedule" : "whole";
 }

@@ -9,7 +9,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { PersonRate } from "../../dispatch/rate.ts";
-import { proposedWith } from "../../dispatch/request/proposals.ts";
+import { findByIdempotencyKey } from "../../dispatch/request/proposals.ts";
 import { isErased } from "../../dispatch/request/repeated-command.ts";
 import { runAgentCommand } from "./run-command.ts";
 
@@ -23,7 +23,7 @@ export async function propose(
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
   const proposing = { key: proposalKey(person, proposal), manifest: proposal.manifest };
   // Look up the key before planning. After the change is made, the same command may mean another change, or none.
-  const earlier = await proposedWith(commandDeps.deps.store.requests, proposing);
+  const earlier = await findByIdempotencyKey(commandDeps.deps.store.requests, proposing);
   if (earlier !== null)
     return isRefusal(earlier)
       ? earlier

@@ -5,7 +5,7 @@ import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
-import { credentialInCommand, reportCredential } from "../../dispatch/credentials.ts";
+import { checkNoCredential, reportCredential } from "../../dispatch/credentials.ts";
 import { replyAs } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { withNextCommand } from "../../dispatch/parse/next-command.ts";
@@ -41,7 +41,7 @@ export async function runAgentCommand(
     );
   const typed = buildCommandInput(commandDeps, person, command);
   const { input, parsed } = await respell(deps, typed, parse(typed.text, deps.verbs));
-  const leak = credentialInCommand(input, parsed) ?? credentialRefusal("reason", credentialKinds(command.reason ?? ""));
+  const leak = checkNoCredential(input, parsed) ?? credentialRefusal("reason", credentialKinds(command.reason ?? ""));
   if (leak !== null) {
     const command = isRefusal(parsed) ? "a command" : parsed.action.name;
     await reportCredential(deps, input.origin, { command, refusal: leak, by: person });

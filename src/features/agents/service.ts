@@ -3,20 +3,20 @@
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall, AgentService } from "../../core/ports/agents.ts";
-import type { AccountOf } from "../../core/ports/resource-server.ts";
+import type { FindAccount } from "../../core/ports/resource-server.ts";
 import { agentReads } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { guard } from "../../dispatch/guard.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { personRate } from "../../dispatch/rate.ts";
-import { agentsHalted } from "../../dispatch/request/on-hold.ts";
+import { checkAgentsNotHalted } from "../../dispatch/request/on-hold.ts";
 import { makeAdmit } from "./admit.ts";
 import { getAgentPlan, withdraw } from "./plans.ts";
 import { attemptsPerMinute, propose } from "./propose.ts";
 import { runAgentCommand } from "./run-command.ts";
 
-export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf): AgentService {
+export function makeAgentService(commandDeps: CommandDeps, accountOf: FindAccount): AgentService {
   const { deps } = commandDeps;
   const admit = makeAdmit(deps, accountOf);
   const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
@@ -28,7 +28,7 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: AccountOf)
     });
   // A halted agent can still read the outcome of its plans, and withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
-    asPerson(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
+    asPerson(call, [scope], async (person) => (await checkAgentsNotHalted(deps.store)) ?? work(person));
   return {
     admit: (call, scope) => unlessHalted(call, scope, async () => null),
     read: (call, command, manifest) =>

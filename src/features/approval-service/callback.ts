@@ -5,7 +5,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 
 const [minRetryMs, maxRetryMs] = [2_000, 300_000];
 
-export async function callBack(
+export async function sendCallback(
   { store, statements, clock, log }: Deps,
   job: Job,
   signal: AbortSignal,

@@ -1,17 +1,17 @@
 // The feature for the approval service: other programs ask for approval over HTTP, and get a signed statement.
 import type { Feature } from "../../dispatch/feature.ts";
-import { callBack } from "./callback.ts";
+import { sendCallback } from "./callback.ts";
 import { loadCheckedCallers, loadUsableCallers } from "./callers.ts";
 import { callerSystem } from "./effect.ts";
 import { approvalRoutes } from "./http/service.ts";
 import { issueIfUnapproved } from "./issue.ts";
-import { statement } from "./model/verb.ts";
+import { statementAction } from "./model/verb.ts";
 import { createApprovalService } from "./service.ts";
 
 export const approvalServiceFeature: Feature = {
   name: "approval-service",
-  internalVerbs: [statement],
-  jobs: { callback: ({ deps }, job, signal) => callBack(deps, job, signal) },
+  internalVerbs: [statementAction],
+  jobs: { callback: ({ deps }, job, signal) => sendCallback(deps, job, signal) },
   serve({ handling, inForce, secrets }) {
     const { statements, clock } = handling.deps;
     if (statements === undefined) throw new Error("dispatch was opened without statements");

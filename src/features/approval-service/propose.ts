@@ -21,7 +21,7 @@ import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { createRequest, type NewRequest } from "../../dispatch/request/create.ts";
 import type { ApprovalBody } from "./model/request-body.ts";
 import { displayValue } from "./model/strict-json.ts";
-import { statement } from "./model/verb.ts";
+import { statementAction } from "./model/verb.ts";
 
 export interface Call {
   readonly caller: Caller;
@@ -46,12 +46,12 @@ export async function propose(
   if (isRefusal(person)) return { refusal: person };
   const authors = await resolveAuthors(deps, statements, { ...call.asked, person });
   if (isRefusal(authors)) return { refusal: authors, person };
-  const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: callArgs(call) });
+  const invoked = await invokeAgain(deps.clusters, statementAction, { verb: statementVerb, args: callArgs(call) });
   if (isRefusal(invoked)) return { refusal: invoked, person };
   const [requestId, now, channelId] = [newRequestId(deps.random), deps.clock.now(), deps.channels.approvals];
   const commandContext = { person, requestedAt: now, channelId, requestId, reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await preparePlan(deps, portsFor(person, statement), { ...invoked, commandContext, digestKey });
+  const plan = await preparePlan(deps, portsFor(person, statementAction), { ...invoked, commandContext, digestKey });
   if (isRefusal(plan)) return { refusal: plan, person };
   const question = await buildQuestion(deps, invoked, plan, { person, now, dryRun: false, reason });
   if (isRefusal(question)) return { refusal: question, person };

@@ -6,7 +6,7 @@ import { callerKey, findStatementChange } from "../../core/records/statement.ts"
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
+import { asHalted, currentHaltText } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { type AcceptedCall, type IncomingCall, takeApprovalCall } from "./handle-call.ts";
 
@@ -36,7 +36,7 @@ export function createApprovalService(commandDeps: CommandDeps, statements: Stat
       for (;;) {
         const request = await findOwnRequest(deps, caller, id);
         if (isRefusal(request) || request.statement !== undefined) return request;
-        if (deps.clock.now() >= until) return asHalted(request, await haltNow(deps));
+        if (deps.clock.now() >= until) return asHalted(request, await currentHaltText(deps));
         await deps.clock.wait(pollIntervalMs, signal);
         if (signal.aborted) return request;
       }

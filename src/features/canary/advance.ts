@@ -16,7 +16,7 @@ import { recordOutcome } from "../../dispatch/temporary/record-undo.ts";
 import { hasValue, readTemporaryTarget, undoOutcome } from "../../dispatch/temporary/undo.ts";
 import { checkRouteAccepted } from "../../kubernetes/route-status.ts";
 import { splitAt, splitPatch } from "../../kubernetes/routes.ts";
-import { measureCanary, stillAllowed } from "./measure.ts";
+import { authorizeCanary, measureCanary } from "./measure.ts";
 import { showCanary } from "./show.ts";
 import { judgeTraffic } from "./verdict.ts";
 
@@ -43,7 +43,7 @@ async function runStep(deps: Deps, temporary: RunningCanary, live: KubeObject): 
   const { canary, course, object: route } = temporary;
   const request = await deps.store.requests.get(temporary.id);
   if (request === null) return rollBack(deps, temporary, "Its request is no longer stored.");
-  const person = await stillAllowed(deps, request);
+  const person = await authorizeCanary(deps, request);
   if (isRefusal(person))
     return void (await (transientCodes.includes(person.code) ? judgeStep : rollBack)(deps, temporary, person.message));
   const cluster = clustersAs(deps.clusters, person, request.plan.verb).get(route.cluster);
@@ -111,7 +111,7 @@ async function shiftTraffic(
   const { id, canary, call, object } = temporary;
   const next = splitAt(live, canary.to, percent);
   // Check again, because Prometheus may have taken seconds. After a refusal, the next check of the canary deals with it.
-  if (isRefusal(await stillAllowed(deps, request))) return;
+  if (isRefusal(await authorizeCanary(deps, request))) return;
   const isIntended = await updateIfSameStep(deps, temporary, async (stored, tx) => {
     if (stored.course?.next !== null) return;
     await tx.temporaryChanges.put({ ...stored, course: { ...stored.course, next } });

@@ -1,5 +1,5 @@
 // Checks before each canary step that the canary is still allowed, and measures its new version.
-import { isEnough } from "../../approvals/policy/steps.ts";
+import { hasEnoughApprovals } from "../../approvals/policy/steps.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -8,7 +8,7 @@ import type { ServedRequests } from "../../core/ports/gauge.ts";
 import type { PlannedCanary } from "../../core/records/canary.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { readServed } from "../../dispatch/after-change/metrics.ts";
+import { readServedRequests } from "../../dispatch/after-change/metrics.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { refuseDenied } from "../../dispatch/decide/denied.ts";
 import { checkSamePerson, lookUpRequester } from "../../dispatch/decide/requester.ts";
@@ -17,7 +17,7 @@ import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 
 /** Returns the requester's current state, if the canary may continue. */
-export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
+export async function authorizeCanary(deps: Deps, request: Request): Promise<Person | Refusal> {
   const options = { throughFreezes: goesThroughFreezes(deps, request) };
   const person = (await checkMayWrite(deps, request, options)) ?? (await lookUpRequester(deps, request));
   if (isRefusal(person)) return person;
@@ -25,7 +25,7 @@ export async function stillAllowed(deps: Deps, request: Request): Promise<Person
     checkSamePerson(request.requester, person) ?? (await decideAgain(deps, request, request.plan, options));
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: request.plan.verb });
-  if (isEnough(request.requirement, decision)) return person;
+  if (hasEnoughApprovals(request.requirement, decision)) return person;
   return refuse("not-eligible", "The policy now asks for more approvals.", "Request it again.");
 }
 
@@ -53,6 +53,6 @@ export async function measureCanary(
   if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
   const server = deps.systems.gauges().find((candidate) => candidate.key === key);
   if (server === undefined) return { broken: `${key} is no longer configured.` };
-  const served = await readServed(deps, server, { person, workload: ref, ...range });
+  const served = await readServedRequests(deps, server, { person, workload: ref, ...range });
   return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);
 }

@@ -3,7 +3,7 @@
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checksPort } from "./port.ts";
-import { rememberNow } from "./remember.ts";
+import { tryStoreFindings } from "./remember.ts";
 import { runReport } from "./reports/run.ts";
 import { scheduleReports } from "./reports/schedule.ts";
 
@@ -17,6 +17,6 @@ export const checksFeature: Feature = {
   async afterRead(deps, { person }, answer) {
     // An account's findings are remembered where its answer is posted.
     if (isRefusal(answer) || answer.remember === undefined || person.runsAs !== undefined) return answer;
-    return rememberNow(deps, answer);
+    return tryStoreFindings(deps, answer);
   },
 };

@@ -5,10 +5,10 @@ import type { Job } from "../../core/ports/store.ts";
 import { listGates } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
+import { endedUnapproved, findDeploymentRequest } from "../../dispatch/request/deployments.ts";
 import { offerKey, propose } from "./propose.ts";
 import { reject } from "./reject.ts";
 
@@ -44,7 +44,7 @@ export async function pollDeployments({
 export async function takeDelivery(deps: Deps, { instance, repository, run, digest }: Delivery): Promise<void> {
   const job = buildJob([instance, repository, run, digest], deps.clock.now());
   await deps.store.transact(async (tx) => {
-    if (await isFirst(tx, job.id, deps.clock)) await tx.jobs.put(job);
+    if (await markDelivery(tx, job.id, deps.clock)) await tx.jobs.put(job);
   });
   deps.nudge();
 }
@@ -69,7 +69,7 @@ export async function syncDeployments(
 
 async function advance(commandDeps: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
   const { deps } = commandDeps;
-  const request = await requestFor(deps.store.requests, deployment.key);
+  const request = await findDeploymentRequest(deps.store.requests, deployment.key);
   if (request !== undefined) {
     const why = `Request ${request.id} ended as ${request.state}.`;
     if (endedUnapproved(request)) await reject(deps, gate, { deployment, request, why });

@@ -5,7 +5,7 @@ import { deploymentName, type NamedGate, type WaitingDeployment } from "../../co
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import { replyAs } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
@@ -32,7 +32,7 @@ export async function propose(commandDeps: CommandDeps, gate: NamedGate, deploym
     why = `It could not be requested for ${login}. ${refusal.message}`;
   }
   await deps.store.transact(async (tx) => {
-    if (!(await isFirst(tx, offerKey(deployment), deps.clock))) return;
+    if (!(await markDelivery(tx, offerKey(deployment), deps.clock))) return;
     await tx.outbox.put({
       key: offerKey(deployment),
       living: true,

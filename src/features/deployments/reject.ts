@@ -4,7 +4,7 @@ import { deploymentName, type Gate, type WaitingDeployment } from "../../core/po
 import type { Request } from "../../core/records/request.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent, requestEvent } from "../../dispatch/audit-events.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { offerKey } from "./propose.ts";
 
@@ -29,13 +29,13 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
       : requestEvent("deployment.rejected", request, recorded);
   };
   const maySend = await store.transact(async (tx) => {
-    if (await isFirst(tx, key, clock)) await appendAudit(tx, event("ok", why), channels.audit);
+    if (await markDelivery(tx, key, clock)) await appendAudit(tx, event("ok", why), channels.audit);
     return tx.seen.mark(`${key}:sending`, clock.now() + sendLockMs);
   });
   if (!maySend) return;
   const sent = await gate.reject(deployment, why);
   await store.transact(async (tx) => {
-    if (!(await isFirst(tx, `${key}:${sent.kind}`, clock))) return;
+    if (!(await markDelivery(tx, `${key}:${sent.kind}`, clock))) return;
     if (sent.kind !== "done") {
       await appendAudit(
         tx,

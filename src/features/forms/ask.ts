@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { exampleText, formatMissingArgument } from "../../dispatch/parse/whole-command.ts";
 import { buildForm, type FormContext } from "./form.ts";
-import { checksItsOwn } from "./questions.ts";
+import { checksOwnArguments } from "./questions.ts";
 import { toFormValues } from "./values.ts";
 
 /** The length that a button's value and a form's state can carry, with room to spare. */
@@ -27,7 +27,7 @@ export async function orForm(
   run: () => Promise<Reply>,
 ): Promise<Reply> {
   const { parsed } = context;
-  if (!checksItsOwn(parsed.action)) return run();
+  if (!checksOwnArguments(parsed.action)) return run();
   // In `freeze for 2h`, the verb would take "for" as the place.
   if (parsed.action.name === "freeze" && toFormValues(parsed).scope === undefined) {
     const bare = { ...parsed, typed: {} };

@@ -54,7 +54,7 @@ const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
 export const findCompound = (verb: string): Compound | null => compounds.get(verb) ?? null;
 
 /** Converts typed arguments into the values of fields. */
-export function split(verb: string, typed: FormValues): FormValues {
+export function splitValues(verb: string, typed: FormValues): FormValues {
   const compound = findCompound(verb);
   if (compound === null) return typed;
   const { [compound.key]: text = "", ...others } = typed;

@@ -2,7 +2,7 @@
 
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { flagName } from "../../dispatch/parse/command-text.ts";
-import { sampleCommand } from "../../dispatch/parse/whole-command.ts";
+import { exampleValue } from "../../dispatch/parse/whole-command.ts";
 import type { Question } from "./questions.ts";
 
 const labelsByPlaceholder: ReadonlyMap<string, string> = new Map([
@@ -73,6 +73,6 @@ export function fieldHint(action: AnyAction, question: Question): string {
     param.summary.replace(/^(the|an?) /, "").toLowerCase() === fieldLabel(action, question).toLowerCase();
   const summary = repeatsLabel || param.summary === "why" ? "" : param.summary.replace(typingAdvice, "");
   const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !/such as|:/.test(summary);
-  const sample = needsSample && key !== "reason" ? sampleCommand(action, key) : undefined;
+  const sample = needsSample && key !== "reason" ? exampleValue(action, key) : undefined;
   return [summary && `${capitalize(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");
 }

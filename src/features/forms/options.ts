@@ -25,7 +25,7 @@ import { grantOptions, requestOptions } from "./open-requests.ts";
 import type { Picker } from "./picker.ts";
 
 /** The prefix of a runbook's name in the field that also offers CronJobs. */
-export const runbookMark = "runbook/";
+export const runbookPrefix = "runbook/";
 
 interface Search {
   readonly action: AnyAction;
@@ -66,7 +66,7 @@ function nameOption({ kind, name, cluster, namespace, typed, object }: KnownName
   if (object !== undefined) return objectOption(object);
   if (kind === "release")
     return { value: `${cluster}:${namespace}/${name}`, label: `${namespace}/${name} on ${cluster}` };
-  const value = kind === "runbook" && isMixed ? `${runbookMark}${name}` : typed;
+  const value = kind === "runbook" && isMixed ? `${runbookPrefix}${name}` : typed;
   return { value, label: kind === "namespace" ? `${name} on ${cluster}` : name, detail: capitalize(kind) };
 }
 

@@ -23,7 +23,7 @@ const neededOptionalParams: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Whether the verb itself may find that an argument is missing. */
-export const checksItsOwn = ({ name }: AnyAction): boolean =>
+export const checksOwnArguments = ({ name }: AnyAction): boolean =>
   neededOptionalParams.has(name) || findCompound(name) !== null;
 
 /** Parameters that a form leaves in the text of its command. */

@@ -11,7 +11,7 @@ import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
-import { runbookMark } from "./options.ts";
+import { runbookPrefix } from "./options.ts";
 import type { Picker } from "./picker.ts";
 import { allQuestions } from "./questions.ts";
 import { checkValues, cleanValues, withValues } from "./values.ts";
@@ -64,7 +64,7 @@ function withSeparateTarget(parsed: Parsed): Parsed {
 function asRunbook(parsed: Parsed, verbs: Verbs): Parsed {
   const action = verbs.get(runRunbookVerb);
   const { target = "" } = parsed.typed;
-  const runbook = target.startsWith(runbookMark) ? target.slice(runbookMark.length) : target;
+  const runbook = target.startsWith(runbookPrefix) ? target.slice(runbookPrefix.length) : target;
   if (parsed.action.name !== "run" || action === undefined || !/^[^/:]+$/.test(runbook)) return parsed;
   return { ...parsed, action, typed: { runbook } };
 }

@@ -6,11 +6,11 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
-import { joinValues, split } from "./compound.ts";
+import { joinValues, splitValues } from "./compound.ts";
 import { allQuestions, type Question, staysInText } from "./questions.ts";
 
 export function toFormValues({ action, typed, reason }: Parsed): FormValues {
-  return { ...split(action.name, typed), ...(reason === null ? {} : { reason }) };
+  return { ...splitValues(action.name, typed), ...(reason === null ? {} : { reason }) };
 }
 
 /** The part of the command that has no field: the verb, its switches, and its cluster and namespace. */

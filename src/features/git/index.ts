@@ -4,7 +4,7 @@ import type { CommitUndos } from "../../core/ports/commit-undos.ts";
 import type { Owner } from "../../core/ports/owner.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
-import { closeLater } from "./run/close-later.ts";
+import { queuePullRequestClose } from "./run/close-later.ts";
 
 export const gitFeature: Feature = {
   name: "git",
@@ -22,7 +22,7 @@ export const gitFeature: Feature = {
   checkStart: checkOwnRight,
   changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },
   goals: { commit: async (...goal) => (await import("./run/follow.ts")).followCommit(...goal) },
-  onRecorded: closeLater,
+  onRecorded: queuePullRequestClose,
   jobs: {
     "close-pull-request": async (commandDeps, job) =>
       (await import("./run/close.ts")).closePullRequest(commandDeps, job),

@@ -1,13 +1,13 @@
 // Decides whether a line that begins with a verb is a phrase, or a mistyped command that should be refused.
 
-import type { Failed } from "../../dispatch/handling.ts";
+import type { FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { Understood } from "./phrases/understand.ts";
 
 /** Flags and `KEY=VALUE` mark a command, not a sentence. So does a verb that takes free text. */
-export function isCommandLine({ parsed, code }: Failed, text: string): boolean {
+export function isCommandLine({ parsed, code }: FailedCommand, text: string): boolean {
   if (code === "no-such-verb") return false;
   const hasProse = "action" in parsed && Object.values(parsed.action.params).some(({ isProse }) => isProse);
   return hasProse || /=|(?<!\S)--?[a-z]/i.test(text.replace(/\bbecause\b.*/is, ""));
@@ -28,7 +28,10 @@ const stopWordPattern =
 const beginsTime = /^(?:between|during|before|after|since|over|around|from|last|past|this|until)$/;
 
 /** Whether to prefer the phrase's reading for a line that the parser could also read. */
-export function isMeant({ text, typed, meant, isRefused }: LineReadings, { isExplained, cues }: Understood): boolean {
+export function prefersPhrase(
+  { text, typed, meant, isRefused }: LineReadings,
+  { isExplained, cues }: Understood,
+): boolean {
   if (meant.action === typed.action) {
     // The phrase's reading of `status nowhere` or `grant me admin for ages` would drop exactly the word that is wrong.
     const keptText = [...Object.values(meant.typed), meant.cluster, meant.namespace].join(" ");

@@ -4,16 +4,16 @@ import { dayMs } from "../../core/time/duration.ts";
 import { wallTimeAt } from "../../core/time/zone.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
-import { type Timed, zonePattern } from "../../dispatch/parse/times.ts";
+import { type TimePhrase, zonePattern } from "../../dispatch/parse/times.ts";
 import { formatPlaceholder } from "../../dispatch/parse/usage.ts";
 import { formatParsed } from "./names/resolution.ts";
 import { limitFlag } from "./phrases/ranges.ts";
-import { type Here, type ScheduleTime, scheduleTimes, toScheduleTime } from "./phrases/schedule-time.ts";
+import { type ScheduleTime, scheduleTimes, type TimeContext, toScheduleTime } from "./phrases/schedule-time.ts";
 import { quote } from "./reply.ts";
 
 export interface DelayedCommand {
   readonly parsed: Parsed;
-  readonly waitsFor: readonly Timed[];
+  readonly waitsFor: readonly TimePhrase[];
   readonly end: string | null;
 }
 
@@ -28,7 +28,7 @@ export interface Answer {
 const ignoredEndNote = (end: string | null): readonly string[] =>
   end === null ? [] : [`Left out: ${quote([end])}. The bot can't wait for that, and undoes nothing then.`];
 
-export function answerFor({ parsed, waitsFor, end }: DelayedCommand, timeContext: Here): Answer {
+export function answerDelayedCommand({ parsed, waitsFor, end }: DelayedCommand, timeContext: TimeContext): Answer {
   if (waitsFor.length === 0) return { commands: [formatParsed(parsed)], notes: ignoredEndNote(end) };
   const texts = waitsFor.map(({ text }) => text);
   const flags = texts.flatMap((text) => limitFlag(text) ?? []);
@@ -76,7 +76,7 @@ export function answerFor({ parsed, waitsFor, end }: DelayedCommand, timeContext
 }
 
 /** Adds the end time to a schedule, which then restores the previous state at that time of day. */
-function withUntil(time: ScheduleTime, end: string | null, timeContext: Here): ScheduleTime | undefined {
+function withUntil(time: ScheduleTime, end: string | null, timeContext: TimeContext): ScheduleTime | undefined {
   const [, until] = /^(?:until|till?) (.+)$/i.exec(end ?? "") ?? [];
   return until === undefined ? undefined : toScheduleTime(`${time.when} until ${until}`, timeContext);
 }
@@ -101,7 +101,7 @@ const defaultDays = 30;
 function scheduledCommand(
   parsed: Parsed,
   { when, words, firstAt }: ScheduleTime,
-  { now, zone }: Here,
+  { now, zone }: TimeContext,
   flags: readonly string[] = [],
 ): string | null {
   const { action, typed, reason, dryRun } = parsed;
@@ -135,7 +135,7 @@ const zoneExamples: readonly (readonly [RegExp, string])[] = [
 /** If only its time zone keeps a time from being understood, says so and explains how to write a zone. */
 function explainUnknownZone(
   time: string,
-  timeContext: Here,
+  timeContext: TimeContext,
 ): { readonly why: string; readonly notes: readonly string[] } | null {
   const [zoneText] = zoneInTime.exec(time) ?? [];
   if (zoneText === undefined || /^(?:utc|gmt)$|\/|^(?:some|any|this|next) /i.test(zoneText)) return null;

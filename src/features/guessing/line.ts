@@ -2,15 +2,16 @@
 
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { plainText } from "../../dispatch/parse/tokens.ts";
 import { type KnownName, knownNames } from "./names/known-names.ts";
 import { nameKinds } from "./names/name.ts";
-import { type Asker, askerAt } from "./names/resolution.ts";
+import { type Asker, findAsker } from "./names/resolution.ts";
 import { maxPhraseLength, type PhraseContext } from "./phrases/understand.ts";
 
 /** Returns the text without a leading prompt or slash command. */
-export const typedPhrase = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
+export const typedPhrase = ({ input }: FailedCommand): string =>
+  plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
 
 /** The data that is looked up once for a line, however it is read. */
 export interface Line {
@@ -20,9 +21,9 @@ export interface Line {
 }
 
 /** Returns null unless the text is a phrase typed by a member. */
-export async function readLine(commandDeps: CommandDeps, failed: Failed): Promise<Line | null> {
+export async function readLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Line | null> {
   const text = typedPhrase(failed);
-  const asker = text.length > maxPhraseLength ? null : await askerAt(commandDeps, failed.input.origin);
+  const asker = text.length > maxPhraseLength ? null : await findAsker(commandDeps, failed.input.origin);
   return asker && { asker, text, known: await loadPhraseContext(asker, text) };
 }
 

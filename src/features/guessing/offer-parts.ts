@@ -3,8 +3,8 @@
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { answerFor, type DelayedCommand } from "./later.ts";
-import type { Here } from "./phrases/schedule-time.ts";
+import { answerDelayedCommand, type DelayedCommand } from "./later.ts";
+import type { TimeContext } from "./phrases/schedule-time.ts";
 import { leftOutNote, toChoices } from "./reply.ts";
 
 export interface Offer {
@@ -15,8 +15,8 @@ export interface Offer {
 }
 
 /** Pure. Nothing runs, not even a read: the person chooses the order. */
-export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, timeContext: Here): Refusal {
-  const answers = parts.map((options) => options.map((command) => answerFor(command, timeContext)));
+export function offerParts({ parts, leftOut, notes }: Offer, code: RefusalCode, timeContext: TimeContext): Refusal {
+  const answers = parts.map((options) => options.map((command) => answerDelayedCommand(command, timeContext)));
   const offers = answers
     .map((options) => options.flatMap(({ commands }) => commands))
     .filter((commands) => commands.length > 0);

@@ -1,10 +1,10 @@
 // Distinguishes a single refused command, whose verb best explains the error, from a sentence with parts or a time.
 
 import { isRefusal } from "../../core/refusal.ts";
-import type { Failed } from "../../dispatch/handling.ts";
+import type { FailedCommand } from "../../dispatch/handling.ts";
 import { findException } from "../../dispatch/parse/extra-words.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
-import { findTimes, type Timed } from "../../dispatch/parse/times.ts";
+import { findTimes, type TimePhrase } from "../../dispatch/parse/times.ts";
 import { isCommandLine } from "./is-meant.ts";
 
 /** A comma inside one of these values does not separate targets. */
@@ -12,7 +12,7 @@ const valuePattern = /"[^"]*"|\S*=\S*[^\s,;]|(?<!\S)--?[a-z][\w-]* \S+,\S+/gi;
 const joiner = /[,;]| (?:and|or|then|plus|also|as well as|&&?|\+) /i;
 
 /** Pure, so that such a line needs no names from the clusters. */
-export function isOneCommand(failed: Failed, text: string): boolean {
+export function isOneCommand(failed: FailedCommand, text: string): boolean {
   const { parsed, code } = failed;
   if (code === null || isRefusal(parsed)) return false;
   const commandPart = text.replace(/\bbecause\b.*/is, "").trim();
@@ -28,7 +28,7 @@ const takesPairs = ({ action, typed }: Parsed): boolean =>
   Object.keys(typed).some((key) => /key=value/i.test(action.params[key]?.usage ?? ""));
 
 /** Whether a time word is really an argument: “nightly” in place of a name, or “for later” in place of a duration. */
-function isArgument({ kind, text }: Timed, { action, typed }: Parsed): boolean {
+function isArgument({ kind, text }: TimePhrase, { action, typed }: Parsed): boolean {
   if (kind !== "time") return false;
   const [key = "", first] = Object.entries(typed)[0] ?? [];
   const isName = (first === text && action.params[key]?.place !== "rest") || (typed.name === text && /ly$/i.test(text));

@@ -3,7 +3,7 @@
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
-import type { Failed } from "../../dispatch/handling.ts";
+import type { FailedCommand } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { findTimes } from "../../dispatch/parse/times.ts";
 import { refusal } from "../../dispatch/refused.ts";
@@ -23,18 +23,18 @@ const maxParts = 8;
 const maxOptions = 3;
 
 /** Free text and the time of a schedule belong to the verb, so they are not split into parts. */
-const takesAllWords = ({ parsed }: Failed): boolean =>
+const takesAllWords = ({ parsed }: FailedCommand): boolean =>
   !isRefusal(parsed) &&
   (Object.values(parsed.action.params).some(({ isProse }) => isProse) ||
     ("when" in parsed.action.params && /^r-| /.test(parsed.typed.command ?? "r-")));
 
 /** A cheap check that needs no names, and rules out short lines. */
-export const mayHaveParts = (failed: Failed): boolean =>
+export const mayHaveParts = (failed: FailedCommand): boolean =>
   !takesAllWords(failed) &&
   !isOneCommand(failed, typedPhrase(failed)) &&
   (typedPhrase(failed).split(/[ ,]+/).length > 2 || findTimes(typedPhrase(failed)).length > 0);
 
-export async function replyByParts({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
+export async function replyByParts({ asker, text, known }: Line, failed: FailedCommand): Promise<Reply | null> {
   const parts = readParts(text, known);
   const [only, ...others] = parts?.kind === "parts" ? parts.parts : [];
   // If the verb has a parameter for this end time, its own refusal best explains the error.
@@ -47,7 +47,7 @@ export async function replyByParts({ asker, text, known }: Line, failed: Failed)
   return parts === null || verbTakesEnd ? null : replyToParts(asker, failed, parts);
 }
 
-async function replyToParts(asker: Asker, failed: Failed, read: Parts): Promise<Reply> {
+async function replyToParts(asker: Asker, failed: FailedCommand, read: Parts): Promise<Reply> {
   const code = failed.code ?? "too-many-words";
   if (read.kind !== "parts") {
     const [why, hint] = explainRefusal(read);

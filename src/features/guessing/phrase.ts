@@ -3,7 +3,7 @@
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
-import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { withoutCodeFormat } from "../../dispatch/parse/code-format.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
@@ -11,14 +11,14 @@ import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { tokenize } from "../../dispatch/parse/tokens.ts";
 import { translate } from "../../dispatch/parse/tools/translate.ts";
 import { refusal } from "../../dispatch/refused.ts";
-import { isMeant } from "./is-meant.ts";
+import { prefersPhrase } from "./is-meant.ts";
 import { type Line, typedPhrase } from "./line.ts";
 import { exactCommands } from "./names/exact-commands.ts";
-import { type Asker, askerAt, formatParsed } from "./names/resolution.ts";
-import { nothing, type Understood, understand } from "./phrases/understand.ts";
+import { type Asker, findAsker, formatParsed } from "./names/resolution.ts";
+import { noMatch, type Understood, understand } from "./phrases/understand.ts";
 import { type Guess, leftOutNote, quote, replyToGuess } from "./reply.ts";
 
-export async function replyToToolLine(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
+export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const words = tokenize(withoutCodeFormat(typedPhrase(failed), null));
   const { verbs } = commandDeps.deps;
   const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
@@ -28,11 +28,11 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: Failed):
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
   const { command, note, isInstead } = translated;
   if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });
-  const asker = await askerAt(commandDeps, failed.input.origin);
+  const asker = await findAsker(commandDeps, failed.input.origin);
   return asker && replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note });
 }
 
-export async function replyToPhrase({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
+export async function replyToPhrase({ asker, text, known }: Line, failed: FailedCommand): Promise<Reply | null> {
   const { verbs } = known;
   const { parsed, code } = failed;
   const understood = understandFamily(text, verbs) ?? understand(text, known);
@@ -53,17 +53,17 @@ export async function replyToPhrase({ asker, text, known }: Line, failed: Failed
       : null;
   const usesPhrase = isRefusal(parsed)
     ? code === "no-such-verb" || understood.cues.length > 0
-    : isMeant({ text, typed: parsed, meant, isRefused: code !== null }, understood);
+    : prefersPhrase({ text, typed: parsed, meant, isRefused: code !== null }, understood);
   return usesPhrase ? replyWithResolvedGuess(asker, failed, { commands: [first, ...others], isSure, leftOut }) : null;
 }
 
 /** Answers a question as the parser read it, and lists the words that it ignored. */
 export async function replyToQuestion(
   commandDeps: CommandDeps,
-  failed: Failed,
+  failed: FailedCommand,
   leftOut: readonly string[],
 ): Promise<Reply | null> {
-  const asker = await askerAt(commandDeps, failed.input.origin);
+  const asker = await findAsker(commandDeps, failed.input.origin);
   if (asker === null || isRefusal(failed.parsed)) return null;
   return replyWithResolvedGuess(asker, failed, {
     commands: [formatParsed(failed.parsed)],
@@ -76,14 +76,14 @@ const notUnderstood = (): Refusal =>
   refuse("no-such-verb", "That asks for no command, so nothing was done.", "To search the commands: `/ops help WORD`");
 
 /** A match by similar spelling gets no button: the person must type the change. */
-const refuseTypo = (command: string, { code }: Failed): Refusal =>
+const refuseTypo = (command: string, { code }: FailedCommand): Refusal =>
   refuse(
     code ?? "bad-argument",
     "That is no command, so nothing was requested.",
     `If it has a typo, type \`/ops ${command}\``,
   );
 
-function isSameLine(command: string, { parsed }: Failed, verbs: Verbs): boolean {
+function isSameLine(command: string, { parsed }: FailedCommand, verbs: Verbs): boolean {
   const meant = parse(escapedText(command), verbs);
   return isRefusal(meant) || (!isRefusal(parsed) && formatParsed(meant) === formatParsed(parsed));
 }
@@ -92,7 +92,7 @@ function isSameLine(command: string, { parsed }: Failed, verbs: Verbs): boolean 
 function understandFamily(text: string, verbs: Verbs): Understood | null {
   const word = text.toLowerCase().replace(/ (?:help|--help|-h)$/, "");
   const family = [...verbs.keys()].filter((name) => name.startsWith(`${word} `));
-  return family.length < 2 ? null : { ...nothing, commands: [`help ${word}`], isSure: true, isExplained: true };
+  return family.length < 2 ? null : { ...noMatch, commands: [`help ${word}`], isSure: true, isExplained: true };
 }
 
 interface PhraseGuess extends Guess {
@@ -112,7 +112,7 @@ function formatLeftOut(commands: readonly (string | undefined)[], leftOut: Under
 }
 
 /** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
-async function replyWithResolvedGuess(asker: Asker, failed: Failed, guess: PhraseGuess): Promise<Reply | null> {
+async function replyWithResolvedGuess(asker: Asker, failed: FailedCommand, guess: PhraseGuess): Promise<Reply | null> {
   const { verbs } = asker.handling.deps;
   const candidates = guess.commands.slice(0, guess.isSure ? 1 : 3);
   const readings = await Promise.all(

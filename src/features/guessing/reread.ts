@@ -3,7 +3,7 @@
 
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { findSkippedWords } from "../../dispatch/parse/skipped-words.ts";
@@ -12,7 +12,7 @@ import { replyWithoutEmphasis } from "./emphasis.ts";
 import { looksInexact, replyByNames } from "./names/reply.ts";
 
 /** Returns null if the line has no other meaning. */
-export async function reread(commandDeps: CommandDeps, failed: Failed): Promise<Reply | null> {
+export async function reread(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
   // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.

@@ -9,12 +9,12 @@ import type { Via } from "../../core/verbs/via.ts";
 import { isApplied, valueAt } from "../../kubernetes/edits.ts";
 import { differenceLines } from "./differences.ts";
 import {
+  choiceWithVia,
   findOwningRelease,
   type HelmEdit,
   type OwningRelease,
-  otherWay,
   type Planner,
-  typedWay,
+  typedVia,
   upgradePorts,
   withVia,
 } from "./edit.ts";
@@ -28,7 +28,7 @@ export async function directWithOffer(
   const { direct } = edit;
   const release = await releaseToOffer(planner, edit);
   const lines = release === null ? [] : differenceLines(release, edit);
-  const offer = release !== null && upgradeWouldRevert(release, edit) ? otherWay(edit, "helm") : null;
+  const offer = release !== null && upgradeWouldRevert(release, edit) ? choiceWithVia(edit, "helm") : null;
   const keepHint = offer && `Helm's next upgrade undoes this. To keep it: \`/ops ${offer.command}\``;
   if (isRefusal(direct))
     return offer && keepHint
@@ -39,7 +39,7 @@ export async function directWithOffer(
     ...direct,
     draft: {
       ...draft,
-      undo: defaultRoute === "helm" || typedWay(edit) !== undefined ? directUndo(draft.undo) : draft.undo,
+      undo: defaultRoute === "helm" || typedVia(edit) !== undefined ? directUndo(draft.undo) : draft.undo,
       ...(lines.length > 0 && { highlights: [...(draft.highlights ?? []), ...lines] }),
       ...(offer && keepHint && { offer, notes: [...draft.notes, keepHint] }),
     },

@@ -1,7 +1,7 @@
 // Rewrites a verb's draft for the Helm upgrade that replaces its API call. The rules of both verbs then apply.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { commandsFor, impliedByPlan } from "../../changes/implied-verbs.ts";
+import { equivalentCommands, impliedByPlan } from "../../changes/implied-verbs.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -9,7 +9,7 @@ import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { ownerRisks } from "../../core/records/git.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
 import type { Draft, Undo } from "../../core/records/plan.ts";
-import { aboutPlan, placeContext, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { placeContext, planScope, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { differenceLines, type ManualChange, manualChanges } from "./differences.ts";
 import { type HelmEdit, hasViaFlag, type OwningRelease, type Planner, withVia } from "./edit.ts";
 
@@ -67,7 +67,7 @@ function typedQuestion(
   const where = placeContext(deps);
   const command = own.draft.decidedAs ?? { verb: action.name, args: withoutDocuments({ action, invocation }) };
   const implied = impliedByPlan(own, { ...command, intent: action.intent }, where.environmentOf);
-  return { ...command, ...aboutPlan(own, where), step: command.verb, verbKind: "change", implied };
+  return { ...command, ...planScope(own, where), step: command.verb, verbKind: "change", implied };
 }
 
 function undoViaHelm(undo: Undo): Undo {
@@ -78,7 +78,7 @@ function undoViaHelm(undo: Undo): Undo {
 /** Names the other objects that get a new image, since the card may cut them from a long list of changes. */
 function otherImagesLine({ edits }: HelmEdit, { objects }: ReleaseChange): readonly string[] {
   const names = objects
-    .filter((change) => commandsFor(change, "set image", []).some(({ verb }) => verb === "set image"))
+    .filter((change) => equivalentCommands(change, "set image", []).some(({ verb }) => verb === "set image"))
     .map(({ object }) => fullName(object))
     .filter((name) => name !== fullName(edits.object));
   return names.length === 0 ? [] : [`The upgrade also gives a new image to ${names.join(", ")}.`];

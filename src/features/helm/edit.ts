@@ -11,7 +11,7 @@ import { type Via, viaParam } from "../../core/verbs/via.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { type ChangeableRelease, findChangeable } from "./model/plan.ts";
+import { type ChangeableRelease, findChangeableRelease } from "./model/plan.ts";
 
 export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 
@@ -35,7 +35,11 @@ export const upgradePorts = ({ portsFor }: Planner, { commandContext }: HelmEdit
 export async function findOwningRelease(planner: Planner, edit: HelmEdit): Promise<OwningRelease | Refusal> {
   const { ref } = edit.live;
   const { name, namespace } = edit.release;
-  const found = await findChangeable(upgradePorts(planner, edit), { release: name, namespace, cluster: ref.cluster });
+  const found = await findChangeableRelease(upgradePorts(planner, edit), {
+    release: name,
+    namespace,
+    cluster: ref.cluster,
+  });
   if (isRefusal(found)) return found;
   const declared = found.current.objects.find((object) => isManifestOf(object, ref, namespace));
   if (declared !== undefined) return { ...found, declared };
@@ -58,7 +62,7 @@ export function isManifestOf(manifest: KubeObject, { kind, name, ...ref }: Objec
 
 export const hasViaFlag = ({ action }: HelmEdit): boolean => viaParam in action.params;
 
-export const typedWay = ({ invocation }: HelmEdit): Via | undefined =>
+export const typedVia = ({ invocation }: HelmEdit): Via | undefined =>
   (["helm", "cluster"] as const).find((via) => via === invocation?.args[viaParam]);
 
 export const withVia = ({ verb, args }: Invocation, via: Via): Invocation => ({
@@ -67,7 +71,7 @@ export const withVia = ({ verb, args }: Invocation, via: Via): Invocation => ({
 });
 
 /** Returns the typed command with the other `--via`, or null for a verb without that flag. */
-export function otherWay(edit: HelmEdit, via: Via): Choice | null {
+export function choiceWithVia(edit: HelmEdit, via: Via): Choice | null {
   const { action, invocation } = edit;
   if (invocation === undefined || !hasViaFlag(edit)) return null;
   const { undoIfWorse: _, ...args } = withVia(invocation, via).args;

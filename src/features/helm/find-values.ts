@@ -12,13 +12,13 @@ import type { HelmEdit, OwningRelease } from "./edit.ts";
 import { formatValue } from "./model/set-syntax.ts";
 import type { Setting } from "./model/set-values.ts";
 
-export type Trial = (assignments: readonly Assignment[]) => Promise<RenderedRelease | Refusal>;
+export type TrialRender = (assignments: readonly Assignment[]) => Promise<RenderedRelease | Refusal>;
 
 /** The values may also change hooks. That is allowed, because the card shows each hook and the policy decides on it. */
 export async function findValues(
   release: OwningRelease,
   edit: HelmEdit,
-  renderTrial: Trial,
+  renderTrial: TrialRender,
 ): Promise<readonly Assignment[] | Refusal> {
   // The stored manifest may have another revision number, or another checksum of a random password.
   const unchanged = await renderTrial([]);

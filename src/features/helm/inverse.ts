@@ -1,7 +1,7 @@
 // Plans the undo of an upgrade in advance, against the release and the cluster as the upgrade will leave them.
 
 import { isDeepStrictEqual } from "node:util";
-import { asShown } from "../../changes/release.ts";
+import { shownReleaseChange } from "../../changes/release.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -14,17 +14,17 @@ import { valueAt } from "../../kubernetes/edits.ts";
 import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { manualChanges } from "./differences.ts";
 import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
-import { planValues, trialOn, type Values } from "./plan-values.ts";
+import { makeTrialRender, planValues, type ValuesOptions } from "./plan-values.ts";
 
 /** The result is never run: the undo is planned again when it is due, and compared with it. */
 export async function planInverse(
   found: OwningRelease,
   edit: HelmEdit,
-  { change, repositories }: Pick<Values, "repositories"> & { readonly change: ReleaseChange },
+  { change, repositories }: Pick<ValuesOptions, "repositories"> & { readonly change: ReleaseChange },
 ): Promise<ReleaseChange | Refusal> {
   if (manualChanges(found, edit, change).length > 0)
     return noExactUndo("The upgrade also takes back changes that were made outside Helm.");
-  const trial = trialOn(found, repositories);
+  const trial = makeTrialRender(found, repositories);
   const { assignments = [] } = change;
   const unchanged = await trial([]);
   if (isRefusal(unchanged)) return unchanged;
@@ -52,7 +52,7 @@ export async function planInverse(
   const [inverse] = planned.changes;
   const commands = [planned.decidedAs ?? [], planned.alsoDecidedAs ?? []].flat();
   const sameAs = [...commands.map((command) => ({ ...command, places: inverse.places })), ...inverse.sameAs];
-  return asShown({ ...inverse, sameAs });
+  return shownReleaseChange({ ...inverse, sameAs });
 }
 
 const upgradeManifests = ({ objects, hooks }: ReleaseContent) => [

@@ -10,7 +10,7 @@ import { upgradeDraft } from "./draft.ts";
 import { type HelmEdit, type OwningRelease, type Planner, upgradePorts } from "./edit.ts";
 import { planInverse } from "./inverse.ts";
 import { checkDeployed } from "./model/plan.ts";
-import { repositoriesFor } from "./model/upgrade.ts";
+import { upgradeRepositories } from "./model/upgrade.ts";
 import { isInRelease, planValues } from "./plan-values.ts";
 
 export async function planEdits(
@@ -24,7 +24,7 @@ export async function planEdits(
   // A later step that changes nothing today is still planned as an upgrade, since it may change something when it runs.
   if (isInRelease(found, edit) && !isAhead) return refuseOnlyClusterDiffers(found, edit);
   const { systems, clusters } = upgradePorts(planner, edit);
-  const repositories = repositoriesFor(systems, found, approved).map(withCachedFetch);
+  const repositories = upgradeRepositories(systems, found, approved).map(withCachedFetch);
   const planned = await planValues(found, edit, { repositories, approved });
   if (isRefusal(planned)) return planned;
   const [change] = planned.changes;

@@ -9,10 +9,10 @@ import { isApplied } from "../../kubernetes/edits.ts";
 import { changedImages } from "../../kubernetes/find-images.ts";
 import { isSameImage } from "../../kubernetes/images.ts";
 import type { HelmEdit, OwningRelease } from "./edit.ts";
-import { asSetting, findValues, type Trial } from "./find-values.ts";
+import { asSetting, findValues, type TrialRender } from "./find-values.ts";
 import { planUpgrade } from "./model/upgrade.ts";
 
-export interface Values {
+export interface ValuesOptions {
   readonly repositories: readonly ChartRepository[];
   readonly approved: readonly Change[];
 }
@@ -24,15 +24,15 @@ export interface PlannedUpgrade extends Draft {
 export const isInRelease = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
   edits.fields.every((field) => isApplied(declared, field));
 
-export const trialOn =
-  ({ helm, newest }: OwningRelease, repositories: readonly ChartRepository[]): Trial =>
+export const makeTrialRender =
+  ({ helm, newest }: OwningRelease, repositories: readonly ChartRepository[]): TrialRender =>
   (assignments) =>
     helm.render(newest, { assignments, version: undefined, repositories, approved: undefined, isTrial: true });
 
 export async function planValues(
   found: OwningRelease,
   edit: HelmEdit,
-  options: Values,
+  options: ValuesOptions,
 ): Promise<PlannedUpgrade | Refusal> {
   const approved = releaseIn(options.approved);
   // The digest covers the render of the approved values, so they need no second search.
@@ -40,7 +40,7 @@ export async function planValues(
   const mayChangeNothing = isInRelease(found, edit);
   const assignments = mayChangeNothing
     ? []
-    : (approvedAssignments ?? (await findValues(found, edit, trialOn(found, options.repositories))));
+    : (approvedAssignments ?? (await findValues(found, edit, makeTrialRender(found, options.repositories))));
   if (isRefusal(assignments)) return assignments;
   const settings = assignments.map(asSetting);
   const args = { release: found.newest.name, namespace: found.newest.namespace, cluster: edit.live.ref.cluster };

@@ -12,13 +12,13 @@ import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { directWithOffer } from "./direct.ts";
 import {
+  choiceWithVia,
   findOwningRelease,
   type HelmEdit,
   hasViaFlag,
   type OwningRelease,
-  otherWay,
   type Planner,
-  typedWay,
+  typedVia,
 } from "./edit.ts";
 import { planEdits } from "./plan-edits.ts";
 
@@ -44,7 +44,7 @@ export async function routeViaHelm(planner: Planner, edit: HelmEdit): Promise<Dr
 function chosenVia(edit: HelmEdit): Via | undefined {
   const { approved, owner } = edit.commandContext;
   if (approved !== undefined) return releaseIn(approved) === undefined ? "cluster" : "helm";
-  return owner === "helm" ? owner : typedWay(edit);
+  return owner === "helm" ? owner : typedVia(edit);
 }
 
 /** A runbook or a schedule was approved by its text, so the setting does not change what its steps do. */
@@ -61,7 +61,7 @@ const editsOnlyUnsetReplicas = ({ declared }: OwningRelease, { edits }: HelmEdit
 
 /** Only offers the direct patch. The bot never falls back to it, since the requester must know that it will not last. */
 function withDirectOption(refusal: Refusal, edit: HelmEdit): Refusal {
-  const direct = isRefusal(edit.direct) ? null : otherWay(edit, "cluster");
+  const direct = isRefusal(edit.direct) ? null : choiceWithVia(edit, "cluster");
   if (direct === null) return refusal;
   const hint = `${refusal.hint}\nTo change only the cluster: \`/ops ${direct.command}\``.trim();
   return { ...refusal, hint, choices: [...(refusal.choices ?? []), direct] };

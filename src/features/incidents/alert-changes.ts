@@ -1,9 +1,9 @@
 // Works out which stored alerts an Alertmanager webhook delivery starts, ends or updates.
 
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
-import { type FiredAlert, fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
+import { type FiredAlert, fingerprintOf, type SentAlert, startTimeOf } from "../../core/records/alert.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type AlertListing, hasEnded } from "./record/alert-sources.ts";
+import { type AlertListing, hasAlertEnded } from "./record/alert-sources.ts";
 
 /** A second Alertmanager sends its copy after the peer timeout of 15 s, and retries for a while. */
 const lateCopyMs = 2 * minuteMs;
@@ -29,7 +29,7 @@ export interface AlertChanges {
 }
 
 /** Whether the delivery contradicts what is stored, so that Alertmanager should be asked. */
-export async function needsCheck(incidents: IncidentReads, delivered: readonly SentAlert[]): Promise<boolean> {
+export async function contradictsStore(incidents: IncidentReads, delivered: readonly SentAlert[]): Promise<boolean> {
   const sent = new Map(delivered.map(({ key, isFiring }) => [key, isFiring]));
   return (await incidents.alerts([...sent.keys()])).some(({ key, isFiring }) => sent.get(key) !== isFiring);
 }
@@ -48,12 +48,14 @@ export async function findAlertChanges(
 ): Promise<AlertChanges> {
   const sent = new Map(delivered.map((alert) => [alert.key, alert]));
   const newest = new Map(
-    delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((alert) => [fingerprintOf(alert), alert]),
+    delivered.toSorted((a, b) => startTimeOf(a) - startTimeOf(b)).map((alert) => [fingerprintOf(alert), alert]),
   );
   const stored = new Map((await incidents.alerts([...sent.keys()])).map((alert) => [alert.key, alert]));
   const firing = await incidents.firing([...newest.keys()]);
   const newAlerts = [...sent.values()].filter(({ key, isFiring }) => isFiring && !stored.has(key));
-  const earlier = (await incidents.inOngoing(newAlerts.map(fingerprintOf))).toSorted((a, b) => startOf(a) - startOf(b));
+  const earlier = (await incidents.inOngoing(newAlerts.map(fingerprintOf))).toSorted(
+    (a, b) => startTimeOf(a) - startTimeOf(b),
+  );
   const firedIn = new Map(earlier.map((alert) => [fingerprintOf(alert), alert.incident]));
   const stillFiring = new Set(firing.map(fingerprintOf));
   const begun = [...sent.values()].flatMap((alert): BegunAlert[] => {
@@ -77,7 +79,7 @@ export async function findAlertChanges(
 
 /** When an alert starts again between two notifications, Alertmanager never sends the end of its earlier start. */
 function isEndedByDelivery(before: KnownAlert, sent: SentAlert, { listing }: DeliveryFacts): boolean {
-  if (sent.key !== before.key) return startOf(sent) > startOf(before);
+  if (sent.key !== before.key) return startTimeOf(sent) > startTimeOf(before);
   return !sent.isFiring && listing?.firing.has(fingerprintOf(before)) !== true;
 }
 
@@ -86,7 +88,7 @@ function findRefired(sent: SentAlert, before: KnownAlert, { now, listing }: Deli
   const refired = { ...sent, firedIn: before.incident, isCounted: true };
   const listed = listing?.firing.get(fingerprintOf(sent));
   if (listed !== undefined) return [{ ...refired, listedBy: listed.listedBy }];
-  if (listing !== null && hasEnded(before, listing)) return [];
+  if (listing !== null && hasAlertEnded(before, listing)) return [];
   const isLateCopy = listing?.isComplete !== false && now - before.heardAt < lateCopyMs;
   return isLateCopy ? [] : [{ ...refired, isUnconfirmed: true, listedBy: before.listedBy }];
 }

@@ -1,6 +1,6 @@
 // Archives the public channel that an incident left when it became private, along with the private one.
 
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
@@ -13,7 +13,7 @@ export const archivePublicChannel: TaskHandler = async ({ deps }, { id, endedAt,
   const due = endedAt + deps.inForce().incidents.archiveAfterMs;
   if (due > deps.clock.now()) return { againAt: due };
   await changeIncident(deps, { id, actor: null }, async (incident, tx) =>
-    (await isFirst(tx, `archive-public:${id}`, deps.clock))
+    (await markDelivery(tx, `archive-public:${id}`, deps.clock))
       ? { incident, happened: [{ kind: "setting", text: "The bot archives the earlier public channel." }] }
       : null,
   );

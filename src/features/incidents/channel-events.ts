@@ -13,7 +13,7 @@ import type { CommandDeps } from "../../dispatch/handling.ts";
 import { changeIfSameChannel } from "./channel.ts";
 import { refusalNotice } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
-import { catchUp } from "./model/summary.ts";
+import { catchUpMessage } from "./model/summary.ts";
 import { syncEditedMessage } from "./notes.ts";
 import { findChannelIncident } from "./record/find.ts";
 import { changeIncident } from "./record/store-step.ts";
@@ -80,7 +80,7 @@ async function welcomeMember(
         kinds: ["note", "state", "severity"],
         limit: 3,
       });
-      await tx.outbox.put(ephemeralMessage(userId, postTo(channelId, key, catchUp(incident, recent, now))));
+      await tx.outbox.put(ephemeralMessage(userId, postTo(channelId, key, catchUpMessage(incident, recent, now))));
     }
     return { incident, happened: [{ kind: "join", key, text: `${actor.name} joined.` }] };
   });

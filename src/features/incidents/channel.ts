@@ -7,9 +7,9 @@ import type { Incident } from "../../core/records/incident.ts";
 import { channelOf, summaryKey } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { moveWork } from "./make-private.ts";
+import { moveRequestsToChannel } from "./make-private.ts";
 import { channelTopic, refusalNotice } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
 import { postFinalReport } from "./reports/post.ts";
@@ -26,7 +26,7 @@ export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => 
     if (current.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
     if (!isRefusal(created)) {
       const withChannel = { ...current, room: { ...current.room, channelId: created.channelId } };
-      return { incident: withChannel, says: await moveWork(deps, tx, withChannel) };
+      return { incident: withChannel, says: await moveRequestsToChannel(deps, tx, withChannel) };
     }
     const fallback = (current.isPrivate ? null : current.announcedIn) ?? current.people[0] ?? current.declaredBy.userId;
     const next = { ...current, room: { ...current.room, fallback } };
@@ -37,7 +37,7 @@ export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => 
       incident: next,
       says: [
         refusalNotice(`${current.id} has no channel of its own, and goes on here.${warning}`, created),
-        ...(await moveWork(deps, tx, next)),
+        ...(await moveRequestsToChannel(deps, tx, next)),
       ],
     };
   });
@@ -79,7 +79,7 @@ export async function reportChannelProblem(
 ): Promise<undefined> {
   if (refusal === null) return;
   await changeIfSameChannel(deps, incident, async (current, tx) =>
-    (await isFirst(tx, `lack:${current.room.name}:${attempt}`, deps.clock))
+    (await markDelivery(tx, `lack:${current.room.name}:${attempt}`, deps.clock))
       ? { incident: current, says: [refusalNotice("", refusal)] }
       : null,
   );

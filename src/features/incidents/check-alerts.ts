@@ -1,7 +1,7 @@
 // Compares the alerts of open incidents with Alertmanager's list, since silenced alerts trigger no webhook.
 
 import type { IncidentReads } from "../../core/ports/incidents.ts";
-import { fingerprintOf, startOf } from "../../core/records/alert.ts";
+import { fingerprintOf, startTimeOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
@@ -9,7 +9,7 @@ import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { AlertChanges, BegunAlert } from "./alert-changes.ts";
 import { takesAlert } from "./model/alert-home.ts";
-import { type AlertListing, hasEnded, listAlerts } from "./record/alert-sources.ts";
+import { type AlertListing, hasAlertEnded, listAlerts } from "./record/alert-sources.ts";
 import { alertCheckJobs, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;
@@ -61,7 +61,7 @@ async function findDifferences(
     return isChanged ? [{ ...alert, name: listed.alert.name, listedBy: listed.listedBy }] : [];
   });
   const ended = firing
-    .filter((alert) => hasEnded(alert, listing))
+    .filter((alert) => hasAlertEnded(alert, listing))
     .map((alert) => ({ ...alert, heardAt: listing.askedAt }));
   // A private incident takes no alerts: an outage must not hide in it.
   const refired = stored.filter((alert) => !isPrivate && !alert.isFiring && listing.firing.has(fingerprintOf(alert)));
@@ -69,7 +69,7 @@ async function findDifferences(
   const begun = [...Map.groupBy(refired, fingerprintOf)].flatMap(([fingerprint, starts]): BegunAlert[] => {
     const listed = listing.firing.get(fingerprint);
     if (listed === undefined || alreadyFiring.has(fingerprint)) return [];
-    return [{ ...listed, firedIn: id, isCounted: starts.some((alert) => startOf(alert) === startOf(listed)) }];
+    return [{ ...listed, firedIn: id, isCounted: starts.some((alert) => startTimeOf(alert) === startTimeOf(listed)) }];
   });
   return { begun, ended, updated };
 }
@@ -79,5 +79,5 @@ async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: A
   if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
   if ([...listing.firing.values()].some(({ alert }) => takesAlert(incident, alert))) return false;
   const stored = await deps.store.incidents.alertsOf(incident.id);
-  return stored.some((alert) => hasEnded(alert, listing));
+  return stored.some((alert) => hasAlertEnded(alert, listing));
 }

@@ -8,7 +8,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isAboutTheSame, openIncident } from "./model/open.ts";
+import { hasSameSubject, openIncident } from "./model/open.ts";
 import type { Declaration, Incidents } from "./model/port.ts";
 import type { IncidentActionContext } from "./model/step.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
@@ -61,7 +61,7 @@ export async function declareIncident(
     const duplicate =
       isNew || isPrivate
         ? undefined
-        : open.find((incident) => !incident.isPrivate && !incident.isDrill && isAboutTheSame(incident, details));
+        : open.find((incident) => !incident.isPrivate && !incident.isDrill && hasSameSubject(incident, details));
     if (duplicate !== undefined) return { incident: duplicate, isNew: false };
     if (open.length >= maxOngoingIncidents)
       return refuse(

@@ -26,7 +26,7 @@ interface IncidentRequest {
   readonly request: Request;
 }
 
-export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
+export const endGrantOrSilence: TaskHandler = async ({ deps }, { id }, job) => {
   const requestId = parseRequestId(jobIdParts(job.id)[2] ?? "");
   const request = requestId === null ? null : await deps.store.requests.get(requestId);
   if (request === null) return undefined;

@@ -4,8 +4,8 @@ import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { escalationDue, schedulesFor } from "./model/due.ts";
-import { leadButton, lengthText } from "./model/message-parts.ts";
+import { escalationDue, escalationSchedules } from "./model/due.ts";
+import { formatRoundedDuration, leadButton } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
@@ -32,7 +32,11 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     steps,
     userIds: called,
     sentences,
-  } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
+  } = await nextOnCall(
+    deps,
+    incident.isPrivate ? [] : escalationSchedules(incident, config),
+    incident.escalation.steps,
+  );
   await changeIncident(deps, { id: incident.id, actor: null }, (current) => {
     if (current.escalation.steps !== incident.escalation.steps || escalationDue(current, config) === null) return null;
     if (current.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
@@ -41,7 +45,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     const userIds = [...new Set(called)];
     const next = withPeople({ ...current, escalation: { steps, at } }, userIds);
     const text = [
-      ...(hasEscalatedBefore ? [`Nobody leads after ${lengthText(at - current.openedAt)}.`] : []),
+      ...(hasEscalatedBefore ? [`Nobody leads after ${formatRoundedDuration(at - current.openedAt)}.`] : []),
       ...sentences,
     ].join(" ");
     if (text === "") return { incident: next };

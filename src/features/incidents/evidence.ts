@@ -19,15 +19,15 @@ import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
-import { alertBookmarks, alertMessage, withWorst, worstAlert } from "./model/alerts.ts";
-import { diagnosedTargets, incidentObject, isOtherCause } from "./model/diagnosed-targets.ts";
+import { alertBookmarks, alertMessage, withWorstAlert, worstAlert } from "./model/alerts.ts";
+import { diagnosedTargets, incidentObject, isCauseOfOtherObject } from "./model/diagnosed-targets.ts";
 import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import { withIncidentZone } from "./model/plot.ts";
 import type { IncidentStep } from "./model/step.ts";
@@ -43,19 +43,19 @@ export const postDiagnosis: TaskHandler = async (commandDeps, incident) => {
   if (service === null && incident.alert?.unknownCluster !== undefined) {
     const { alert } = incident;
     const explanation = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
-    await changeOnce(deps, incident, "diagnosis", (current) => withUnknownCluster(current, alert, explanation));
+    await changeIncidentOnce(deps, incident, "diagnosis", (current) => withUnknownCluster(current, alert, explanation));
     return undefined;
   }
   const targets = diagnosedTargets(incident);
   const candidateTargets = targets ?? [service === null ? "" : serviceText(service)];
   const read = await firstDiagnosis(commandDeps, incident, candidateTargets);
   const zone = deps.inForce().incidents.timeZone;
-  await changeOnce(deps, incident, "diagnosis", (stored) => {
+  await changeIncidentOnce(deps, incident, "diagnosis", (stored) => {
     const current = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
     const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${current.id} NAME\``;
     const serviceQuestion = targets === null ? [notice("info", sentence(question))] : [];
     if (read === null) return undiagnosedStep(current);
-    if (!isRefusal(read) && isOtherCause(current, read.gist?.cause ?? null))
+    if (!isRefusal(read) && isCauseOfOtherObject(current, read.gist?.cause ?? null))
       return otherCauseStep(current, candidateTargets[0] ?? "");
     if (!isRefusal(read)) return diagnosedStep(current, read, { isOwn: targets !== null, more: serviceQuestion, zone });
     const noDiagnosis = refusalNotice("There is no diagnosis.", read);
@@ -169,8 +169,8 @@ export const postAlert: TaskHandler = async (commandDeps, incident) => {
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
     const message = alertMessage(alert);
-    await changeOnce(deps, incident, "alert", (current) => {
-      const step = found === null ? { incident: current } : withWorst(current, found, deps.clock.now());
+    await changeIncidentOnce(deps, incident, "alert", (current) => {
+      const step = found === null ? { incident: current } : withWorstAlert(current, found, deps.clock.now());
       const happened = [{ kind: "evidence", text: message.summary } as const, ...(step.happened ?? [])];
       return { incident: withEarlierStart(step.incident, alert.since), happened, says: [message] };
     });
@@ -214,7 +214,7 @@ function buildBookmarks(systems: Systems, { service, openedAt }: Incident): read
   );
 }
 
-export async function changeOnce(
+export async function changeIncidentOnce(
   deps: Deps,
   incident: Incident,
   task: string,
@@ -222,6 +222,6 @@ export async function changeOnce(
 ): Promise<void> {
   const key = evidenceKey(incident);
   await changeIncident(deps, { id: incident.id, actor: null }, async (current, tx) =>
-    evidenceKey(current) === key && (await isFirst(tx, `${task}:${key}`, deps.clock)) ? decide(current) : null,
+    evidenceKey(current) === key && (await markDelivery(tx, `${task}:${key}`, deps.clock)) ? decide(current) : null,
   );
 }

@@ -14,7 +14,7 @@ import {
   reportChannelProblem,
   setTopic,
 } from "./channel.ts";
-import { decideRelaxedAgain, endBound } from "./end-grant-or-silence.ts";
+import { decideRelaxedAgain, endGrantOrSilence } from "./end-grant-or-silence.ts";
 import { escalate } from "./escalate.ts";
 import { postAlert, postDiagnosis } from "./evidence.ts";
 import { remindOwner } from "./follow-ups/remind.ts";
@@ -30,7 +30,7 @@ import { remindOfUpdate } from "./updates.ts";
 import { vacateRoles } from "./vacate-roles.ts";
 
 const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", TaskHandler>> = {
-  "end-bound": endBound,
+  "end-bound": endGrantOrSilence,
   "decide-again": decideRelaxedAgain,
   room: createIncidentChannel,
   topic: setTopic,

@@ -66,7 +66,7 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
 }
 
 /** Runs in the transaction that gives a private incident its channel. Votes stay. Returns messages for the channel. */
-export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<readonly Message[]> {
+export async function moveRequestsToChannel(deps: Deps, tx: Tx, incident: Incident): Promise<readonly Message[]> {
   if (!incident.isPrivate) return [];
   // The outbox's guard reads the incident's channel from the store.
   await tx.incidents.put(incident);

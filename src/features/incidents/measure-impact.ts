@@ -14,7 +14,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { measuredTarget } from "./model/diagnosed-targets.ts";
 import { type ImpactSample, type Judgement, judgeSample } from "./model/impact/judge.ts";
-import { type MetricReading, metricCandidates, readMetric, troubledMetric } from "./model/impact/metric.ts";
+import { findTroubledMetric, type MetricReading, metricCandidates, readMetric } from "./model/impact/metric.ts";
 import { recoveryMessage, relapseMessage } from "./model/impact/text.ts";
 import { findPicture, incidentPicture } from "./model/plot.ts";
 import { fitToIncident, plotText } from "./model/report/plots.ts";
@@ -87,7 +87,7 @@ async function measureMetric(
   const recoveredAt = incident.measured?.recoveredAt ?? null;
   for (const candidate of metricCandidates(incident)) {
     const picture = await buildPlot(commandDeps, incident, candidate.query);
-    const metric = picture === undefined ? null : troubledMetric(candidate, picture, incident);
+    const metric = picture === undefined ? null : findTroubledMetric(candidate, picture, incident);
     if (picture === undefined || metric === null) continue;
     const reading = readMetric(metric, picture, incident);
     if (recoveredAt === null || reading.run !== null) return { reading, picture };

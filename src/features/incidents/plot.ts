@@ -5,7 +5,7 @@ import { notice } from "../../core/messages/notice.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import { channelOf } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { changeOnce } from "./evidence.ts";
+import { changeIncidentOnce } from "./evidence.ts";
 import { plottedQuery, queryToPlot } from "./model/alerts.ts";
 import { findPicture, incidentPicture } from "./model/plot.ts";
 import { plotText } from "./model/report/plots.ts";
@@ -21,7 +21,7 @@ export const postAlertPlot: TaskHandler = async (commandDeps, incident) => {
   const metric = plottedQuery(query).query;
   const read = await readForIncident(commandDeps, incident, `metrics ${metric} --since 1h`);
   const zone = deps.inForce().incidents.timeZone;
-  await changeOnce(deps, incident, "plot", (current) => {
+  await changeIncidentOnce(deps, incident, "plot", (current) => {
     if (isRefusal(read))
       return { incident: current, says: [notice("info", [`The alert has no plot: ${read.message}`])] };
     const found = findPicture(read);

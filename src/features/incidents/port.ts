@@ -13,7 +13,7 @@ import { applyAct } from "./model/lifecycle.ts";
 import { mergeSteps } from "./model/merge.ts";
 import type { Incidents } from "./model/port.ts";
 import { addNote } from "./notes.ts";
-import { findIncident, findToChange } from "./record/find.ts";
+import { findIncident, findIncidentToChange } from "./record/find.ts";
 import { changeIncident, storeIncidentStep } from "./record/store-step.ts";
 import { namedService } from "./service.ts";
 import { sendUpdate } from "./updates.ts";
@@ -25,7 +25,7 @@ export function incidentsPort(deps: Deps): Incidents {
     commandContext: CommandContext,
     work: (incident: Incident) => Promise<T>,
   ) => {
-    const found = await findToChange(deps, id, commandContext);
+    const found = await findIncidentToChange(deps, id, commandContext);
     return isRefusal(found) ? found : work(found);
   };
   return {
@@ -34,7 +34,7 @@ export function incidentsPort(deps: Deps): Incidents {
     declare: (declaration, commandContext) => declareIncident(deps, declaration, commandContext),
     serviceOf: (target, commandContext) => namedService(deps, target, commandContext),
     async act(id, act, commandContext) {
-      const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, commandContext);
+      const found = await (act.kind === "join" ? findIncident : findIncidentToChange)(deps, id, commandContext);
       if (isRefusal(found)) return found;
       if (act.kind === "reopen") await leaveClosedChannel(deps, found).catch(ignoreOutage);
       return changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident) =>

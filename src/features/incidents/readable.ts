@@ -5,7 +5,7 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { Incident, TimelineKind } from "../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { deniedRead } from "../../dispatch/decide/readable-clusters.ts";
+import { checkReads } from "../../dispatch/decide/readable-clusters.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { resolvePlaces } from "../../kubernetes/live/places.ts";
 
@@ -24,7 +24,7 @@ export function readableIncidents(
     const others = otherNamespaces.map((namespace) => service && { ...service, namespace });
     const places = [service, ...others].flatMap((item) => resolvePlaces(deps.clusters, serviceScope(item)));
     const reads = ["diagnose", "logs"].map((verb) => ({ verb, args: {}, places }));
-    return deniedRead(deps, person, reads) !== null;
+    return checkReads(deps, person, reads) !== null;
   };
   const checkReport = (incident: Incident | Refusal): Refusal | null =>
     isRefusal(incident) || !isDenied(incident)

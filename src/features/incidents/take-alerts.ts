@@ -13,21 +13,27 @@ import { maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
-import { isFirst } from "../../dispatch/dedupe.ts";
+import { markDelivery } from "../../dispatch/dedupe.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { type AlertChanges, type BegunAlert, type EndedAlert, findAlertChanges, needsCheck } from "./alert-changes.ts";
+import {
+  type AlertChanges,
+  type BegunAlert,
+  contradictsStore,
+  type EndedAlert,
+  findAlertChanges,
+} from "./alert-changes.ts";
 import { actionContext, announcementChannel } from "./declare.ts";
-import { type AlertHome, hasSameSchedules, homeKey, takesAlert } from "./model/alert-home.ts";
-import { allClear, buildAlertUpdate, flappingAfterEnd } from "./model/alert-updates.ts";
+import { alertGroupingKey, hasSameSchedules, type IncidentForAlert, takesAlert } from "./model/alert-home.ts";
+import { allClearMessages, buildAlertUpdate, flappingAfterEnd } from "./model/alert-updates.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import {
-  alertNames,
-  alertObjects,
+  formatAlertNames,
+  formatAlertObjects,
   incidentSubject,
   opensIncident,
   withoutAlerts,
-  withSettingAlerts,
-  withWorst,
+  withSeverityAlertCount,
+  withWorstAlert,
   worstAlert,
 } from "./model/alerts.ts";
 import { openIncident } from "./model/open.ts";
@@ -53,7 +59,7 @@ interface AlertTx {
 
 /** The alerts are stored when this resolves. An alert that is known to fire opens nothing, even if its incident was resolved. */
 export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
-  const asksAlertmanager = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
+  const asksAlertmanager = alertSources(deps).length > 0 && (await contradictsStore(deps.store.incidents, delivered));
   const listing = asksAlertmanager ? await listAlerts(deps) : null;
   const config = deps.inForce().incidents;
   const trusted = config.alerts?.trusted ?? {};
@@ -73,7 +79,7 @@ export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): P
 /** Grafana shows only that the call succeeded. This shows that the bot can post where it would announce an incident. */
 async function confirmTest({ deps, tx, announcedIn }: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
   const test = delivered.find(({ isTest, isFiring }) => isTest && isFiring);
-  if (test === undefined || !(await isFirst(tx, `test-alert:${test.key}`, deps.clock))) return;
+  if (test === undefined || !(await markDelivery(tx, `test-alert:${test.key}`, deps.clock))) return;
   const confirmation = notice("ok", ["Grafana's test notification arrived. It opens no incident."]);
   await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, confirmation));
 }
@@ -132,22 +138,22 @@ export async function setTruncatedGroups(
   const before = alertTx.open.get(id);
   if (before === undefined) return;
   const incident = { ...before, truncatedGroups };
-  await storeStep(alertTx, { incident, says: allClear(incident) }, before);
+  await storeStep(alertTx, { incident, says: allClearMessages(incident) }, before);
 }
 
 async function routeAlerts(alertTx: AlertTx, newAlerts: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = alertTx;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
-  const incidentIds = new Map<AlertHome, string>();
+  const incidentIds = new Map<IncidentForAlert, string>();
   for (const incident of [...open.values()].filter(({ isPrivate }) => !isPrivate)) {
     incidentIds.set(incident, incident.id);
     for (const id of incident.merged) incidentIds.set((await tx.incidents.get(id)) ?? incident, incident.id);
   }
-  const findIncidentId = (matches: (candidate: AlertHome) => boolean) =>
+  const findIncidentId = (matches: (candidate: IncidentForAlert) => boolean) =>
     [...incidentIds].find(([candidate]) => matches(candidate))?.[1];
   const joining = new Map<string, BegunAlert[][]>();
-  for (const group of Map.groupBy(newAlerts, ({ alert }) => homeKey(alert)).values()) {
+  for (const group of Map.groupBy(newAlerts, ({ alert }) => alertGroupingKey(alert)).values()) {
     const worst = worstAlert(
       group.map(({ alert }) => alert),
       config,
@@ -170,7 +176,7 @@ async function routeAlerts(alertTx: AlertTx, newAlerts: readonly BegunAlert[]): 
   for (const [id, groups] of joining) await addAlerts(alertTx, id, groups.flat());
 }
 
-async function openForAlerts(alertTx: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
+async function openForAlerts(alertTx: AlertTx, subject: IncidentForAlert & Partial<RatedAlert>): Promise<string> {
   const { deps, tx, actor, announcedIn, open } = alertTx;
   const context = actionContext(deps, actor);
   const related = [...open.values()]
@@ -201,7 +207,7 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
   const isAboutService = (alert: FiredAlert) =>
     before.service !== null && isDeepStrictEqual(incidentSubject(alert).service, before.service);
   const worst = worstAlert(alerts, config, alerts.every(isAboutService) ? (config.alerts?.trusted ?? {}) : {});
-  const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
+  const { incident, happened = [] } = worst === null ? { incident: before } : withWorstAlert(before, worst, now);
   await tx.incidents.putAlerts(
     sent.map(({ key, alert, isUnconfirmed, listedBy = "" }) => ({
       key,
@@ -215,7 +221,7 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
   const { all, firing } = before.alerts;
   const began: NewTimelineEntry = {
     kind: "alert",
-    text: `${alertNames(alerts)} began to fire${alertObjects(alerts)}.`,
+    text: `${formatAlertNames(alerts)} began to fire${formatAlertObjects(alerts)}.`,
   };
   const joining = sent.map(({ alert, firedIn }) => ({ alert, isBack: firedIn === id }));
   const update = buildAlertUpdate(before, joining, { now, first: incident.alert });
@@ -225,7 +231,7 @@ async function addAlerts(alertTx: AlertTx, id: string, sent: readonly BegunAlert
     alertTx,
     {
       incident: {
-        ...withSettingAlerts(before, incident, alerts.filter(isAboutService)),
+        ...withSeverityAlertCount(before, incident, alerts.filter(isAboutService)),
         ...update.remembered,
         alerts: {
           all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
@@ -249,12 +255,15 @@ async function endAlerts(alertTx: AlertTx, id: string, alerts: readonly EndedAle
   const now = alertTx.deps.clock.now();
   const flapping = flappingAfterEnd(before, alerts, now);
   const next = { ...incident, alerts: { ...before.alerts, firing }, ...(flapping && { flapping }) };
-  const clearMessages = allClear(next);
+  const clearMessages = allClearMessages(next);
   await storeStep(
     alertTx,
     {
       incident: clearMessages.length === 0 ? next : { ...next, changedAt: now },
-      happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing${alertObjects(alerts)}.` }, ...happened],
+      happened: [
+        { kind: "alert", text: `${formatAlertNames(alerts)} stopped firing${formatAlertObjects(alerts)}.` },
+        ...happened,
+      ],
       says: flapping === null ? [...says, ...clearMessages] : [],
     },
     before,

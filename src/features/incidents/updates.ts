@@ -13,10 +13,10 @@ import { reminderDue } from "./model/due.ts";
 import { refuseEndedIncident } from "./model/lifecycle.ts";
 import {
   commandButton,
+  formatRoundedDuration,
   headline,
   incidentChannelSpan,
   incidentIcon,
-  lengthText,
   updateButton,
 } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
@@ -66,8 +66,8 @@ export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
     const responsiblePerson = roles.communications ?? roles.lead;
     const isForgotten = remindedAt !== null && changedAt <= remindedAt;
     const text = isForgotten
-      ? `Nothing has changed in ${id} for ${lengthText(now - changedAt)}. Is it over?`
-      : `An update on ${id} is overdue: there was none for ${lengthText(now - Math.max(update?.at ?? 0, openedAt))}.`;
+      ? `Nothing has changed in ${id} for ${formatRoundedDuration(now - changedAt)}. Is it over?`
+      : `An update on ${id} is overdue: there was none for ${formatRoundedDuration(now - Math.max(update?.at ?? 0, openedAt))}.`;
     const buttons = [
       updateButton(stored),
       ...(isForgotten ? [commandButton("Resolve", `incident resolve ${id}`)] : []),

@@ -22,7 +22,7 @@ const commitsShown = 10;
 const listWithinMs = 8_000;
 const notListedNote = "The commits between the two versions could not be read.";
 
-export function commitLinesFor(deps: CommitDeps, person: Person): Promotions["commitLines"] {
+export function makeCommitLines(deps: CommitDeps, person: Person): Promotions["commitLines"] {
   return async (workload, versions) =>
     deps.systems.repositories().length === 0
       ? []

@@ -1,7 +1,7 @@
 // Tells the policy how long the images that a change sets have been healthy in another environment.
 
 import { expandQuestion } from "../../approvals/policy/implied.ts";
-import { healthNeeded } from "../../approvals/policy/match-health.ts";
+import { neededHealthEnvironments } from "../../approvals/policy/match-health.ts";
 import { stepQuestions } from "../../approvals/policy/steps.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Question, StepQuestion } from "../../core/policy/policy.ts";
@@ -19,7 +19,7 @@ type HealthDeps = Pick<Deps, "clusters" | "people" | "policy" | "inForce" | "clo
  * judged by its own images, separately from the requested change.
  */
 export async function withHealth(deps: HealthDeps, question: Question): Promise<Question> {
-  const needed = question.healthyMs === undefined ? healthNeeded(deps.policy(), question) : [];
+  const needed = question.healthyMs === undefined ? neededHealthEnvironments(deps.policy(), question) : [];
   const person = needed.length === 0 ? null : await deps.people.person(question.who.userId);
   if (person === null || isRefusal(person)) return question;
   const clusters = deps.clusters.as({ kind: "person", person, role: null });

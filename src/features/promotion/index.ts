@@ -2,7 +2,7 @@
 import { mayEverUse } from "../../approvals/policy/may-ever.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import type { Feature } from "../../dispatch/feature.ts";
-import { commitLinesFor } from "./commits.ts";
+import { makeCommitLines } from "./commits.ts";
 import { withHealth } from "./health.ts";
 
 export const promotionFeature: Feature = {
@@ -13,7 +13,7 @@ export const promotionFeature: Feature = {
       promotions: {
         order: deps.inForce().promotion,
         mayPromote: () => mayEverUse(deps.policy(), promotionVerb, "change", person),
-        commitLines: commitLinesFor(deps, person),
+        commitLines: makeCommitLines(deps, person),
       },
     }),
   facts: withHealth,

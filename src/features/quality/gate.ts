@@ -1,5 +1,5 @@
 // Reads the current quality gate of a configured dataset, for policy rules and runbook steps.
-import { gatesNeeded } from "../../approvals/policy/match-gate.ts";
+import { neededGates } from "../../approvals/policy/match-gate.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
@@ -11,12 +11,15 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { readDataset } from "./model/dataset.ts";
 import { readDatasetStatus } from "./model/find.ts";
 import type { Gate } from "./model/gate.ts";
-import { datasetsPort, type Reader } from "./port.ts";
+import { type DatasetDeps, datasetsPort } from "./port.ts";
 import type { LogRules } from "./rights.ts";
 
-export type GateReader = Reader & Pick<Deps, "people" | "inForce">;
+export type GateReader = DatasetDeps & Pick<Deps, "people" | "inForce">;
 
-export async function datasetNamed({ clusters }: Pick<Deps, "clusters">, text: string): Promise<ObjectRef | Refusal> {
+export async function resolveDatasetRef(
+  { clusters }: Pick<Deps, "clusters">,
+  text: string,
+): Promise<ObjectRef | Refusal> {
   const { cluster: name, ...place } = parseDataset(text);
   const cluster = requireCluster(clusters, name);
   if (isRefusal(cluster)) return cluster;
@@ -24,8 +27,13 @@ export async function datasetNamed({ clusters }: Pick<Deps, "clusters">, text: s
   return isRefusal(kind) ? kind : { cluster: cluster.info.name, kind, ...place, uid: "" };
 }
 
-export async function readGate(deps: Reader, person: Person, text: string, rules?: LogRules): Promise<Gate | Refusal> {
-  const ref = await datasetNamed(deps, text);
+export async function readGate(
+  deps: DatasetDeps,
+  person: Person,
+  text: string,
+  rules?: LogRules,
+): Promise<Gate | Refusal> {
+  const ref = await resolveDatasetRef(deps, text);
   const dataset = isRefusal(ref)
     ? ref
     : await readDataset(deps.clusters.as({ kind: "person", person, role: null }), ref);
@@ -38,7 +46,7 @@ const noRules: LogRules = () => null;
 
 /** Adds the gates that the policy asks about. They are read again for each decision; one that can't be read is left out. */
 export async function withGates(deps: GateReader, question: Question): Promise<Question> {
-  const needed = question.gates === undefined ? gatesNeeded(deps.policy(), question) : [];
+  const needed = question.gates === undefined ? neededGates(deps.policy(), question) : [];
   if (needed.length === 0) return question;
   const requester = await deps.people.person(question.who.userId);
   const results = await Promise.all(

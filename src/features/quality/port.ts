@@ -13,15 +13,19 @@ import { requireCluster } from "../../kubernetes/live/live.ts";
 import { resultFormat, shortName } from "./model/dataset.ts";
 import { hasPassed } from "./model/gate.ts";
 import type { Dataset, Datasets, Validations } from "./model/port.ts";
-import { createdAt, readJob } from "./model/read-job.ts";
-import { checkMayReadLogs, type LogRules, logRulesOf } from "./rights.ts";
+import { createdAt, readJobResult } from "./model/read-job.ts";
+import { checkMayReadLogs, type LogRules, makeLogRules } from "./rights.ts";
 
-export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
+export type DatasetDeps = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
 
 /** The most logs that are read for one dataset in one answer. */
 const maxLogs = 10;
 
-export function datasetsPort(deps: Reader, person: Person, rules: LogRules = logRulesOf(deps, person)): Datasets {
+export function datasetsPort(
+  deps: DatasetDeps,
+  person: Person,
+  rules: LogRules = makeLogRules(deps, person),
+): Datasets {
   const clusterNamed = (name: string) => requireCluster(deps.clusters.as({ kind: "person", person, role: null }), name);
   return {
     async checkReadable(dataset, job) {
@@ -41,7 +45,11 @@ interface ReadContext {
   readonly rules: LogRules;
 }
 
-async function readValidations(deps: Reader, dataset: Dataset, context: ReadContext): Promise<Validations | Refusal> {
+async function readValidations(
+  deps: DatasetDeps,
+  dataset: Dataset,
+  context: ReadContext,
+): Promise<Validations | Refusal> {
   const { cluster, rules } = context;
   const format = resultFormat(dataset);
   if (isRefusal(format)) return format;
@@ -62,7 +70,7 @@ async function readValidations(deps: Reader, dataset: Dataset, context: ReadCont
   const fresh: Validation[] = [];
   let readRefusal: Refusal | null = null;
   for (const job of unread) {
-    const read = await readJob({ cluster, format, checkAllowed: rules }, job);
+    const read = await readJobResult({ cluster, format, checkAllowed: rules }, job);
     if (!isRefusal(read)) fresh.push(read);
     // An older Job that can't be read only leaves a gap in the trend.
     else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) readRefusal ??= read;

@@ -11,7 +11,7 @@ import { shortName } from "./model/dataset.ts";
 /** Asks the policy about the log of a Job or a pod. Returns null if it may be read. */
 export type LogRules = (object: ObjectRef) => Refusal | null;
 
-export function logRulesOf(deps: Parameters<typeof checksPort>[0], person: Person): LogRules {
+export function makeLogRules(deps: Parameters<typeof checksPort>[0], person: Person): LogRules {
   return (object) => {
     const denied = checksPort(deps, person).denies("logs", [{ kind: "object", object }]);
     if (denied === null) return null;

@@ -5,7 +5,7 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ExecutionContext } from "../../dispatch/handling.ts";
-import { datasetNamed } from "./gate.ts";
+import { resolveDatasetRef } from "./gate.ts";
 import { readDataset, shortName } from "./model/dataset.ts";
 import { formatValidationResult, hasPassed } from "./model/gate.ts";
 import { datasetsPort } from "./port.ts";
@@ -50,7 +50,7 @@ async function readValidation(
 ): Promise<Validation | undefined | Refusal> {
   if (isRefusal(requester)) return requester;
   const clusters = deps.clusters.as({ kind: "person", person: requester, role: null });
-  const ref = await datasetNamed(deps, `${job.cluster}:${job.namespace}/${dataset}`);
+  const ref = await resolveDatasetRef(deps, `${job.cluster}:${job.namespace}/${dataset}`);
   const live = isRefusal(ref) ? ref : await readDataset(clusters, ref);
   const validations = isRefusal(live) ? live : await datasetsPort(deps, requester).validations(live);
   return isRefusal(validations) ? validations : validations.ended.find((validation) => validation.job === job.name);

@@ -11,10 +11,10 @@ import { endStep } from "./end-step.ts";
 import { findApproval } from "./find-approval.ts";
 import { checkStepGate, runConfirmStep, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
-import { moveTo } from "./state-machine.ts";
+import { moveToStep } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { isCalledOff, runValues, stepFailed } from "./step-context.ts";
-import { mainJob, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
+import { isStepStopped, runValues, stepFailed } from "./step-context.ts";
+import { jobRunId, mainJob, sharesTarget, storeRun } from "./store-run.ts";
 import { watchRequest, watchStepRequest } from "./watch-step.ts";
 
 /** The run's own job runs at least this often, even if nothing else wakes the run. */
@@ -29,7 +29,7 @@ export async function advanceRun(
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = commandDeps;
   while (!signal.aborted) {
-    const found = await deps.store.runs.get(runOfJob(job));
+    const found = await deps.store.runs.get(jobRunId(job));
     if (found === null || !isActive(found)) return undefined;
     const { run, until } =
       deps.checkChangesAllowed() === null ? await advanceOnce(commandDeps, found) : { run: found, until: Infinity };
@@ -89,7 +89,7 @@ async function runCurrentStep(context: StepContext): Promise<StepMove> {
   const { handling, run, step } = context;
   const { work } = step;
   if (run.turn.request !== undefined) return watchStepRequest(context, run.turn.request);
-  if (isCalledOff(context)) return stepFailed("The run was stopped.");
+  if (isStepStopped(context)) return stepFailed("The run was stopped.");
   const gateMove = step.gate === undefined ? null : await checkStepGate(context, step.gate);
   if (gateMove !== null) return gateMove;
   switch (work.kind) {
@@ -130,7 +130,7 @@ async function leaveQueue(
     return 0;
   }
   if (blockingRun === undefined) {
-    await storeRun(deps, tx, moveTo(procedure, run, 0, now));
+    await storeRun(deps, tx, moveToStep(procedure, run, 0, now));
     return 0;
   }
   const message = `It waits for run ${blockingRun.id}, which works on the same target.`;

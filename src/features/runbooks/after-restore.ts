@@ -3,17 +3,17 @@
 import type { Tx } from "../../core/ports/store.ts";
 import { activeRunStates } from "../../core/records/run.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { everything } from "../../dispatch/restore/requests.ts";
+import { unlimited } from "../../dispatch/restore/requests.ts";
 import { storeRun } from "./store-run.ts";
 import { endSchedule } from "./store-schedule.ts";
 
 export async function endRunsAfterRestore(deps: Deps, tx: Tx): Promise<void> {
   const message =
     "The bot's store was restored from a backup. The run may have gone on after that backup, so the bot runs no further step, undo or cleanup. Check what is left to do.";
-  for (const run of await tx.runs.list({ states: activeRunStates, limit: everything }))
+  for (const run of await tx.runs.list({ states: activeRunStates, limit: unlimited }))
     await storeRun(deps, tx, { ...run, state: "stopped", endedAt: deps.clock.now(), says: message });
   const scheduleMessage = "The bot's store was restored from a backup. If it is still wanted, request it again.";
-  const jobs = await tx.jobs.listDue({ kinds: ["schedule"], by: Number.MAX_SAFE_INTEGER, limit: everything });
+  const jobs = await tx.jobs.listDue({ kinds: ["schedule"], by: Number.MAX_SAFE_INTEGER, limit: unlimited });
   for (const { request } of jobs) {
     const schedule = await tx.schedules.get(request);
     if (schedule !== null && schedule.nextAt !== null)

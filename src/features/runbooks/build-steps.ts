@@ -12,7 +12,7 @@ import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runb
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
-import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { parseStepCommand } from "../../dispatch/parse/step-command.ts";
 import { formatBounds } from "./metric.ts";
 import { createStep } from "./model/step-verbs.ts";
 
@@ -94,7 +94,7 @@ function commandWork(
   { verbs, values }: StepFillContext,
   place: Pick<Command, "cluster" | "namespace">,
 ): BuiltWork | Refusal {
-  const parsed = stepCommand(text, verbs);
+  const parsed = parseStepCommand(text, verbs);
   if (isRefusal(parsed)) return parsed;
   const filled = fillPlaceholders(
     { typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace },

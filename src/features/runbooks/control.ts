@@ -1,7 +1,7 @@
 // Lets people confirm, take over or stop a runbook run, and end a schedule.
 // Ending a schedule needs no approval, because it must work during a halt that the schedule caused.
 
-import { mayStop } from "../../approvals/quorum/counting-votes.ts";
+import { mayDeny } from "../../approvals/quorum/counting-votes.ts";
 import { stepTitle } from "../../changes/runbook.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
@@ -13,7 +13,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { noSuchRun, noSuchSchedule } from "./model/args.ts";
-import { recordOfRun, storeRun, wakeJob } from "./store-run.ts";
+import { auditRunEvent, storeRun, wakeJob } from "./store-run.ts";
 import { endSchedule } from "./store-schedule.ts";
 
 interface ControlInput {
@@ -39,7 +39,7 @@ export async function confirmRun(
       `Run ${run.id} waits for no confirmation${step === null ? "" : ` of step ${step}`}.`,
       runDetailsHint(run),
     );
-  await recordOfRun(deps, tx, run, {
+  await auditRunEvent(deps, tx, run, {
     code: "run.confirmed",
     actor: input.by,
     details: { step: stepTitle(turn), says: turn.says },
@@ -51,7 +51,7 @@ export async function confirmRun(
 async function takeOver(deps: Deps, tx: Tx, run: Run, actor: Person): Promise<Run> {
   const now = deps.clock.now();
   const message = `${actor.name} takes over the cleanup from ${run.requester.name}.`;
-  await recordOfRun(deps, tx, run, {
+  await auditRunEvent(deps, tx, run, {
     code: "run.confirmed",
     actor,
     details: { step: stepTitle(run.turn), says: message },
@@ -67,12 +67,12 @@ export async function stopRun(deps: Deps, tx: Tx, input: ControlInput): Promise<
   const run = await activeRun(tx, input);
   if (isRefusal(run)) return run;
   if (needsTakeover(run)) {
-    await recordOfRun(deps, tx, run, { code: "run.stopped", actor: input.by });
+    await auditRunEvent(deps, tx, run, { code: "run.stopped", actor: input.by });
     return wakeRun(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
   }
   if (run.trouble !== null || run.turn.role !== "step")
     return refuse("already-so", `Run ${run.id} is already cleaning up.`, runDetailsHint(run));
-  await recordOfRun(deps, tx, run, { code: "run.stopped", actor: input.by });
+  await auditRunEvent(deps, tx, run, { code: "run.stopped", actor: input.by });
   return wakeRun(deps, tx, {
     ...run,
     trouble: { end: "stopped", says: `${input.by.name} stopped it.`, undoes: true },
@@ -106,7 +106,7 @@ export async function checkRequesterOrApprover(
 ): Promise<Refusal | null> {
   if (isHuman(actor, requester.human)) return null;
   const requirement = (await tx.requests.get(request))?.requirement ?? null;
-  if (requirement !== null && mayStop(requirement, actor.groups)) return null;
+  if (requirement !== null && mayDeny(requirement, actor.groups)) return null;
   return refuse(
     "not-yours",
     `Only ${requester.name} (who requested it) or its approvers can do that to ${id}.`,

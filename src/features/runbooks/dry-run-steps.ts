@@ -20,7 +20,7 @@ import { builtInRunValues, fillPlaceholders } from "../../core/runbooks/fill.ts"
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import { findVerb } from "../../dispatch/hooks.ts";
-import { aboutPlan, alsoAsked, placeContext, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { otherVerbQuestions, placeContext, planScope, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { asTypedUpgrade } from "../../dispatch/plan/side-effects.ts";
@@ -29,7 +29,7 @@ import { stepRefusal } from "./build-steps.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
 import { createStep } from "./model/step-verbs.ts";
-import type { Planner, StepInvoked } from "./plan-step.ts";
+import type { InvokedStep, Planner } from "./plan-step.ts";
 import { affectedTargets, invokeStep, planStep, targetObjects, withExactTargets } from "./plan-step.ts";
 import {
   findRoute,
@@ -59,7 +59,7 @@ interface StepDryRun {
   readonly plan: PlanOutline | null;
   /** Absent if the step changes nothing. */
   readonly route?: StepRoute;
-  readonly found?: StepInvoked;
+  readonly found?: InvokedStep;
 }
 
 type PlanOutline = Pick<
@@ -89,7 +89,7 @@ export async function dryRunSteps(
     planner: withSharedReads(planner),
     runbook,
     requester: commandContext.person,
-    commandContext: contextAhead({ ...commandContext, person }),
+    commandContext: dryRunContext({ ...commandContext, person }),
     earlier: [],
     touched: new Map(),
     suspended: new Set(),
@@ -121,7 +121,7 @@ function withSharedReads({ deps, portsFor }: Planner): Planner {
 }
 
 /** Drops the approved changes: people approve the runbook, not a step's plan. */
-export function contextAhead({ approved: _, ...commandContext }: CommandContext): CommandContext {
+export function dryRunContext({ approved: _, ...commandContext }: CommandContext): CommandContext {
   return { ...commandContext, isAhead: true };
 }
 
@@ -187,7 +187,7 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
 async function dryRunRead(
   { commandContext }: DryRunContext,
   step: Step,
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
 ): Promise<StepDryRun | Refusal> {
   const readTargets = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
   if (isRefusal(readTargets)) return readTargets;
@@ -199,7 +199,7 @@ async function dryRunRead(
 /** The server can't dry-run an object in a namespace that an earlier step creates, so the template serves as the result. */
 async function planInNewNamespace(
   { touched, commandContext }: DryRunContext,
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
 ): Promise<PlanOutline | null> {
   const { action, args } = invoked;
   if (action.name !== createStep.name) return null;
@@ -217,7 +217,7 @@ const fixableCodes: ReadonlySet<RefusalCode> = new Set(["no-history", "no-such-r
 /** `resume` after `pause` has no plan today, so the policy is asked about its targets in their current state. */
 async function planUnchanged(
   { touched }: DryRunContext,
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
   refusal: Refusal,
 ): Promise<ChangingStep | Refusal> {
   const [object] = targetObjects(invoked);
@@ -307,7 +307,7 @@ function dryRunChangingStep(
   });
   const risks = [...plan.risks, ...permitted];
   const where = placeContext(planner.deps);
-  const planFacts = aboutPlan({ changes: plan.changes, risks }, where);
+  const planFacts = planScope({ changes: plan.changes, risks }, where);
   const action = findVerb(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
   const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
   const asks: StepQuestion = {
@@ -319,7 +319,7 @@ function dryRunChangingStep(
     ...planFacts,
     ...(implied.length === 0 ? {} : { implied }),
   };
-  const others = alsoAsked({ action, invocation: { verb, args } }, plan, planFacts);
+  const others = otherVerbQuestions({ action, invocation: { verb, args } }, plan, planFacts);
   const typed = plan.typedAs?.verb ?? verb;
   const alsoAsks = [
     ...[others, plan.typedAs ?? []].flat().map((question) => ({ ...question, typed })),

@@ -14,10 +14,10 @@ import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
-import { spelledOut } from "../../dispatch/parse/respell.ts";
-import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { findSystemSpelling } from "../../dispatch/parse/respell.ts";
+import { parseStepCommand } from "../../dispatch/parse/step-command.ts";
 import { buildSteps } from "./build-steps.ts";
-import { contextAhead, dryRunSteps } from "./dry-run-steps.ts";
+import { dryRunContext, dryRunSteps } from "./dry-run-steps.ts";
 import { checkNoScopeFlags, chosenRunbook } from "./model/args.ts";
 import type { RunbookDryRun, TypedStep } from "./model/port.ts";
 import type { Planner } from "./plan-step.ts";
@@ -49,7 +49,7 @@ export async function dryRunSchedule(
   const { deps } = planner;
   // For workloads other than a query engine's, `resize` means `scale`, and older policies may know only that verb.
   const workers = listEngines(deps.systems).map(({ engine }) => engine.workers.name);
-  const command = spelledOut(deps, repeat.command) ?? repeat.command;
+  const command = findSystemSpelling(deps, repeat.command) ?? repeat.command;
   const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, target, to = 0) =>
     verb.toLowerCase() === "resize" && workers.includes(target.split(/[:/]/).at(-1))
       ? `resize ${target} to ${to}`
@@ -147,7 +147,7 @@ async function tryAsRequester(
   commandContext: CommandContext,
 ): Promise<{ command: Command; text: string } | Refusal> {
   const { deps } = planner;
-  const parsed = stepCommand(text, deps.verbs, "schedules");
+  const parsed = parseStepCommand(text, deps.verbs, "schedules");
   if (isRefusal(parsed)) return parsed;
   const { action, typed } = parsed;
   const channel =
@@ -164,7 +164,7 @@ async function tryAsRequester(
   if (isRefusal(found)) return found;
   const trialResult = await (action.kind === "read"
     ? action.observe?.(found.ports, found.invoked.args, commandContext)
-    : planStep(deps, found, { commandContext: contextAhead(commandContext), digestKey: "rehearsal" }));
+    : planStep(deps, found, { commandContext: dryRunContext(commandContext), digestKey: "rehearsal" }));
   if (isRefusal(trialResult)) return trialResult;
   const command = withExactTargets(typedCommand, found.invoked);
   const fullTargets = Object.entries(found.invoked.targets).flatMap(([key, target]) =>

@@ -5,11 +5,11 @@ import type { Tx } from "../../core/ports/store.ts";
 import { isActive } from "../../core/records/run.ts";
 import { fillPlaceholders } from "../../core/runbooks/fill.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { rememberIn } from "../checks/remember.ts";
+import { storeFindings } from "../checks/remember.ts";
 import { runChangeStep } from "./request-step.ts";
-import { afterResult } from "./state-machine.ts";
+import { applyStepResult } from "./state-machine.ts";
 import { runValues, type StepContext, type StepMove } from "./step-context.ts";
-import { postInThread, recordOfRun, storeRun } from "./store-run.ts";
+import { auditRunEvent, postInThread, storeRun } from "./store-run.ts";
 
 type NextMove = Extract<StepMove, { kind: "requested" | "again" }>;
 
@@ -21,11 +21,11 @@ export async function endStep(context: StepContext, ended: Extract<StepMove, { k
   const details = { step: stepTitle(result), says: result.says, ...(result.request && { change: result.request }) };
   const storeResult = async (tx: Tx): Promise<void> => {
     const outcome = result.outcome === "done" ? "ok" : "failed";
-    await recordOfRun(deps, tx, run, { code: "run.step", outcome, details });
+    await auditRunEvent(deps, tx, run, { code: "run.step", outcome, details });
     await tx.runs.addResult(run, result);
   };
   const now = deps.clock.now();
-  const next = afterResult(procedure, run, result, now);
+  const next = applyStepResult(procedure, run, result, now);
   let requested: NextMove | null = null;
   try {
     // A failure or an answer is reported at once, however long the next step takes to plan.
@@ -39,7 +39,7 @@ export async function endStep(context: StepContext, ended: Extract<StepMove, { k
         await storeResult(tx);
         await storeRun(deps, tx, next);
         if (ended.answer !== undefined)
-          await postInThread(tx, run, `answer:${position}`, await rememberIn(tx, ended.answer));
+          await postInThread(tx, run, `answer:${position}`, await storeFindings(tx, ended.answer));
       });
   }
   return requested ?? { kind: "again" };

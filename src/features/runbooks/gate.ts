@@ -6,7 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { lookUpRequester } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { checksPort } from "../checks/port.ts";
-import { datasetNamed, readGate } from "../quality/gate.ts";
+import { readGate, resolveDatasetRef } from "../quality/gate.ts";
 import { findApproval } from "./find-approval.ts";
 
 /**
@@ -15,7 +15,7 @@ import { findApproval } from "./find-approval.ts";
  */
 export async function checkGateOpen(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {
   const hint = `To see it: \`/ops quality ${dataset}\``;
-  const object = await datasetNamed(deps, dataset);
+  const object = await resolveDatasetRef(deps, dataset);
   if (isRefusal(object)) return object;
   const denied = checksPort(deps, person).denies("quality", [{ kind: "object", object }]);
   if (denied !== null) return refuse("denied-by-policy", denied, "Details: `/ops can-i quality`");

@@ -13,7 +13,7 @@ import { runbooksPort } from "./port.ts";
 import { scheduleDue } from "./schedule-due.ts";
 import { startRunbook, watchRunbook } from "./start.ts";
 import { wakeJob } from "./store-run.ts";
-import { scheduleThings } from "./store-schedule.ts";
+import { listSchedulesForTemp } from "./store-schedule.ts";
 
 const ownId = ({ id }: { readonly id: string }): string => id;
 const requestIdOf = ({ request }: { readonly request: string }): string => request;
@@ -58,6 +58,6 @@ export const runbooksFeature: Feature = {
   },
   changes: { procedure: startRunbook },
   goals: { procedure: ({ deps }, _goal, { request, signal }) => watchRunbook(deps, request, signal) },
-  temporary: ({ store }) => scheduleThings(store),
+  temporary: ({ store }) => listSchedulesForTemp(store),
   clusterRecords: runbookRecords,
 };

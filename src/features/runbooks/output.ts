@@ -74,7 +74,7 @@ async function maySeeOutput(deps: Deps, person: Person, output: Output): Promise
   return answer !== undefined && !isRefusal(answer) && answer.allowed;
 }
 
-export async function resultsFor(deps: Deps, run: string, person: Person): Promise<readonly StepResult[]> {
+export async function visibleResults(deps: Deps, run: string, person: Person): Promise<readonly StepResult[]> {
   const allowedByPlace = new Map<string, Promise<boolean>>();
   return mapConcurrently(await deps.store.runs.results(run), 4, async (result) => {
     const { output } = result;

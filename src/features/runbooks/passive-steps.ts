@@ -12,7 +12,7 @@ import { readMetric } from "./metric.ts";
 import { invokeStep } from "./plan-step.ts";
 import { stepDeadline } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { afterRefusal, personOfStep, runValues, stepDone, stepFailed } from "./step-context.ts";
+import { handleStepRefusal, personOfStep, runValues, stepDone, stepFailed } from "./step-context.ts";
 
 export function runWaitStep({ now, run }: StepContext, until: number): StepMove {
   return now >= until ? stepDone(`It waited ${formatDuration(now - run.turn.since)}.`) : { kind: "wait", until };
@@ -38,7 +38,7 @@ export async function runMetricStep(
   const read = isRefusal(person)
     ? person
     : await readMetric(handling.deps, fillPlaceholders(metric, runValues(context)), person);
-  if (isRefusal(read)) return afterRefusal(context, read);
+  if (isRefusal(read)) return handleStepRefusal(context, read);
   const { holds } = run.turn;
   const since = holds !== undefined && now - holds.seenAt <= maxGapMs ? holds.since : now;
   if (read.holds && now - since >= metric.forMs) return stepDone(read.message);
@@ -56,14 +56,14 @@ export async function runMetricStep(
 export async function checkStepGate(context: StepContext, dataset: string): Promise<StepMove | null> {
   const person = await personOfStep(context);
   const gateRefusal = isRefusal(person) ? person : await checkGateOpen(context.handling.deps, person, dataset);
-  if (gateRefusal !== null) return afterRefusal(context, gateRefusal);
+  if (gateRefusal !== null) return handleStepRefusal(context, gateRefusal);
   return context.step.work.kind === "wait" ? stepDone(`The gate of ${dataset} is open.`) : null;
 }
 
 export async function runReadStep(context: StepContext, command: Command): Promise<StepMove> {
   const { handling, run, now } = context;
   const person = await personOfStep(context);
-  if (isRefusal(person)) return afterRefusal(context, person);
+  if (isRefusal(person)) return handleStepRefusal(context, person);
   const stepOf = context.procedure.repeat === null ? "runbook" : "schedule";
   const channelId = (await findPrivateIncident(handling.deps.store, context.approved))?.room.channelId ?? run.channelId;
   const commandContext = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
@@ -71,7 +71,7 @@ export async function runReadStep(context: StepContext, command: Command): Promi
   const channel = await handling.deps.people.channel(channelId);
   const found = isRefusal(channel) ? channel : await invokeStep(handling, command, commandContext);
   const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, commandContext });
-  if (isRefusal(answer)) return afterRefusal(context, answer);
+  if (isRefusal(answer)) return handleStepRefusal(context, answer);
   // Anyone who may list runs sees the results, but only this channel sees the answer.
   return { kind: "end", result: { outcome: "done", says: "Its answer is in the thread." }, answer };
 }

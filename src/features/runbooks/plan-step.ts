@@ -24,7 +24,7 @@ import type { PlanInput } from "../../dispatch/plan/prepare.ts";
 
 export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 
-export interface StepInvoked {
+export interface InvokedStep {
   readonly invoked: Invoked;
   readonly ports: Ports;
 }
@@ -33,7 +33,7 @@ export async function invokeStep(
   { deps, portsFor }: Planner,
   command: Command,
   commandContext: CommandContext,
-): Promise<StepInvoked | Refusal> {
+): Promise<InvokedStep | Refusal> {
   const { verb, cluster, namespace } = command;
   const action = findVerb(deps, verb);
   if (action === undefined)
@@ -66,7 +66,7 @@ function hasPlace(target: string): boolean {
 
 export async function planStep(
   deps: Deps,
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
   context: Pick<PlanInput, "commandContext" | "digestKey"> & { readonly runbook?: string | undefined },
 ): Promise<Plan | Refusal> {
   const plan = await planWithOptionalFetch(deps, ports, { ...context, invoked, isStep: true });
@@ -90,7 +90,7 @@ export function targetObjects({ targets }: Invoked): readonly ObjectRef[] {
  * its cluster's uid is used.
  */
 export async function affectedTargets(
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
   changes: readonly PlannedChange[],
 ): Promise<readonly string[] | Refusal> {
   const targets = targetObjects(invoked);

@@ -6,7 +6,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { confirmRun, stopRun, unschedule } from "./control.ts";
 import { dryRunCommands, dryRunRunbook, dryRunSchedule } from "./dry-run.ts";
 import type { RunbookService } from "./model/port.ts";
-import { resultsFor } from "./output.ts";
+import { visibleResults } from "./output.ts";
 import type { Planner } from "./plan-step.ts";
 
 export function runbooksPort(planner: Planner): RunbookService {
@@ -18,7 +18,7 @@ export function runbooksPort(planner: Planner): RunbookService {
     dryRunCommands: (title, steps, commandContext) => dryRunCommands(planner, { title, steps }, commandContext),
     dryRunSchedule: (repeat, commandContext) => dryRunSchedule(planner, repeat, commandContext),
     runs: deps.store.runs,
-    results: (run, person) => resultsFor(deps, run, person),
+    results: (run, person) => visibleResults(deps, run, person),
     schedules: deps.store.schedules,
     confirm: (id, by, step) => controlRun(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
     stop: (id, by) => controlRun(deps, (tx) => stopRun(deps, tx, { id, by })),

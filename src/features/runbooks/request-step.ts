@@ -4,7 +4,7 @@
 // step's request.
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
-import { isEnough } from "../../approvals/policy/steps.ts";
+import { hasEnoughApprovals } from "../../approvals/policy/steps.ts";
 import { requireEach } from "../../approvals/policy/strictest.ts";
 import { stepTitle } from "../../changes/runbook.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
@@ -25,7 +25,7 @@ import type { Pause } from "../../core/runbooks/runbook.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { refuseDenied } from "../../dispatch/decide/denied.ts";
-import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { originOfRequest, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { noteJustPlanned } from "../../dispatch/execute/just-planned.ts";
 import { buildQuestion } from "../../dispatch/plan/question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
@@ -35,14 +35,14 @@ import type { NewRequest } from "../../dispatch/request/create.ts";
 import { createRequest } from "../../dispatch/request/create.ts";
 import { haltFor, haltSetting } from "../../dispatch/request/on-hold.ts";
 import { approvalStep } from "./model/step-verbs.ts";
-import type { StepInvoked } from "./plan-step.ts";
+import type { InvokedStep } from "./plan-step.ts";
 import { affectedTargets, invokeStep, planStep, targetObjects } from "./plan-step.ts";
 import { stepDeadline } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
-import { afterRefusal, currentRequester, personOfStep, stepDone, stepFailed } from "./step-context.ts";
+import { currentRequester, handleStepRefusal, personOfStep, stepDone, stepFailed } from "./step-context.ts";
 import { storeRun } from "./store-run.ts";
 
-interface PlannedStep extends StepInvoked {
+interface PlannedStep extends InvokedStep {
   readonly plan: Plan;
   readonly commandContext: CommandContext & { readonly requestId: RequestId };
   readonly digestKey: string;
@@ -68,19 +68,20 @@ export async function runChangeStep(context: StepContext, command: Command, undo
   const planned = halted === null ? await planNow(context, command) : haltedRefusal(haltSetting(halted));
   if (isRefusal(planned)) {
     const isGone = undone !== undefined && alreadyGoneRefusals.has(`${command.verb}: ${planned.code}`);
-    return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(context, planned);
+    return planned.code === "already-so" || isGone ? stepDone(planned.message) : handleStepRefusal(context, planned);
   }
   const decision = await decideNow(deps, planned.question);
-  if (isRefusal(decision)) return afterRefusal(context, decision);
-  if (decision.kind === "deny") return afterRefusal(context, refuseDenied(decision, { verb: planned.question.verb }));
+  if (isRefusal(decision)) return handleStepRefusal(context, decision);
+  if (decision.kind === "deny")
+    return handleStepRefusal(context, refuseDenied(decision, { verb: planned.question.verb }));
   const excess = await findApprovalExcess(context, planned, undone);
-  if (isRefusal(excess)) return afterRefusal(context, excess);
+  if (isRefusal(excess)) return handleStepRefusal(context, excess);
   const met = context.approved.requirement;
   const needed = decision.kind === "approvals" ? decision.requirement : null;
   const approvalReason =
     excess ??
     checkNotTakenOver(context, met ?? needed) ??
-    (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
+    (hasEnoughApprovals(met, decision) ? null : "The policy now asks for more approvals.");
   if (approvalReason === null) return openStepRequest(context, planned, { ...decision, kind: "allow" }, null);
   const requirement = met !== null && needed !== null ? requireEach(met, needed) : (met ?? needed);
   if (requirement === null) return stepFailed(`${approvalReason} Request the run again to accept that.`);
@@ -111,7 +112,7 @@ export async function runApprovalStep(
   const { handling, run, step, approved } = context;
   const typed = { title: `Go on with “${run.title}” at step “${stepTitle(step)}”` };
   const planned = await planNow(context, { verb: approvalStep.name, typed, cluster: null, namespace: null });
-  if (isRefusal(planned)) return afterRefusal(context, planned);
+  if (isRefusal(planned)) return handleStepRefusal(context, planned);
   const { defaults, digest: policy } = handling.deps.policy();
   const requirement: Requirement = {
     ...defaults,
@@ -151,7 +152,7 @@ async function planNow(context: StepContext, command: Command): Promise<PlannedS
   const questionInput = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.
   const incident = procedure.repeat === null ? approved.incident : undefined;
-  const origin = { ...requestedIn(approved), incident, verb: command.verb };
+  const origin = { ...originOfRequest(approved), incident, verb: command.verb };
   const question = await withIncidents(deps, await buildQuestion(deps, found.invoked, plan, questionInput), origin);
   return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, reads, question, incident };
 }
@@ -239,7 +240,7 @@ async function openStepRequest(
       },
     },
   });
-  if (isRefusal(created)) return afterRefusal(context, created);
+  if (isRefusal(created)) return handleStepRefusal(context, created);
   if ("kind" in created) return { kind: "again" };
   return { kind: "requested", request: created, run: { ...runWaitingFor(created), revision: run.revision + 1 } };
 }

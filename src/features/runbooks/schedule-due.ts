@@ -19,12 +19,12 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
-import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";
+import { checkAgentsNotHalted, currentHaltText } from "../../dispatch/request/on-hold.ts";
 import type { Approval } from "./find-approval.ts";
 import { findApproval } from "./find-approval.ts";
 import { personOfStep } from "./step-context.ts";
 import { beginRun } from "./store-run.ts";
-import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
+import { endSchedule, nextRunOrEndTime, reportSchedule } from "./store-schedule.ts";
 
 /** A run may start this late, so that a restart or a busy minute does not count as an outage. */
 const maxLateMs = 5 * minuteMs;
@@ -48,7 +48,7 @@ export async function scheduleDue(
       ? null
       : (timeSkipReason(deps, schedule, { due, now }) ?? (await stateSkipReason(commandDeps, schedule, approval)));
   if (isRefusal(skipReason) && now - due <= maxLateMs - retryMs) return { againAt: now + retryMs };
-  const againAt = nextOrEnd(schedule, now);
+  const againAt = nextRunOrEndTime(schedule, now);
   await deps.store.transact(async (tx) => {
     if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
     if (now >= endsAt) return endSchedule(deps, tx, schedule, { message: "Its end date has come.", by: null });
@@ -111,9 +111,9 @@ async function stateSkipReason(
   if (previousRun !== null && isActive(previousRun)) return `Its run ${previousRun.id} has not ended.`;
   // Leave out the schedule's first run times, because these questions are about the present.
   const steps = stepQuestions({ ...procedure, repeat: procedure.repeat && { ...procedure.repeat, times: [] } });
-  if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)
+  if (steps.some(({ verbKind }) => verbKind === "change") && (await currentHaltText(deps)) !== null)
     return haltedRefusal("halted").message;
-  if (approved.requester.agent !== undefined && (await agentsHalted(deps.store)) !== null)
+  if (approved.requester.agent !== undefined && (await checkAgentsNotHalted(deps.store)) !== null)
     return haltedRefusal("agents-halted").message;
   const person = await personOfStep({ handling: commandDeps, ...approval });
   if (isRefusal(person)) return isTransient(person) ? person : person.message;

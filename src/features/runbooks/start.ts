@@ -11,12 +11,12 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { lostOrHalted } from "../../dispatch/execute/step.ts";
-import type { ChangeStep, CutShort, ExecutionDeps } from "../../dispatch/handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../../dispatch/handling.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
 
-type StartResult = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type StartResult = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
 
 export async function startRunbook(
   { deps }: ExecutionDeps,

@@ -10,7 +10,7 @@ const maxUpcoming = 5;
 
 type Procedure = Pick<RunbookChange, "steps" | "objectives">;
 
-export function afterResult(procedure: Procedure, run: Run, result: StepResult, now: number): Run {
+export function applyStepResult(procedure: Procedure, run: Run, result: StepResult, now: number): Run {
   const { position, name, role, outcome, says } = result;
   const step = procedure.steps[position];
   const hasFailed = outcome === "failed";
@@ -30,7 +30,7 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
     trouble: run.trouble ?? (hasFailed && step?.onFailure !== "continue" ? trouble : null),
     restoredTo: (hasFailed ? null : parseRestorePoint(result.output?.text ?? "")) ?? run.restoredTo,
   };
-  return moveTo(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
+  return moveToStep(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
 }
 
 /** An application must not start while a restore is still writing. */
@@ -41,7 +41,7 @@ function withoutUndo(run: Run): Run {
 }
 
 /** Moves the run to the first due step at or after `from`, or to its end. */
-export function moveTo(procedure: Procedure, run: Run, from: number, now: number): Run {
+export function moveToStep(procedure: Procedure, run: Run, from: number, now: number): Run {
   const position = procedure.steps.findIndex((step, at) => at >= from && isDue(step, run));
   const step = procedure.steps[position];
   const upcoming = upcomingSteps(procedure, run, position);

@@ -56,12 +56,12 @@ export const stepFailed = (message: string): StepMove => ({
 });
 
 /** Somebody stopped the run, and this step is not a clean-up step. */
-export const isCalledOff = ({ run, step }: StepContext): boolean => run.trouble !== null && step.role === "step";
+export const isStepStopped = ({ run, step }: StepContext): boolean => run.trouble !== null && step.role === "step";
 
 const retryMs = 5_000;
 
 /** A transient refusal is retried until the step's deadline. A `finally` step retries for as long as it takes. */
-export function afterRefusal(context: StepContext, refusal: Refusal): StepMove {
+export function handleStepRefusal(context: StepContext, refusal: Refusal): StepMove {
   const { run, step, now } = context;
   const message = refusal.message;
   if (step.role !== "step" && personalCodes.has(refusal.code)) return awaitTakeover(context, refusal);

@@ -10,7 +10,7 @@ import { changedObjects, objectChanges, type Plan } from "../../core/records/pla
 import type { ApprovedStep } from "../../core/records/planned-runbook.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { type Planner, planStep, type StepInvoked } from "./plan-step.ts";
+import { type InvokedStep, type Planner, planStep } from "./plan-step.ts";
 
 export interface StepRoute {
   /** What the step would do now. */
@@ -44,7 +44,7 @@ const aheadContext = ({ commandContext, suspended }: RouteContext): CommandConte
 /** `direct` is the step's plan without Git. */
 export async function findRoute(
   context: RouteContext,
-  found: StepInvoked,
+  found: InvokedStep,
   direct: RouteDescription & ChangingStep,
 ): Promise<StepRoute> {
   const directRoute = { today: describeToday(direct), isThroughGit: false };
@@ -69,7 +69,7 @@ type ChangingStep = Pick<Plan, "changes" | "risks">;
 /** Finds the route of a step that has no plan today, such as an undo. `like` is a step that changes the same object. */
 export async function findRouteWithoutPlan(
   context: RouteContext,
-  found: StepInvoked,
+  found: InvokedStep,
   { message, like }: { readonly message: string; readonly like: ChangingStep },
 ): Promise<StepRoute> {
   const delivery = await findDelivery(context, found, like);
@@ -83,7 +83,7 @@ export async function findRouteWithoutPlan(
 /** Looks up the delivery with a no-op change, which needs no call to the Git host. */
 async function findDelivery(
   context: RouteContext,
-  { invoked, ports }: StepInvoked,
+  { invoked, ports }: InvokedStep,
   { changes: planned, risks }: ChangingStep,
 ) {
   const [change, secondChange] = objectChanges(planned).map((item) => ({ ...item, after: item.before }));

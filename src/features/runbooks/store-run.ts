@@ -13,7 +13,7 @@ import type { Run } from "../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../core/records/run.ts";
 import { visible } from "../../core/text/visible.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Recorded } from "../../dispatch/audit-events.ts";
+import type { EventFields } from "../../dispatch/audit-events.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { runMessage } from "./model/run-message.ts";
@@ -36,7 +36,7 @@ export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: nu
   return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
 }
 
-export const runOfJob = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
+export const jobRunId = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
 
 /** `next` has the revision that it was derived from. Returns false and stores nothing if somebody else wrote first. */
 export async function storeRun(deps: StoreContext, tx: Tx, next: Run): Promise<boolean> {
@@ -66,7 +66,7 @@ export async function storeRun(deps: StoreContext, tx: Tx, next: Run): Promise<b
 
 async function afterEnd(deps: StoreContext, tx: Tx, run: Run): Promise<void> {
   const { state, says } = run;
-  await recordOfRun(deps, tx, run, {
+  await auditRunEvent(deps, tx, run, {
     code: "run.ended",
     outcome: state === "done" ? "ok" : "failed",
     details: { state, says },
@@ -96,9 +96,9 @@ function threadMessage(run: Run, name: string, message: Message): OutboxMessage 
   return { key: `${runKey(run)}:${name}`, living: false, to, message, request: run.request, lane: "story" };
 }
 
-type RunEvent = Partial<Recorded> & { readonly code: AuditCode };
+type RunEvent = Partial<EventFields> & { readonly code: AuditCode };
 
-export async function recordOfRun(
+export async function auditRunEvent(
   deps: StoreContext,
   tx: Tx,
   run: Run,
@@ -143,7 +143,7 @@ export async function beginRun(
   };
   const runbookDetails =
     runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
-  await recordOfRun(deps, tx, run, { code: "run.started", details: { title, account, values, ...runbookDetails } });
+  await auditRunEvent(deps, tx, run, { code: "run.started", details: { title, account, values, ...runbookDetails } });
   await storeRun(deps, tx, run);
   await tx.jobs.put(mainJob(run, now));
 }

@@ -3,7 +3,7 @@
 import { nextTime } from "../../core/cron/times.ts";
 import type { Person } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import type { Repeat } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -29,13 +29,13 @@ export async function beginSchedule(
     if (before === null || before.nextAt === null) return noSuchSchedule(replaces);
     await endSchedule(deps, tx, before, { message: `${id} replaces it.`, by: null });
   }
-  const nextAt = nextOrEnd(repeat, deps.clock.now());
+  const nextAt = nextRunOrEndTime(repeat, deps.clock.now());
   await tx.schedules.put({ ...settings, id, title, requester, channelId: askedIn.channelId, nextAt, count: 0 });
   await tx.jobs.put({ id: `schedule:${id}`, kind: "schedule", request: id, dueAt: nextAt });
   return null;
 }
 
-export function nextOrEnd({ timing, endsAt }: Pick<Repeat, "timing" | "endsAt">, after: number): number {
+export function nextRunOrEndTime({ timing, endsAt }: Pick<Repeat, "timing" | "endsAt">, after: number): number {
   return Math.min(nextTime(timing, after) ?? endsAt, endsAt);
 }
 
@@ -74,7 +74,7 @@ export async function reportSchedule(
 const maxListed = 1_000;
 
 /** Lists the schedules for the verb `temp`. */
-export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
+export async function listSchedulesForTemp(store: Store): Promise<readonly ExpiringItem[]> {
   const read = await store.schedules.active(maxListed);
   const entries = read.map(({ id, title, timing, requester, endsAt }) => ({
     id,

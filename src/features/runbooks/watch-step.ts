@@ -1,6 +1,6 @@
 // Waits for a runbook step's request, cancels it at the deadline, and turns its end into the step's result.
 
-import { changedBeforeStart } from "../../approvals/lifecycle/progress.ts";
+import { changedBeforeStartMessage } from "../../approvals/lifecycle/progress.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -11,7 +11,7 @@ import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { readOutput } from "./output.ts";
 import type { StepContext, StepEnd, StepMove } from "./step-context.ts";
-import { isCalledOff, stepFailed } from "./step-context.ts";
+import { isStepStopped, stepFailed } from "./step-context.ts";
 import { setsReplicas } from "./unknown-size.ts";
 
 /** After an outage a result may only need to be read back, and a cluster takes a moment to end a Job. */
@@ -29,11 +29,11 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   if (isOver(request)) return finishStepRequest(context, request);
   // A write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";
-  if (isWriting && (isCalledOff(context) || now >= (run.turn.givenUpAt ?? Infinity)))
+  if (isWriting && (isStepStopped(context) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
   // An undo must not run at the same time as the Job that it undoes.
   const isJobRunning = request.state === "verifying" && hasJob(request);
-  if (isCalledOff(context) && !isJobRunning) return cancelStepRequest(context, id, "The run was stopped.");
+  if (isStepStopped(context) && !isJobRunning) return cancelStepRequest(context, id, "The run was stopped.");
   // A schedule starts nothing outside its hours.
   const startBy = step.role === "step" && request.execution === null ? (run.backAt ?? Infinity) : Infinity;
   if (now >= startBy) return cancelStepRequest(context, id, "It had not started when it was time to go back.");
@@ -89,5 +89,5 @@ function isWorthAnotherTry({ run, step }: StepContext, { state, says, requiremen
   if (state === "done" || run.turn.tries >= maxTries) return false;
   // An undo is requested again if its card expired, or its requester has left meanwhile.
   if (requirement !== null) return run.takeover !== undefined && state !== "denied" && state !== "cancelled";
-  return step.role === "finally" || state === "expired" || says === changedBeforeStart;
+  return step.role === "finally" || state === "expired" || says === changedBeforeStartMessage;
 }

@@ -1,6 +1,6 @@
 // Renders the countdown and the report of an upgrade window.
 
-import { notRead } from "../../changes/render/gaps.ts";
+import { incompleteWarningParts } from "../../changes/render/gaps.ts";
 import { code, type Message, message, type Part, personName, time } from "../../core/messages/message.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -52,7 +52,7 @@ export function windowReportMessage(window: UpgradeWindow, { changes, moved, gap
     rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
   return message(text, [
     { kind: "text", icon: "info", text: [text] },
-    ...notRead(gaps),
+    ...incompleteWarningParts(gaps),
     ...table(["WHAT", "BEFORE", "AFTER"], moved),
     ...table(["REQUEST", "CHANGE", "BY", "STATE"], changes),
     { kind: "small", text: ["What other tools changed: ", code("/ops changes")] },

@@ -5,7 +5,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { OnCall, ShiftSource } from "../../core/ports/on-call.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { rotation } from "./rotation.ts";
+import { rotationSource } from "./rotation.ts";
 import { makeOnCall, type Schedule } from "./schedules.ts";
 
 /** A rotation is computed, so it is never stale. It is only recomputed now and then. */
@@ -19,7 +19,7 @@ export function openOnCall(
 ): OnCall {
   const schedules = config.schedules.map((schedule): Schedule => {
     const { name } = schedule;
-    if (schedule.kind === "static") return { name, source: rotation(schedule.rotation), ...rotationAge };
+    if (schedule.kind === "static") return { name, source: rotationSource(schedule.rotation), ...rotationAge };
     const source = findSource(name);
     if (source === null) throw new Error(`Nothing keeps the on-call schedule ${name}.`);
     return { name, source, refreshMs: schedule.refreshMs, maxAgeMs: schedule.maxAgeMs };

@@ -7,7 +7,7 @@ import { timestampOnDay } from "../../core/time/local-time.ts";
 /** An upper bound. No query covers enough time to hold more handovers. */
 const maxHandovers = 2_000;
 
-export function rotation(config: RotationConfig): ShiftSource {
+export function rotationSource(config: RotationConfig): ShiftSource {
   return {
     async between(from, until) {
       const overrides = config.overrides.map(({ userId, ...time }) => ({ userId, label: userId, ...time }));

@@ -7,7 +7,7 @@ import { dayMs } from "../../core/time/duration.ts";
 import type { Check, CheckContext, Verdict } from "../../core/verbs/check.ts";
 import { targetCluster } from "../../core/verbs/params.ts";
 import { placesOfInstance } from "../system/choose.ts";
-import { silencesElsewhere } from "./clusters.ts";
+import { targetsOtherClusters } from "./clusters.ts";
 import type { Alertmanager } from "./port.ts";
 import { matchersText, type Silence } from "./silence-data.ts";
 import { system } from "./system.ts";
@@ -34,7 +34,7 @@ async function checkServer({ ports, target }: CheckContext, server: SystemInstan
   if (isRefusal(all)) return [{ unchecked: all.message }];
   const cluster = targetCluster(target);
   const isElsewhere = ({ matchers }: Silence): boolean =>
-    (cluster !== null && silencesElsewhere(server.clusterScope, matchers, cluster)) ||
+    (cluster !== null && targetsOtherClusters(server.clusterScope, matchers, cluster)) ||
     (target.kind === "namespace" &&
       matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace));
   return checkSilences(

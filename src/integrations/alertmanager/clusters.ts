@@ -36,7 +36,7 @@ export function widenMatchers(view: ClusterView, matchers: readonly Matcher[]): 
 }
 
 /** Whether a silence lists clusters by name, and this one is not among them. */
-export function silencesElsewhere(scope: ClusterScope, matchers: readonly Matcher[], cluster: string): boolean {
+export function targetsOtherClusters(scope: ClusterScope, matchers: readonly Matcher[], cluster: string): boolean {
   return matchers.some(({ name, how, value }) => {
     if (name !== (scope.label ?? defaultLabel) || how.startsWith("!")) return false;
     const values = how === "=" ? [value] : value.replaceAll("\\.", ".").split("|");

@@ -2,7 +2,7 @@
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { EffectKey } from "../../core/ports/effects.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
+import type { ExpiringItem } from "../../core/records/access.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
 
 export interface Silence {
@@ -56,7 +56,7 @@ export const matchersText = (matchers: readonly Matcher[]): string =>
 /** Returns the id that people type: the request id, which they know, or else the start of the silence's id. */
 export const shortId = ({ id, key }: Silence): string => key?.slice(0, key.lastIndexOf("-")) ?? id.slice(0, 8);
 
-export function toTemporaryThing(silence: Silence): TemporaryThing {
+export function toTemporaryThing(silence: Silence): ExpiringItem {
   const { matchers, createdBy, state, startsAt, endsAt } = silence;
   const what = `Silence of ${matchersText(matchers)} by ${createdBy}`;
   return { id: shortId(silence), what, userId: null, from: state === "pending" ? startsAt : null, until: endsAt };

@@ -37,7 +37,7 @@ const maxBytes = 256_000;
 export const renewEarlyMs = 3 * 60_000;
 
 /** A library's error may quote keys and tokens, so its message is dropped. The reason comes from the last HTTP call. */
-export async function attempt<T>({ what, advice }: Source, work: (calls: Calls) => Promise<T>): Promise<T> {
+export async function obtainCredential<T>({ what, advice }: Source, work: (calls: Calls) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), deadlineMs);
   const deadline = new Promise<never>((_, reject) => controller.signal.addEventListener("abort", reject));

@@ -1,7 +1,7 @@
 // Gets AWS credentials from the first source that is set up, in the order of the AWS CLI.
 import { Readable } from "node:stream";
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, renewEarlyMs, type Source } from "./attempt.ts";
+import { type Calls, obtainCredential, renewEarlyMs, type Source } from "./attempt.ts";
 import { CredentialError, createRenewingCache, type RenewingCache } from "./renewing.ts";
 
 export interface AwsIdentity {
@@ -61,7 +61,7 @@ async function baseCredentials({ region, profile, env = process.env }: AwsIdenti
   }
   const source = chooseSource(await readProfiles(env), profile, env);
   const library = await import("./libraries/aws.ts");
-  return await attempt(source, (calls) => source.obtain(library, clientConfig(region, calls)));
+  return await obtainCredential(source, (calls) => source.obtain(library, clientConfig(region, calls)));
 }
 
 function chooseSource(profiles: Profiles, explicit: string | undefined, env: NodeJS.ProcessEnv): AwsSource {
@@ -141,7 +141,7 @@ async function assumeRole(identity: AwsIdentity, masterCredentials: AwsCredentia
   const { fromTemporaryCredentials } = await import("./libraries/aws.ts");
   const params = { RoleArn: roleArn, RoleSessionName: sessionName, ExternalId: externalId };
   const advice = "Check that its trust policy names the bot's own role, and that this role may call sts:AssumeRole";
-  return await attempt({ what: `AWS for the role ${roleArn}`, advice }, (calls) =>
+  return await obtainCredential({ what: `AWS for the role ${roleArn}`, advice }, (calls) =>
     fromTemporaryCredentials({ params, masterCredentials, clientConfig: clientConfig(region, calls) })(),
   );
 }

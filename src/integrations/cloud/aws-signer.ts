@@ -22,7 +22,7 @@ export function awsSigner(identity: AwsIdentity & { readonly service: string }, 
   return {
     async sign(request) {
       const signature = await signatureV4(identity.region, identity.service, await credentials.get());
-      return (await signature.sign(toSign(request), { signingDate: new Date(clock.now()) })).headers;
+      return (await signature.sign(toSignableRequest(request), { signingDate: new Date(clock.now()) })).headers;
     },
   };
 }
@@ -33,7 +33,7 @@ export async function signatureV4(region: string, service: string, credentials: 
   return new SignatureV4({ region, service, credentials, sha256: Sha256, uriEscapePath: service !== "s3" });
 }
 
-export function toSign({ method, url, headers, body }: AwsRequest): Parameters<SignatureV4["presign"]>[0] {
+export function toSignableRequest({ method, url, headers, body }: AwsRequest): Parameters<SignatureV4["presign"]>[0] {
   const headerEntries = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]);
   const query = [...url.searchParams.keys()].map((name) => [name, url.searchParams.getAll(name)]);
   return {

@@ -1,7 +1,7 @@
 // Gets access tokens of Microsoft Entra ID: by workload identity, a service principal or a managed identity.
 import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, createSerialRunner, renewEarlyMs, type Source } from "./attempt.ts";
+import { type Calls, createSerialRunner, obtainCredential, renewEarlyMs, type Source } from "./attempt.ts";
 import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "./renewing.ts";
 
 export interface AzureIdentity {
@@ -48,7 +48,7 @@ export function azureTokens(
   const chosen = login ?? detectAzureLogin(env) ?? "managed-identity";
   const obtain = async (): Promise<ExpiringValue<string>> => {
     const library = await import("@azure/identity");
-    return await attempt(sources[chosen], async (calls) => {
+    return await obtainCredential(sources[chosen], async (calls) => {
       // Create a new credential each time, because it would keep a rejected token and an old token file.
       const accessToken = await createCredential(library, chosen, env, calls).getToken(scope);
       if (accessToken === null) throw new Error("no token");

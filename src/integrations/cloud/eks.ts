@@ -1,7 +1,7 @@
 // Makes the token of `aws eks get-token`: a presigned call of sts:GetCallerIdentity, which the cluster sends to STS.
 import type { Clock } from "../../core/ports/clock.ts";
 import { type AwsCredentials, type AwsIdentity, awsCredentials, defaultRegion } from "./aws-credentials.ts";
-import { signatureV4, toSign } from "./aws-signer.ts";
+import { signatureV4, toSignableRequest } from "./aws-signer.ts";
 import { CredentialError, createRenewingCache, type RenewingCache, type TokenSource } from "./renewing.ts";
 
 export interface EksIdentity extends Omit<AwsIdentity, "region"> {
@@ -45,7 +45,7 @@ async function presignedToken(
   now: number,
 ): Promise<string> {
   const url = new URL(`https://sts.${region}.${regionDomain(region)}/?Action=GetCallerIdentity&Version=2011-06-15`);
-  const request = toSign({ method: "GET", url, headers: { "x-k8s-aws-id": cluster }, body: "" });
+  const request = toSignableRequest({ method: "GET", url, headers: { "x-k8s-aws-id": cluster }, body: "" });
   const signature = await signatureV4(region, "sts", credentials);
   const { query = {} } = await signature.presign(request, { expiresIn: 60, signingDate: new Date(now) });
   const pairs = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);

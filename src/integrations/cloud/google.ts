@@ -1,6 +1,6 @@
 // Gets Google's access tokens from the application default credentials: a file, or else the metadata server.
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, createSerialRunner, renewEarlyMs, type Source } from "./attempt.ts";
+import { type Calls, createSerialRunner, obtainCredential, renewEarlyMs, type Source } from "./attempt.ts";
 import { CredentialError, createRenewingCache, type ExpiringValue, type TokenSource } from "./renewing.ts";
 
 export interface GoogleIdentity {
@@ -27,7 +27,7 @@ async function fetchToken({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">)
     throw new CredentialError(
       "GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES lets Google's library run a program. Unset it",
     );
-  return await attempt(source, async (calls) => {
+  return await obtainCredential(source, async (calls) => {
     routeCalls(gaxios, calls);
     // GKE's metadata server may not answer in a pod's first seconds, and the library would remember that permanently.
     gcpMetadata.resetIsAvailableCache();

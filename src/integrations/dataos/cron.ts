@@ -56,7 +56,7 @@ export const isZoneName = (zone: string): boolean => /^(UTC|[A-Z][\w+-]*(\/[A-Z]
 export const cronZone = (entry: Json | undefined): string => textAt(entry, "timezone") || "UTC";
 
 /** Formats the next times of a schedule or a scaling cron, in its own zone, within `startOn` and `endOn`. */
-export function nextText(entry: Json | undefined, now: number, count = 3): string {
+export function formatNextTimes(entry: Json | undefined, now: number, count = 3): string {
   const zone = cronZone(entry);
   const from = Math.max(now, Date.parse(textAt(entry, "startOn")) - 1 || 0);
   const until = Math.min(...["endOn", "completeOn"].map((key) => Date.parse(textAt(entry, key)) || Infinity));

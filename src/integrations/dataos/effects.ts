@@ -7,10 +7,10 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { findResource, resourcePath, resourcesPath, send } from "./poros.ts";
-import { formatRefPhrase, type Ref, refIn } from "./ref.ts";
+import { formatRefPhrase, parseRefText, type Ref } from "./ref.ts";
 import {
   fingerprintOf,
-  hidden,
+  hiddenValue,
   listLeaves,
   requestMark,
   resourceDefinition,
@@ -18,12 +18,12 @@ import {
   withValue,
 } from "./resource.ts";
 import { runControlEffect } from "./run-control.ts";
-import { pollSettled, runEnd, watchByPolling } from "./watch.ts";
+import { createRunPoller, pollSettled, watchByPolling } from "./watch.ts";
 
 export function effects(api: JsonApi): EffectMethods {
   return {
     open(change, key) {
-      const ref = refIn(change.on);
+      const ref = parseRefText(change.on);
       if (change.effect === "apply") return applyEffect(api, ref, { change, key });
       if (change.effect === "delete") return deleteEffect(api, ref, change);
       if (["scale", "schedule", "scaling"].includes(change.effect)) return editEffect(api, ref, change);
@@ -75,7 +75,7 @@ const isSame = (a: Json | undefined, b: Json | undefined): boolean =>
 const workspaceField = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
 
 /** The value shown for a field that `apply` removes. */
-export const removed = "(removed)";
+export const removedValue = "(removed)";
 
 function applyEffect(
   api: JsonApi,
@@ -88,10 +88,10 @@ function applyEffect(
     if (live === null || !listAt(live, "tags").includes(requestMark(key))) return false;
     const stored = new Map(listLeaves(withoutSecrets(resourceDefinition(live))));
     const hasAllValues = listLeaves(withoutSecrets(resource)).every(
-      ([path, value]) => value === hidden || isSame(stored.get(path), value),
+      ([path, value]) => value === hiddenValue || isSame(stored.get(path), value),
     );
     return (
-      hasAllValues && Object.entries(change.input).every(([path, value]) => value !== removed || !stored.has(path))
+      hasAllValues && Object.entries(change.input).every(([path, value]) => value !== removedValue || !stored.has(path))
     );
   };
   const call = (live: JsonObject | null): JsonRequest =>
@@ -100,8 +100,8 @@ function applyEffect(
       : { method: "PUT", path: resourcePath(ref), body };
   const effect = writeEffect(api, ref, { change, isDone, call });
   // DataOS may repeat a value that it refuses.
-  const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, value]) => value === hidden);
-  const pollRun = change.before === null && runsAtOnce(resource) ? runEnd(api, ref, "") : null;
+  const hasSecrets = listLeaves(withoutSecrets(resource)).some(([, value]) => value === hiddenValue);
+  const pollRun = change.before === null && runsAtOnce(resource) ? createRunPoller(api, ref, "") : null;
   return {
     ...effect,
     send: async (deadlineMs, now) => {

@@ -98,7 +98,7 @@ function expandIdentifier({ identifier, id, ...input }: DataosRefInput): DataosR
 /** Formats a reference for people, locks and a rule's `names`: `public/workflow/nightly`, `depot/lakehouse`. */
 export const refText = ({ workspace, type, name }: Ref): string => [workspace, type, name].filter(Boolean).join("/");
 
-export function refIn(text: string): Ref {
+export function parseRefText(text: string): Ref {
   const [name = "", type = "", workspace = ""] = text.split("/").reverse();
   return { type, name, workspace };
 }

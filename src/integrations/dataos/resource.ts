@@ -5,7 +5,7 @@ import { maskShapes } from "../../core/secrets/secret-shapes.ts";
 import { redact, redactedMask } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 
-export const hidden = "(hidden)";
+export const hiddenValue = "(hidden)";
 
 /** The tag that identifies an `apply` later, if its response was lost. */
 export const requestMark = (key: string): string => `countersign:${key}`;
@@ -54,7 +54,7 @@ function hide(value: Json, key: string, place: "open" | "within" | "secret"): Js
     return (value as readonly Json[]).map((item) => hide(item, isNameList(key) ? "" : key, place));
   if (!isJsonObject(value)) {
     const isSecret = place === "secret" || (looksSecret(key) && typeof value !== "boolean");
-    return isSecret ? hidden : typeof value === "string" ? maskKnownSecrets(value) : value;
+    return isSecret ? hiddenValue : typeof value === "string" ? maskKnownSecrets(value) : value;
   }
   const childPlace = (name: string) => {
     const isValues =
@@ -77,7 +77,7 @@ export function listLeaves(value: Json, path = ""): readonly (readonly [string, 
 /** Returns the paths of masked secrets. Written back, the mask would replace the secret. */
 export function maskedPaths(definition: JsonObject): readonly string[] {
   const secret = new Set(
-    listLeaves(withoutSecrets(definition)).flatMap(([path, value]) => (value === hidden ? [path] : [])),
+    listLeaves(withoutSecrets(definition)).flatMap(([path, value]) => (value === hiddenValue ? [path] : [])),
   );
   const isMasked = (path: string, text: string) =>
     /\[redacted[\]:]/.test(text) || (secret.has(path) && /^(\*+|\W*(hidden|redacted|sanitized)\W*)$/i.test(text));

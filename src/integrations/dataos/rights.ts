@@ -12,7 +12,7 @@ export interface ActorContext {
 }
 
 /** The bot's key may act as anybody, so a manifest names only the person, or a user that the admin has listed. */
-export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: ActorContext): readonly string[] {
+export function findUserErrors(resource: JsonObject, { user, runAsUsers, live }: ActorContext): readonly string[] {
   const allowed = [...(user === null ? [] : [user]), ...runAsUsers];
   const choice = allowed.length === 0 ? "leave it out" : `name ${allowed.join(" or ")}`;
   return listLeaves(resource).flatMap(([path, value]) => {
@@ -24,7 +24,7 @@ export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: A
 /**
  * Keeps the current owner, or else sets the person. Anything that runs does so as the person, unless it names a user.
  */
-export function asPerson(resource: JsonObject, { user, live }: ActorContext): JsonObject {
+export function withOwnerAndRunAsUser(resource: JsonObject, { user, live }: ActorContext): JsonObject {
   const owner = textAt(live, "owner") || user;
   const owned = { ...resource, ...(resource.owner === undefined && owner !== null && { owner }) };
   if (user === null) return owned;

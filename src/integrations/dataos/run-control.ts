@@ -7,7 +7,7 @@ import type { JsonApi } from "../https/json.ts";
 import { findResource, type Runtime, readRuntime, resourcePath, send } from "./poros.ts";
 import { formatRefPhrase, type Ref } from "./ref.ts";
 import { fingerprintOf } from "./resource.ts";
-import { isUnderWay, runEnd, runIdentity, waitingResult, watchByPolling } from "./watch.ts";
+import { createRunPoller, isUnderWay, runIdentity, waitingResult, watchByPolling } from "./watch.ts";
 
 export type RunAction = "run" | "pause" | "resume" | "stop";
 
@@ -65,6 +65,6 @@ export function runControlEffect(api: JsonApi, ref: Ref, { effect: action, befor
         path: `${resourcePath(ref)}/runtime/${action === "run" ? "re-run" : action}`,
         signal: AbortSignal.timeout(deadlineMs),
       }),
-    follow: watchByPolling(action === "run" ? runEnd(api, ref, previousRun) : pollRuntime),
+    follow: watchByPolling(action === "run" ? createRunPoller(api, ref, previousRun) : pollRuntime),
   };
 }

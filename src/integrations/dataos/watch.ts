@@ -80,7 +80,7 @@ export function runIdentity({ started, nodes }: Runtime): string {
 }
 
 /** `earlier` identifies the previous run, whose result says nothing about this one. */
-export function runEnd(api: JsonApi, ref: Ref, earlier: string): () => Promise<PollResult> {
+export function createRunPoller(api: JsonApi, ref: Ref, earlier: string): () => Promise<PollResult> {
   let ownStart = "";
   return async () => {
     const runtime = await readRuntime(api, ref);

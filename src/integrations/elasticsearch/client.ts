@@ -8,7 +8,7 @@ import type { JsonApi } from "../https/json.ts";
 import type { CountedGroup } from "../system/log-system.ts";
 import { baseField, lineReader, placeFields, type StoredLine } from "./document.ts";
 import { type Layout, noIndex } from "./layouts.ts";
-import { buildQuery, exactPlace, type Scope } from "./query.ts";
+import { buildQuery, exactScopeFilter, type Scope } from "./query.ts";
 
 export type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
 
@@ -65,7 +65,7 @@ export function createClient(api: JsonApi, layout: Layout, textFields: readonly 
     },
     async perMinute(search) {
       const minutes = { date_histogram: { field: time, fixed_interval: "1m" } };
-      const exact = exactPlace(search.scope, layout);
+      const exact = exactScopeFilter(search.scope, layout);
       const answer = await runSearch(search, {
         aggs: { exact: { filter: exact, aggs: { minutes } }, unsure: { filter: { bool: { must_not: [exact] } } } },
         // Grouping by a field fails in every index that maps it as text, so the origin is taken from a sample of the

@@ -3,7 +3,7 @@
 import { type Json, listAt, mapAt } from "../../core/json/json.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { type Fields, layoutsAmong, levelsAmong, type NamedFields } from "../system/log-fields.ts";
+import { type ConfiguredFields, type Fields, layoutsAmong, levelFieldsAmong } from "../system/log-fields.ts";
 
 export interface Layout extends Fields {
   /** What is searched, as configured. */
@@ -18,14 +18,14 @@ export interface Layout extends Fields {
 }
 
 /** Vector writes `timestamp` unless it writes to a data stream. */
-export const usualTimes = ["@timestamp", "timestamp"];
+export const defaultTimeFields = ["@timestamp", "timestamp"];
 /** Container runtimes and many programs write this field in addition, so it counts only in an index without the others. */
-export const lastTime = "time";
+export const fallbackTimeField = "time";
 
 export interface LayoutQuery {
   readonly title: string;
   readonly pattern: string;
-  readonly named: NamedFields;
+  readonly named: ConfiguredFields;
   readonly timeField: string | undefined;
 }
 
@@ -41,7 +41,7 @@ export function detectLayouts(
   const known = new Set([...types.values()].flatMap((fields) => [...fields.keys()]));
   const overall = layoutsAmong(title, { known, are: "keys" }, named);
   if (isRefusal(overall)) return overall;
-  const levels = levelsAmong(known, named);
+  const levels = levelFieldsAmong(known, named);
   // An index that has none of the fields has no line yet.
   const perIndex = [...types]
     .filter(([, fields]) => fields.size > 0)
@@ -79,7 +79,7 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
   const layouts = layoutsAmong(title, { known: new Set(types.keys()), are: "keys" }, place);
   if (isRefusal(layouts)) return layouts;
   const dates = (fields: readonly string[]) => fields.filter((field) => types.get(field)?.startsWith("date"));
-  const usual = dates(usualTimes).length > 0 ? usualTimes : [lastTime];
+  const usual = dates(defaultTimeFields).length > 0 ? defaultTimeFields : [fallbackTimeField];
   const times = dates(timeField === undefined ? usual : [timeField]);
   if (times.length === 0) return noTime(title, timeField);
   const shipperNamespaces = layouts

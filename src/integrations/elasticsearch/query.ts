@@ -61,7 +61,7 @@ function scopeConditions({ namespace, pods, cluster }: Scope, layout: Layout): r
 }
 
 /** Matches those results of `buildQuery` that certainly belong to the scope. Only these are counted by the server. */
-export function exactPlace(scope: Scope, layout: Layout): JsonObject {
+export function exactScopeFilter(scope: Scope, layout: Layout): JsonObject {
   return { bool: { filter: scopeConditions(scope, layout).map(({ exact }) => exact) } };
 }
 

@@ -7,10 +7,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { candidateFields, fieldName, fields } from "../system/log-fields.ts";
-import { type Logs, searchIn } from "../system/log-search.ts";
+import { createCheckedLogs, type Logs } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
 import { createClient, forbidsPatterns } from "./client.ts";
-import { detectLayouts, type Layout, lastTime, usualTimes } from "./layouts.ts";
+import { defaultTimeFields, detectLayouts, fallbackTimeField, type Layout } from "./layouts.ts";
 import { fetchCounts, type ScanResult, scan } from "./scan.ts";
 
 /** The indexes of Elastic's own shippers. */
@@ -39,7 +39,7 @@ export const system = defineSystem<Logs, Settings>({
   // The token is an API key as Elasticsearch shows it at creation, or `user:password` if it has a colon.
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `ApiKey ${token}`,
-  open: (api, config) => searchIn(createLogSystem(api, config), config.fields),
+  open: (api, config) => createCheckedLogs(createLogSystem(api, config), config.fields),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -59,7 +59,7 @@ function createLogSystem(api: JsonApi, { index, textFields, timeField }: Setting
     // A new index can come at any time.
     layoutsLastMs: 0,
     async layouts(named) {
-      const times = timeField === undefined ? [...usualTimes, lastTime] : [timeField];
+      const times = timeField === undefined ? [...defaultTimeFields, fallbackTimeField] : [timeField];
       const fields = [...candidateFields(named), ...times, ...textFields].join(",");
       const query = { fields, ignore_unavailable: "true", include_unmapped: "true" };
       const fetchCapabilities = (pattern: string) =>

@@ -7,7 +7,7 @@ import { maskText } from "../../core/secrets/secrets.ts";
 import { visible } from "../../core/text/visible.ts";
 import { redirected } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
-import { belowUrl, readMethod, readPath } from "./read-call.ts";
+import { readMethod, readPath, toRelativePath } from "./read-call.ts";
 
 export function effects(api: JsonApi): EffectMethods {
   return {
@@ -33,7 +33,7 @@ async function send(
   if (isRefusal(path)) return refusedOutcome(path);
   const answer = await api.send({
     method,
-    path: belowUrl(path),
+    path: toRelativePath(path),
     isRead: false,
     headers: { "idempotency-key": key },
     signal: AbortSignal.timeout(deadlineMs),

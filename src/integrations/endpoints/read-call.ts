@@ -42,7 +42,7 @@ export function readPath(text: string): string | Refusal {
 }
 
 /** `/` is the configured URL itself, which may end without a slash. */
-export const belowUrl = (path: string): string => path.replace(/^\/(?=\?|$)/, "");
+export const toRelativePath = (path: string): string => path.replace(/^\/(?=\?|$)/, "");
 
 /** The result is wrapped, because a body may look like a refusal. */
 export function readBody(text: string): { readonly body: Json } | Refusal {

@@ -5,7 +5,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";
-import { belowUrl, readPath } from "./read-call.ts";
+import { readPath, toRelativePath } from "./read-call.ts";
 
 const settings = s.object("Its own settings.", [], {
   checkPath: s.kind<string>({ type: "string", pattern: "^(/|(/[A-Za-z0-9_-][A-Za-z0-9._-]*)+/?)$" })(
@@ -32,7 +32,7 @@ async function checkHealth({ api, checkPath }: Endpoint): Promise<Refusal | null
   if (checkPath === undefined) return null;
   const path = readPath(checkPath);
   if (isRefusal(path)) return path;
-  const answer = await api.send({ method: "GET", path: belowUrl(path) });
+  const answer = await api.send({ method: "GET", path: toRelativePath(path) });
   if (answer.kind === "refused") return answer.refusal;
   return answer.status === 404 ? api.message(`it has no ${path}`) : null;
 }

@@ -2,7 +2,7 @@
 
 import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { findEntry, ifValid, toCommitInfo } from "../system/git/answers.ts";
+import { toCommitInfo, toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
 import { Calls, type Connection, encodePath } from "../system/git/calls.ts";
 import type { CheckedCommit, Host, TreeEntry } from "../system/git/host.ts";
 import { pullRequests } from "./pull-requests.ts";
@@ -62,7 +62,7 @@ async function listEntries(calls: Calls, folder: TreeEntry): Promise<readonly Tr
   const entries: TreeEntry[] = [];
   for (let page = 1; page <= 100; page += 1) {
     const found = await calls.read(`/git/trees/${folder.id}`, { page: String(page) });
-    entries.push(...listAt(found, "tree").map((entry) => findEntry(folder, entry)));
+    entries.push(...listAt(found, "tree").map((entry) => toTreeEntry(folder, entry)));
     if (entries.length === numberAt(found, -1, "total_count")) return entries;
     if (listAt(found, "tree").length === 0) break;
   }
@@ -83,6 +83,6 @@ async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<Co
     path: "/contents",
     body: { branch, message, files },
     moved: /^409|^422 .*(does not match|does not exist)/,
-    value: (body) => ifValid(toCommitInfo(at(body, "commit"))),
+    value: (body) => validCommitOrNull(toCommitInfo(at(body, "commit"))),
   });
 }

@@ -6,9 +6,9 @@ import {
   blockOfChecks,
   type CheckResult,
   matchesGlob,
-  stillLooking,
   toCommitInfo,
   unblocked,
+  undecidedBlock,
 } from "../system/git/answers.ts";
 import { type Calls, catchRefusal, encodePath } from "../system/git/calls.ts";
 import { entryAt } from "../system/git/files.ts";
@@ -105,7 +105,7 @@ async function findBlocker(calls: Calls, list: Host["list"], pull: Json): Promis
   const blocked = blockOfChecks(checks, missing) ?? (await findReviewBlocker(calls, pull, rules));
   if (blocked !== null) return blocked;
   if (at(pull, "draft") === true) return { blockedBy: "review", statusText: "it is a draft" };
-  return isMergeable ? unblocked : stillLooking;
+  return isMergeable ? unblocked : undecidedBlock;
 }
 
 /** `mergeable` is also false for a while after each push to the base branch. */

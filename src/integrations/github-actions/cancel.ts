@@ -1,7 +1,7 @@
 // `workflow cancel`: cancels a GitHub Actions run.
 import { refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { onRun } from "./on-run.ts";
+import { draftRunChange } from "./on-run.ts";
 import { repoParam, runParam, safeLine, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
@@ -26,7 +26,7 @@ export const cancel = system.change({
         `Run ${run.id} has already ended: ${run.state}.`,
         `Its jobs: \`/ops ${showCommand(repo.name, run.id)}\``,
       );
-    const draft = onRun({ repo, run }, "workflow cancel");
+    const draft = draftRunChange({ repo, run }, "workflow cancel");
     return {
       ...draft,
       title: `Cancel run ${run.id} of ${safeLine(run.workflow)} in ${repo.name}`,

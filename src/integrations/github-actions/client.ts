@@ -40,11 +40,11 @@ export function chooseRepository(github: GitHub, requested: string | undefined):
   const hint = `Add --repo with one of ${repositories.join(", ")}.`;
   if (name === undefined) return refuse("no-such-target", `The repository “${requested}” is not configured.`, hint);
   return other === undefined
-    ? findRepository(github, name)
+    ? repositoryClient(github, name)
     : refuse("ambiguous-target", "Several repositories are configured.", hint);
 }
 
-export function findRepository(github: GitHub, name: string): Repository {
+export function repositoryClient(github: GitHub, name: string): Repository {
   const { api } = github;
   const read: Repository["read"] = async (path, what, query = {}) => {
     const answer = await send(github, { method: "GET", path: `/repos/${name}${path}`, query });

@@ -9,7 +9,7 @@ import { readStatuses } from "./waiting.ts";
 const maxDeployments = 30;
 const maxCommits = 10;
 
-export async function sinceLastDeployment(
+export async function listUndeployedCommits(
   { repo, run }: FoundRun,
   environment: string,
 ): Promise<{ readonly sha: string | null; readonly lines: readonly string[] } | Refusal> {

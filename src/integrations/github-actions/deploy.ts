@@ -5,8 +5,8 @@ import { effectChanges } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { word } from "../../core/verbs/params.ts";
 import { isSameName } from "./client.ts";
-import { sinceLastDeployment } from "./commits.ts";
-import { onRun } from "./on-run.ts";
+import { listUndeployedCommits } from "./commits.ts";
+import { draftRunChange } from "./on-run.ts";
 import { repoParam, runParam, safeLine, shortSha, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
@@ -44,12 +44,12 @@ export const deploy = system.change({
         `This deployment of run ${args.run} to ${args.environment} is not waiting.`,
         `Its jobs: \`/ops ${showCommand(found.repo.name, args.run)}\``,
       );
-    const since = await sinceLastDeployment(found, deployment.environment);
+    const since = await listUndeployedCommits(found, deployment.environment);
     return isRefusal(since) ? since : { ...found, deployment, since };
   },
   decide({ repo, run, deployment, since }) {
     const { environment, triggeredBy, key } = deployment;
-    const draft = onRun({ repo, run }, "workflow deploy", { environment });
+    const draft = draftRunChange({ repo, run }, "workflow deploy", { environment });
     const logins = [...new Set([run.triggeringActor, run.actor])];
     const unknownLogins = logins.filter((login) => findUserId(repo.github, login) === null && !login.endsWith("[bot]"));
     return {

@@ -4,7 +4,7 @@ import type { FoundRun } from "./runs.ts";
 import { watchTimeoutMs } from "./watch.ts";
 
 /** Rules see the repository even if nobody typed it. */
-export function onRun({ repo, run }: FoundRun, verb: string, args: Readonly<Record<string, string>> = {}) {
+export function draftRunChange({ repo, run }: FoundRun, verb: string, args: Readonly<Record<string, string>> = {}) {
   return {
     effect: verb.replace(" ", "-"),
     on: `${repo.name}/${run.workflow}`,

@@ -5,7 +5,7 @@ import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Pipelines, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { chooseRepository, findRepository, type GitHub, isSameName, type Repository } from "./client.ts";
+import { chooseRepository, type GitHub, isSameName, type Repository, repositoryClient } from "./client.ts";
 import { parseRun, readRun, readRuns, resolveCommit } from "./runs.ts";
 import { listWaitingDeployments, stillWaits } from "./waiting.ts";
 
@@ -20,8 +20,8 @@ export function pipelines(github: GitHub): Pipelines {
             ...protects,
             repositories,
             isSigned,
-            waiting: (repository, run) => listWaiting(findRepository(github, repository), run),
-            reject: (deployment, why) => reject(findRepository(github, deployment.repository), deployment, why),
+            waiting: (repository, run) => listWaiting(repositoryClient(github, repository), run),
+            reject: (deployment, why) => reject(repositoryClient(github, deployment.repository), deployment, why),
           },
   };
 }

@@ -2,7 +2,7 @@
 
 import { refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";
-import { onRun } from "./on-run.ts";
+import { draftRunChange } from "./on-run.ts";
 import { repoParam, runParam, safeLine, shortSha, showCommand } from "./params.ts";
 import { findRun, startKey } from "./runs.ts";
 import { system } from "./system.ts";
@@ -22,7 +22,7 @@ export const rerun = system.change({
     const hint = `Its jobs: \`/ops ${showCommand(repo.name, run.id)}\``;
     if (!run.isOver) return refuse("already-so", `Run ${run.id} is still ${run.state}.`, hint);
     if (failed && run.state === "success") return refuse("already-so", `No job of run ${run.id} failed.`, hint);
-    const draft = onRun({ repo, run }, "workflow rerun", failed ? { failed: "" } : {});
+    const draft = draftRunChange({ repo, run }, "workflow rerun", failed ? { failed: "" } : {});
     return {
       ...draft,
       title: `Re-run ${failed ? "the failed jobs of " : ""}${safeLine(run.workflow)} of ${repo.name} on ${safeLine(run.branch)} at ${shortSha(run.sha)}`,

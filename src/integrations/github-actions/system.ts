@@ -5,7 +5,7 @@ import { pipelineSystem } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";
 import { appCredential, githubHeaders, signatureCheck } from "../system/github-app.ts";
-import { findRepository, type GitHub } from "./client.ts";
+import { type GitHub, repositoryClient } from "./client.ts";
 import { effects } from "./effects.ts";
 import { pipelines } from "./pipelines.ts";
 import { type Settings, settings } from "./settings.ts";
@@ -38,7 +38,7 @@ export const system = defineSystem<GitHub, Settings>({
 /** An environment without the App's rule deploys without asking anybody, so that counts as a fault. */
 async function checkHealth(github: GitHub): Promise<Refusal | null> {
   for (const name of github.repositories) {
-    const repo = findRepository(github, name);
+    const repo = repositoryClient(github, name);
     const workflows = await repo.read("/actions/workflows", "workflows", { per_page: "1" });
     if (isRefusal(workflows)) return workflows;
     for (const environment of github.protects?.environments ?? []) {

@@ -7,12 +7,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import {
-  createdBy,
   defineTracker,
-  findListed,
+  findTicketInList,
   mustRead,
   numberedTicket,
   plainTitle,
+  readCreatedTicket,
   toMarkdown,
 } from "../system/tracker.ts";
 
@@ -35,12 +35,12 @@ function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
     },
     async create(draft) {
       const body = { title: plainTitle(draft.title), body: toMarkdown(draft), labels };
-      return createdBy(api, await api.send({ method: "POST", path, body }), toTicket);
+      return readCreatedTicket(api, await api.send({ method: "POST", path, body }), toTicket);
     },
     find(marker, since) {
       const query = { state: "all", sort: "created", direction: "asc", since: new Date(since).toISOString() };
       // The list has pull requests too.
-      return findListed(api, { path, query }, (issue) =>
+      return findTicketInList(api, { path, query }, (issue) =>
         at(issue, "pull_request") === undefined && textAt(issue, "body").includes(`\n${marker}`)
           ? toTicket(issue)
           : null,

@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { findEntry, ifValid, toCommitInfo } from "../system/git/answers.ts";
+import { toCommitInfo, toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
 import { Calls, type Connection, encodePath, Refused } from "../system/git/calls.ts";
 import { githubWeb } from "../system/git/clone-url.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
@@ -30,7 +30,7 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
     async list(_commit, folder) {
       const found = await calls.read(`/git/trees/${folder.id}`);
       if (at(found, "truncated") !== false) throw new Refused(api.message(`a folder of ${name} is too large to list`));
-      return listAt(found, "tree").map((entry) => findEntry(folder, entry));
+      return listAt(found, "tree").map((entry) => toTreeEntry(folder, entry));
     },
     blob: (id) => calls.base64(`/git/blobs/${id}`),
     archive: (commit) => calls.download(`/zipball/${commit}`),
@@ -84,6 +84,6 @@ async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<Co
       ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: created.id } }
       : { method: "PATCH", path: `/git/refs/heads/${encodePath(branch)}`, body: { sha: created.id, force: false } }),
     moved: /^422 .*(not a fast.forward|already exists|does not exist|cannot be updated)/i,
-    value: (body) => (textAt(body, "object", "sha") === created.id ? ifValid(created) : null),
+    value: (body) => (textAt(body, "object", "sha") === created.id ? validCommitOrNull(created) : null),
   });
 }

@@ -1,7 +1,7 @@
 // Opens, reads and merges the pull requests of GitHub. Source: docs.github.com/rest/pulls.
 
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { blockOfChecks, type CheckResult, stillLooking, unblocked } from "../system/git/answers.ts";
+import { blockOfChecks, type CheckResult, unblocked, undecidedBlock } from "../system/git/answers.ts";
 import type { Calls } from "../system/git/calls.ts";
 import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 import { readProtection } from "./protection.ts";
@@ -94,7 +94,7 @@ const states: ReadonlyMap<string, Block> = new Map([
 ]);
 
 async function findBlocker(calls: Calls, pull: Json): Promise<Block> {
-  const byState = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
+  const byState = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? undecidedBlock;
   if (byState.blockedBy === "conflict") return byState;
   const protection = await readProtection(calls, textAt(pull, "base", "ref"));
   if (protection.hasMergeQueue)

@@ -7,12 +7,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import {
-  createdBy,
   defineTracker,
-  findListed,
+  findTicketInList,
   mustRead,
   numberedTicket,
   plainTitle,
+  readCreatedTicket,
   toMarkdown,
 } from "../system/tracker.ts";
 
@@ -36,11 +36,11 @@ function open(api: JsonApi, { project, labels }: TrackerSettings): Tracker {
     },
     async create(draft) {
       const body = { title: plainTitle(draft.title), description: toMarkdown(draft), labels: labels.join(",") };
-      return createdBy(api, await api.send({ method: "POST", path, body }), toTicket);
+      return readCreatedTicket(api, await api.send({ method: "POST", path, body }), toTicket);
     },
     find(marker, since) {
       const query = { scope: "all", order_by: "created_at", sort: "asc", created_after: new Date(since).toISOString() };
-      return findListed(api, { path, query }, (issue) =>
+      return findTicketInList(api, { path, query }, (issue) =>
         textAt(issue, "description").includes(`\n${marker}`) ? toTicket(issue) : null,
       );
     },

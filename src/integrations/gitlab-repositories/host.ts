@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { findEntry, ifValid, matchesGlob } from "../system/git/answers.ts";
+import { matchesGlob, toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
 import { Calls, type Connection } from "../system/git/calls.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
 import { mergeRequests } from "./merge-requests.ts";
@@ -33,7 +33,7 @@ export function gitlabHost(connection: Connection): Host {
       });
       // Before 17.7, GitLab lists nothing for what does not exist. Git has no empty folders.
       if (entries.length === 0) throw calls.notUnderstood();
-      return entries.map((entry) => findEntry(folder, entry));
+      return entries.map((entry) => toTreeEntry(folder, entry));
     },
     blob: (id) => calls.base64(`/repository/blobs/${id}`),
     archive: (commit) => calls.download(`/repository/archive.zip?sha=${commit}&include_lfs_blobs=false`),
@@ -106,6 +106,6 @@ async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<Co
     path: "/repository/commits",
     body: { branch, commit_message: message, actions, ...(input.isNewBranch && { start_sha: parent }) },
     moved: /^400 .*(has changed since|already exists|doesn't exist|Could not update|when you are on a branch)/,
-    value: (body) => ifValid(toCommitInfo(body)),
+    value: (body) => validCommitOrNull(toCommitInfo(body)),
   });
 }

@@ -1,7 +1,7 @@
 // Opens, reads and merges the merge requests of GitLab. Source: docs.gitlab.com/api/merge_requests.
 
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { blockOfChecks, stillLooking, unblocked } from "../system/git/answers.ts";
+import { blockOfChecks, unblocked, undecidedBlock } from "../system/git/answers.ts";
 import type { Calls } from "../system/git/calls.ts";
 import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
 
@@ -64,7 +64,7 @@ export function mergeRequests(calls: Calls): PullRequests {
 const statuses: ReadonlyMap<string, Block> = new Map([
   ["mergeable", unblocked],
   ...["unchecked", "checking", "preparing", "approvals_syncing", "not_open"].map(
-    (status) => [status, stillLooking] as const,
+    (status) => [status, undecidedBlock] as const,
   ),
   ["ci_must_pass", { blockedBy: "checks", statusText: "a pipeline must pass" }],
   ["ci_still_running", { blockedBy: "checks", statusText: "the pipeline has not finished" }],

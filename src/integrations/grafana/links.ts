@@ -21,7 +21,7 @@ const titles = {
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
 
 /** Picks the dashboard that shows this kind of scope: a pod, a workload or a namespace. */
-export function dashboardFor(dashboards: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
+export function findDashboard(dashboards: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
   if (namespace === null) return null;
   const scopeKind = object === null ? "namespace" : object.kind === "Pod" ? "pod" : "workload";
   if (scopeKind === "workload" && !workloadKinds.includes(object?.kind ?? "")) return null;
@@ -30,7 +30,7 @@ export function dashboardFor(dashboards: readonly Dashboard[], { namespace, obje
 }
 
 /** Grafana ignores variables that a dashboard does not have. */
-export function pathTo(
+export function dashboardPath(
   { uid }: Pick<Dashboard, "uid">,
   { namespace, object, fromMs, untilMs }: PagePlace,
   { matcher, clusters }: ClusterView,

@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { annotations } from "./annotations.ts";
-import { type Dashboard, dashboardFor, pathTo } from "./links.ts";
+import { type Dashboard, dashboardPath, findDashboard } from "./links.ts";
 
 export interface Grafana {
   readonly view: ClusterView;
@@ -59,8 +59,8 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
         cached = isRefusal(found) || isRefusal(configured) ? [] : [...configured, ...found];
         return refused ?? null;
       },
-      about: (place) => dashboardFor(cached, place),
-      page: (dashboard, place, view) => api.page(pathTo(dashboard, place, view), page),
+      about: (place) => findDashboard(cached, place),
+      page: (dashboard, place, view) => api.page(dashboardPath(dashboard, place, view), page),
       view: emptyView,
       marks: writesAnnotations ? annotations(api) : null,
     };

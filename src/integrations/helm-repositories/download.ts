@@ -12,7 +12,7 @@ const maxRedirects = 5;
 export async function download(api: JsonApi, address: URL, request: FileRequest): Promise<FileAnswer | Refusal> {
   let url = address;
   for (let step = 0; step <= maxRedirects; step += 1) {
-    if (!isSafeFrom(api, url)) return api.unreachable("it names an address that does not begin with https");
+    if (!hasSafeProtocol(api, url)) return api.unreachable("it names an address that does not begin with https");
     const isSameOrigin = url.origin === api.base.origin;
     const answer = await api.file(url, isSameOrigin ? request : { ...request, as: "nobody" });
     if (isRefusal(answer)) return answer;
@@ -25,11 +25,11 @@ export async function download(api: JsonApi, address: URL, request: FileRequest)
   return api.unreachable("its redirects lead nowhere");
 }
 
-export const isSafeFrom = (api: JsonApi, { protocol }: URL): boolean =>
+export const hasSafeProtocol = (api: JsonApi, { protocol }: URL): boolean =>
   protocol === "https:" || protocol === api.base.protocol;
 
 /** `listed` is "" where an index has no digest. */
-export function downloadArchive(
+export function verifyArchive(
   api: JsonApi,
   { name, version }: ChartVersion,
   { bytes, listed }: { readonly bytes: Uint8Array; readonly listed: string },

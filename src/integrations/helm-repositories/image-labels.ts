@@ -6,7 +6,7 @@ import type { ImageVersion } from "../../core/ports/chart-repositories.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { download } from "./download.ts";
-import { signIn, small } from "./registry.ts";
+import { fetchWithAuth, smallRequestLimits } from "./registry.ts";
 
 const accept = [
   "application/vnd.oci.image.index.v1+json",
@@ -24,8 +24,8 @@ export async function imageLabels(
   const [, host, path] = /^([^/]+)((?:\/[a-z0-9][a-z0-9._-]*)+)$/.exec(repository) ?? [];
   if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
   const registryUrl = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
-  const ask = { ...small, headers: { accept } };
-  const session = await signIn(api, registryUrl(`manifests/${version}`), {
+  const ask = { ...smallRequestLimits, headers: { accept } };
+  const session = await fetchWithAuth(api, registryUrl(`manifests/${version}`), {
     ask,
     scope: `repository:${path.slice(1)}:pull`,
   });

@@ -2,9 +2,9 @@
 import type { Section } from "../../core/config/settings.ts";
 import type { AnySystem } from "../system/define.ts";
 import { buildSection } from "../system/section.ts";
-import { sectioned, system } from "./system.ts";
+import { sectionSpec, system } from "./system.ts";
 
 export const helmRepositories: AnySystem = system;
 
 /** Anyone who chooses where charts come from chooses what an upgrade runs. */
-export const helmRepositoriesSection: Section = buildSection(sectioned);
+export const helmRepositoriesSection: Section = buildSection(sectionSpec);

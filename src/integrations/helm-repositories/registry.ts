@@ -5,13 +5,13 @@ import { tryJson } from "../../core/json/read-json.ts";
 import type { ChartArchive, ChartVersion } from "../../core/ports/chart-repositories.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
-import { download, downloadArchive, isSafeFrom, maxArchiveBytes } from "./download.ts";
+import { download, hasSafeProtocol, maxArchiveBytes, verifyArchive } from "./download.ts";
 
 const chartLayers = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"];
-export const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
+export const smallRequestLimits = { maxBytes: 1_000_000, timeoutMs: 8_000 };
 
 export async function examine(api: JsonApi): Promise<Refusal | null> {
-  const session = await signIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
+  const session = await fetchWithAuth(api, new URL("/v2/", api.base), { ask: smallRequestLimits, scope: null });
   if (isRefusal(session)) return session;
   // Some registries give no token without a chart to pull.
   return session.isHidden ? null : session.answer.refusal;
@@ -21,8 +21,8 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   const path = [...api.base.pathname.split("/").filter((part) => part !== ""), chart.name].join("/");
   const registryUrl = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
   // A tag can't hold a plus sign.
-  const session = await signIn(api, registryUrl(`manifests/${chart.version.replaceAll("+", "_")}`), {
-    ask: { ...small, headers: { accept: "application/vnd.oci.image.manifest.v1+json" } },
+  const session = await fetchWithAuth(api, registryUrl(`manifests/${chart.version.replaceAll("+", "_")}`), {
+    ask: { ...smallRequestLimits, headers: { accept: "application/vnd.oci.image.manifest.v1+json" } },
     scope: `repository:${path}:pull`,
   });
   if (isRefusal(session)) return session;
@@ -37,7 +37,7 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
     return api.message(`${chart.name}:${chart.version} is not a Helm chart`);
   const blob = await download(api, registryUrl(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
   if (isRefusal(blob)) return blob;
-  return blob.refusal ?? downloadArchive(api, chart, { bytes: blob.bytes, listed });
+  return blob.refusal ?? verifyArchive(api, chart, { bytes: blob.bytes, listed });
 }
 
 interface AuthenticatedAnswer {
@@ -49,7 +49,7 @@ interface AuthenticatedAnswer {
 }
 
 /** The first call has no credential, so that the registry says which kind it wants. */
-export async function signIn(
+export async function fetchWithAuth(
   api: JsonApi,
   url: URL,
   { ask, scope }: { readonly ask: FileRequest; readonly scope: string | null },
@@ -63,8 +63,8 @@ export async function signIn(
   if (isRefusal(first) || first.answer.refusal === null) return first;
   const realm = parseRealm(first.answer.challenge, scope);
   if (realm === null) return call("bot");
-  if (!isSafeFrom(api, realm)) return api.unreachable("its token service does not use https");
-  const issued = await api.file(realm, small);
+  if (!hasSafeProtocol(api, realm)) return api.unreachable("its token service does not use https");
+  const issued = await api.file(realm, smallRequestLimits);
   if (isRefusal(issued)) return issued;
   if (issued.status === 403) return first;
   const body = tryJson(issued.bytes.toString());

@@ -5,7 +5,7 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { JsonApi } from "../https/json.ts";
-import { download, downloadArchive, maxArchiveBytes } from "./download.ts";
+import { download, maxArchiveBytes, verifyArchive } from "./download.ts";
 import { findEntry, isIndex } from "./index-entry.ts";
 
 const maxIndexBytes = 64_000_000;
@@ -38,5 +38,5 @@ export async function fetchChart(
     return api.message(`its index has ${chart.name} in an OCI registry; configure that registry in its place`);
   const file = await download(api, url, { maxBytes: maxArchiveBytes });
   if (isRefusal(file)) return file;
-  return file.refusal ?? downloadArchive(api, chart, { bytes: file.bytes, listed: entry.digest });
+  return file.refusal ?? verifyArchive(api, chart, { bytes: file.bytes, listed: entry.digest });
 }

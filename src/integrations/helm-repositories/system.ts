@@ -22,12 +22,12 @@ interface Repository extends ChartSource {
   examine(): Promise<Refusal | null>;
 }
 
-export const sectioned = { name: chartSystem, title: "Helm repository", settings };
+export const sectionSpec = { name: chartSystem, title: "Helm repository", settings };
 
 export const system = defineSystem<Repository, Settings>({
-  ...sectioned,
+  ...sectionSpec,
   configured: (config) =>
-    readServers(sectioned, config).map((server) => ({
+    readServers(sectionSpec, config).map((server) => ({
       ...server,
       url: server.url.replace(/^oci:/, "https:"),
       settings: server.settings as Settings,

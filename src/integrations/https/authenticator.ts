@@ -20,7 +20,7 @@ export interface Authenticator {
  * Like `call`; the wait for the credential counts toward the timeout. After a 401 a read is sent once more with a new
  * token. A write is not, because each write is sent once.
  */
-export async function callWith(
+export async function callAuthenticated(
   authenticator: Authenticator,
   address: URL,
   { isRead, ...callOptions }: CallOptions & { readonly isRead: boolean },

@@ -6,7 +6,7 @@ import { type JsonProblem, jsonLimits, tryJson } from "../../core/json/read-json
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { sendsNoOwnSecret } from "../../core/secrets/own-secrets.ts";
-import { type Authenticator, callWith, withAuthorization } from "./authenticator.ts";
+import { type Authenticator, callAuthenticated, withAuthorization } from "./authenticator.ts";
 import { serverErrorMessage } from "./error-message.ts";
 import { type CallOptions, type CallResult, call, tooLarge } from "./get.ts";
 
@@ -129,7 +129,7 @@ export class JsonApi {
         Object.assign(received, { bytes, challenge: String(headers["www-authenticate"] ?? "") }),
     };
     const sender = typeof as === "object" ? withAuthorization(authenticator, token) : as === "bot" && authenticator;
-    const result = await (sender ? callWith(sender, url, { ...options, isRead: true }) : call(url, options));
+    const result = await (sender ? callAuthenticated(sender, url, { ...options, isRead: true }) : call(url, options));
     if (received.location !== null) return { ...received, status: 302, refusal: null };
     if (result.kind !== "answer") return this.unreachable(result.why);
     if (result.status < 400) return { ...received, status: result.status, refusal: null };
@@ -267,7 +267,7 @@ export class JsonApi {
 
   #call(url: URL, options: CallOptions & { readonly isRead: boolean }): Promise<CallResult> {
     const { authenticator } = this.#settings;
-    return authenticator === undefined ? call(url, options) : callWith(authenticator, url, options);
+    return authenticator === undefined ? call(url, options) : callAuthenticated(authenticator, url, options);
   }
 
   #redact(text: string): string {

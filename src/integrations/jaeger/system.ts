@@ -8,7 +8,7 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { parseSpans } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type TraceSystemQuery, type Traces } from "../system/trace-search.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of its page for people, where it is not `url`. Links to traces start with it.", {
@@ -51,7 +51,7 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
   };
 }
 
-function buildQuery(search: WantedTraces): Readonly<Record<string, string>> {
+function buildQuery(search: TraceSystemQuery): Readonly<Record<string, string>> {
   const { service, operation, fromMs, untilMs, minMs, isFailed, max } = search;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),

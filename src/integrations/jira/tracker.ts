@@ -6,7 +6,7 @@ import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { createdBy, mustRead, plainTitle } from "../system/tracker.ts";
+import { mustRead, plainTitle, readCreatedTicket } from "../system/tracker.ts";
 
 const cloud = { root: "/rest/api/3", search: "search/jql", types: "issueTypes", fields: "fields", describe: toAdf };
 const dataCenter = { root: "/rest/api/2", search: "search", types: "values", fields: "values", describe: toWikiMarkup };
@@ -34,7 +34,11 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
         summary: plainTitle(draft.title),
         description: describe(draft),
       };
-      return createdBy(api, await api.send({ method: "POST", path: `${root}/issue`, body: { fields } }), parseTicket);
+      return readCreatedTicket(
+        api,
+        await api.send({ method: "POST", path: `${root}/issue`, body: { fields } }),
+        parseTicket,
+      );
     },
     async find(marker) {
       // This does not use a label, because a project may lack that field.

@@ -9,7 +9,7 @@ import type { ApiRequest, NoAnswer } from "./request.ts";
 const checkAgainAfterMs = 100;
 const confirmedForMs = 1_000;
 
-export interface AcceptedOnly {
+export interface IdentityGuard {
   /**
    * Checks the cluster's identity for the next write, before the read that guards it. A check between the two would
    * give the object time to change.
@@ -22,7 +22,7 @@ export interface AcceptedOnly {
  * Checks the cluster's identity before each write, because a gateway or a rotated token can lead to another cluster at
  * any time. Reads, dry runs and reviews use the last result.
  */
-export function acceptedOnly(identity: Identity, clock: Clock): AcceptedOnly {
+export function createIdentityGuard(identity: Identity, clock: Clock): IdentityGuard {
   let confirmedAt = Number.NEGATIVE_INFINITY;
   const checkLastAnswer = async (): Promise<NoAnswer | null> => {
     const uid = await identity.uid();

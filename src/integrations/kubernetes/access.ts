@@ -52,7 +52,7 @@ function reviewSubject({ user, uid, groups, extra }: Impersonation): Readonly<Re
 }
 
 /** Reviews each permission that the call needs. The refusal names the first missing one, with the server's reason. */
-export async function mayWrite(api: Api, call: Call): Promise<Refusal | null> {
+export async function checkWriteAccess(api: Api, call: Call): Promise<Refusal | null> {
   const { who } = api;
   if (who === null || isRefusal(who)) return who;
   for (const access of requiredAccesses(call)) {

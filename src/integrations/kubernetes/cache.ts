@@ -2,12 +2,20 @@
 import type { ClusterName } from "../../core/ids.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../core/kube/kube.ts";
-import type { PodPast } from "../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../core/kube/pod-past.ts";
 import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
 import { isNodeReady, trimNode } from "../../kubernetes/nodes.ts";
 import { NamespaceRows } from "./namespace-rows.ts";
-import { nextGraceEnd, PodCounter, type PodProblem, podRow, StringPool, troubledNow, worstFirst } from "./pod-rows.ts";
+import {
+  listUnhealthyPods,
+  nextGraceEnd,
+  PodCounter,
+  type PodProblem,
+  podRow,
+  StringPool,
+  worstFirst,
+} from "./pod-rows.ts";
 import type { Sink } from "./reflector.ts";
 import type { CacheVisibility } from "./visibility.ts";
 import { addPodCounts, filterVisibleRows, visibleWorkloadOverview } from "./visible-rows.ts";
@@ -155,8 +163,8 @@ export class WorkloadCache {
     return this.#names;
   }
 
-  #podHistories(scope: OverviewScope): readonly PodPast[] {
-    const historiesIn = (namespace: string): readonly PodPast[] =>
+  #podHistories(scope: OverviewScope): readonly PodHistory[] {
+    const historiesIn = (namespace: string): readonly PodHistory[] =>
       this.#namespaces.get(namespace)?.pasts.all(this.#now()) ?? [];
     if (scope.kind !== "workload")
       return scope.kind === "cluster" ? this.namespaces().flatMap(historiesIn) : historiesIn(scope.namespace);
@@ -208,7 +216,7 @@ export class WorkloadCache {
       nodes: this.#countNodes(),
       workloads,
       pods,
-      troubled: troubledNow(troubles, this.#now()),
+      troubled: listUnhealthyPods(troubles, this.#now()),
       ...nextGraceEnd(troubles, this.#now()),
     };
   }

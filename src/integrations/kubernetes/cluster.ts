@@ -10,8 +10,8 @@ import type { Log } from "../../core/ports/log.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tagSecret } from "../../kubernetes/redact.ts";
 import { hideSecretsInOutcome, knownSecrets } from "../../kubernetes/redact-known.ts";
-import { acceptedOnly } from "./accepted-only.ts";
-import { canI, mayWrite } from "./access.ts";
+import { createIdentityGuard } from "./accepted-only.ts";
+import { canI, checkWriteAccess } from "./access.ts";
 import type { Api } from "./api.ts";
 import { AppCache } from "./app-cache.ts";
 import { fixLastApplied, isApplied } from "./apply.ts";
@@ -34,7 +34,7 @@ import { RecentChanges } from "./recent/recent.ts";
 import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
 import { SharedReads } from "./shared-reads.ts";
-import { tokenFor } from "./token.ts";
+import { requestToken } from "./token.ts";
 import { usage } from "./usage.ts";
 import { cachedVisibility, listAccess, loadVisibility } from "./visibility.ts";
 import { watchGoal } from "./watch-goal.ts";
@@ -108,7 +108,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const actor = callerIdentity(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
   const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : callerIdentity({ ...caller, role: null }));
-  const identityGuard = parts.checkUid && acceptedOnly(identity, clock);
+  const identityGuard = parts.checkUid && createIdentityGuard(identity, clock);
   const writer = identityGuard ? api.as(actor).through(identityGuard.wrap) : api.as(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
   const shown = (object: KubeObject): KubeObject => {
@@ -182,8 +182,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     usage: (what, namespace) => usage(reader, what, namespace),
     canI: (subject, access) => canI(api, callerIdentity(subject), access),
     mayDo: (subject, access) => canI(api, { uid: null, extra: {}, ...subject }, access),
-    tokenFor: (request) => tokenFor(writer, parts.endpoint, request),
-    mayWrite: (call) => mayWrite(writer, call),
+    tokenFor: (request) => requestToken(writer, parts.endpoint, request),
+    mayWrite: (call) => checkWriteAccess(writer, call),
     preview: async (call) => {
       known.learn(call.body);
       return hideSecretsInOutcome(known, await preview(writer, call, shown));

@@ -6,10 +6,16 @@ import type { Dispatcher } from "undici";
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { readLimited } from "../../core/files/read-limited.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type OwnSecrets, unlessOwn, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
+import { assertNotOwnSecret, type OwnSecrets, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
 import { CredentialError } from "../cloud/index.ts";
-import { mustPassNoOwnSecret } from "./credentials/approved-plugin.ts";
-import { type ShellLogin, type SignIn, type SignInOptions, signInAsKubectl, signInFor } from "./credentials/sign-in.ts";
+import { assertNoOwnSecretPassed } from "./credentials/approved-plugin.ts";
+import {
+  chooseSignIn,
+  type ShellLogin,
+  type SignIn,
+  type SignInOptions,
+  signInAsKubectl,
+} from "./credentials/sign-in.ts";
 import { Dispatchers, type Tls } from "./dispatchers.ts";
 import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
 
@@ -56,9 +62,9 @@ export async function connect(
 ): Promise<Connection> {
   const approved = access.kind === "kubeconfig" ? access.exec : undefined;
   const config = loadKubeconfig(access);
-  if (approved !== undefined) mustPassNoOwnSecret(approved, ownSecrets);
+  if (approved !== undefined) assertNoOwnSecretPassed(approved, ownSecrets);
   return await open(config, { clock, publicServer, own: ownSecrets }, (options) =>
-    signInFor(config, { ...options, approved }),
+    chooseSignIn(config, { ...options, approved }),
   );
 }
 
@@ -92,7 +98,11 @@ async function open(
   const staticConfig = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = parseEndpoint(cluster, publicServer);
   // The certificate authority goes into people's kubeconfigs.
-  unlessOwn(ownSecrets, { value: endpoint.certificateAuthority ?? "" }, `the certificate authority of ${cluster.name}`);
+  assertNotOwnSecret(
+    ownSecrets,
+    { value: endpoint.certificateAuthority ?? "" },
+    `the certificate authority of ${cluster.name}`,
+  );
   const checkHeaders = createSecretGuard(ownSecrets);
   const route =
     url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOptions(staticConfig) };

@@ -1,6 +1,6 @@
 // Lists a kubeconfig's contexts and how each signs in. It runs no program and makes no network call.
 import { errorMessage } from "../../core/text/error-message.ts";
-import { builtInFor, type Cloud } from "./credentials/cloud-plugins.ts";
+import { type Cloud, findBuiltInSignIn } from "./credentials/cloud-plugins.ts";
 import { checkRunnable, findPlugin, type NamedPlugin } from "./credentials/named-plugin.ts";
 import { NotBuiltIn } from "./credentials/plugin-options.ts";
 import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
@@ -59,7 +59,7 @@ function describeSignIn(config: Kubeconfig, user: string): ContextSignIn {
 /** A cloud's plugin with an unknown option can still be run like any other plugin. */
 function detectCloud(plugin: NamedPlugin): Cloud | null {
   try {
-    return builtInFor(plugin)?.cloud ?? null;
+    return findBuiltInSignIn(plugin)?.cloud ?? null;
   } catch (error) {
     if (error instanceof NotBuiltIn) return null;
     throw error;

@@ -4,7 +4,7 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Expiry, Overview, OverviewScope } from "../../core/ports/clusters.ts";
-import { statusTime, warnFrom } from "../../kubernetes/cert-manager.ts";
+import { statusTime, warningStart } from "../../kubernetes/cert-manager.ts";
 import { parseCertificate } from "./certificate.ts";
 import type { Sink } from "./reflector.ts";
 import type { SubjectReviews } from "./reviews.ts";
@@ -124,5 +124,5 @@ function toCachedExpiry(cluster: ClusterName, kind: Kind, object: JsonObject): C
   const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
   const secret = `${namespace}/${textAt(object, "spec", "secretName") || name}`;
   const uid = textAt(object, "metadata", "uid");
-  return { object: { cluster, kind, namespace, name, uid }, endsAt, warnFrom: warnFrom(endsAt, object), secret };
+  return { object: { cluster, kind, namespace, name, uid }, endsAt, warnFrom: warningStart(endsAt, object), secret };
 }

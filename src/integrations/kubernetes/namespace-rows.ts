@@ -1,6 +1,6 @@
 // Holds the cached pods, workloads, pod counts and pod problems of one namespace.
 import type { PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
-import { PodPasts } from "./pod-histories.ts";
+import { PodHistories } from "./pod-histories.ts";
 import { PodCounter, type PodProblem, type PodRow, worstFirst } from "./pod-rows.ts";
 
 export interface CachedWorkload {
@@ -11,7 +11,7 @@ export interface CachedWorkload {
 export class NamespaceRows {
   readonly name: string;
   readonly pods = new Map<string, PodRow>();
-  readonly pasts = new PodPasts();
+  readonly pasts = new PodHistories();
   /** Keyed like `Deployment/checkout`. */
   readonly workloads = new Map<string, CachedWorkload>();
   readonly #counter = new PodCounter();

@@ -1,21 +1,21 @@
 // Remembers the restarts, evictions and losses of readiness of one namespace's pods. Most pods have none and cost nothing.
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { PodPast } from "../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../core/kube/pod-past.ts";
 import { changedAt } from "../../kubernetes/health/conditions.ts";
-import { containersOf, isWanted } from "../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod } from "../../kubernetes/health/containers.ts";
 import { toPodPast } from "../../kubernetes/health/pod-past.ts";
-import { flapping, mayCount } from "../../kubernetes/health/repetition.ts";
+import { flapping, isStillRelevant } from "../../kubernetes/health/repetition.ts";
 import type { PodRow } from "./pod-rows.ts";
 
 /** A kubelet that refuses pods can have thousands evicted in an hour. */
 const maxGone = 200;
 const maxLosses = 50;
 
-export class PodPasts {
+export class PodHistories {
   /** By the pod's name. */
-  readonly #present = new Map<string, PodPast>();
+  readonly #present = new Map<string, PodHistory>();
   /** Evicted pods that have been deleted since. A StatefulSet deletes them at once. */
-  #gone: readonly PodPast[] = [];
+  #gone: readonly PodHistory[] = [];
 
   put(
     pod: KubeObject,
@@ -26,12 +26,12 @@ export class PodPasts {
     const becameUnready = before?.ready === true && !row.ready;
     if (previous === undefined && !becameUnready && row.restarts === 0 && row.phase !== "Failed") return;
     // After a restart, the earlier losses of readiness are dropped, because the restart explains them.
-    const isSameRun = before?.restarts === row.restarts && isWanted(pod) && keepsRunning(pod);
+    const isSameRun = before?.restarts === row.restarts && isActivePod(pod) && keepsRunning(pod);
     const losses = [...(previous?.unreadyAt ?? []), ...(becameUnready ? [changedAt(pod, "Ready") ?? now] : [])];
     const unreadyAt = isSameRun ? losses.filter((at) => now - at < 2 * flapping.withinMs).slice(-maxLosses) : [];
     const history = { ...toPodPast(pod), unreadyAt };
     if (history.eviction === null) this.remove(row.name);
-    if (mayCount(history, now)) this.#present.set(row.name, history);
+    if (isStillRelevant(history, now)) this.#present.set(row.name, history);
   }
 
   remove(name: string): void {
@@ -41,9 +41,9 @@ export class PodPasts {
   }
 
   /** Also removes the entries that are too old to count. */
-  all(now: number): readonly PodPast[] {
-    for (const [name, history] of this.#present) if (!mayCount(history, now)) this.#present.delete(name);
-    this.#gone = this.#gone.filter((history) => mayCount(history, now));
+  all(now: number): readonly PodHistory[] {
+    for (const [name, history] of this.#present) if (!isStillRelevant(history, now)) this.#present.delete(name);
+    this.#gone = this.#gone.filter((history) => isStillRelevant(history, now));
     return [...this.#gone, ...this.#present.values()];
   }
 }

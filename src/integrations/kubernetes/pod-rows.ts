@@ -97,7 +97,7 @@ export function worstFirst(a: PodProblem, b: PodProblem): number {
 }
 
 /** Returns the pods whose grace period is over at `now`. `sinceMs` is how long the problem has lasted. */
-export function troubledNow(sorted: readonly PodProblem[], now: number): readonly UnhealthyPod[] {
+export function listUnhealthyPods(sorted: readonly PodProblem[], now: number): readonly UnhealthyPod[] {
   const pods: UnhealthyPod[] = [];
   for (const { namespace, pod } of sorted) {
     const sinceMs = now - pod.sinceSeconds * 1_000;

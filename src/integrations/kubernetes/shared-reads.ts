@@ -41,7 +41,7 @@ export class SharedReads {
   }
 
   /** `rights` is null for the bot's own account, whose reads are not shared with people. */
-  of(rights: CurrentAccess | null): SharedWith {
+  of(rights: CurrentAccess | null): CallerReads {
     const read = <T>(sharedRead: SharedRead<T>): Promise<T> => this.#read(rights, sharedRead);
     return {
       through: (http) => ({
@@ -118,7 +118,7 @@ export class SharedReads {
   }
 }
 
-export interface SharedWith {
+export interface CallerReads {
   /** Wraps a caller's HTTP layer so that a GET may be served from the cache. Secrets never are. */
   through(http: Http): Http;
   log(query: LogQuery, ask: () => Promise<LogText | Refusal>): Promise<LogText | Refusal>;

@@ -11,7 +11,7 @@ import type { Endpoint } from "./connect.ts";
  * lifetime (--service-account-max-token-expiration), so the expiry in its answer counts. No part of the answer goes
  * into a message.
  */
-export async function tokenFor(api: Api, endpoint: Endpoint, spec: TokenSpec): Promise<IssuedToken | Refusal> {
+export async function requestToken(api: Api, endpoint: Endpoint, spec: TokenSpec): Promise<IssuedToken | Refusal> {
   const { namespace, serviceAccount, secret, expiresInSeconds } = spec;
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts/${encodeURIComponent(serviceAccount)}/token`;
   const answer = await api.send({

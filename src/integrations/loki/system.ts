@@ -9,10 +9,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { type Fields, fields, layoutsAmong, noLines } from "../system/log-fields.ts";
+import { type Fields, fields, layoutsAmong, noLogsRefusal } from "../system/log-fields.ts";
 import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
 import { type Origin, originFields, readOrigin } from "../system/log-origin.ts";
-import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
+import { createCheckedLogs, type Logs, literalPattern } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -27,7 +27,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "loki",
   title: "Loki",
   settings,
-  open: (api, { fields: fieldNames, tenant }) => searchIn(createLogSystem(api, tenant), fieldNames),
+  open: (api, { fields: fieldNames, tenant }) => createCheckedLogs(createLogSystem(api, tenant), fieldNames),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -48,7 +48,7 @@ function createLogSystem(api: JsonApi, tenant: string | undefined): LogSystem {
       const labels = await read("labels", { since: `${dayMs / hourMs}h` });
       if (isRefusal(labels)) return labels;
       const known = new Set(listAt(labels, "data").map(String));
-      if (known.size === 0) return noLines(api.system);
+      if (known.size === 0) return noLogsRefusal(api.system);
       // From version 3 on, Loki detects each line's level by itself, and does not list that label.
       const build = known.has("detected_level") ? null : await read("status/buildinfo");
       if (!isRefusal(build) && /^v?([3-9]|\d\d)\./.test(textAt(build, "version"))) known.add("detected_level");

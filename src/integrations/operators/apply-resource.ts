@@ -2,14 +2,14 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { document } from "../../core/verbs/params.ts";
-import { closedSchema, type Form, fixHint, nameSchema, readManifest } from "./manifest/read.ts";
+import { closedSchema, fixHint, type ManifestShape, nameSchema, readManifest } from "./manifest/read.ts";
 import { manifestForm, resourcePlace, workspaceParam } from "./params.ts";
-import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
+import { applyDraft, readTargetState, specRefusal } from "./plan-resource.ts";
 import { readRegistry } from "./registry.ts";
-import { serverNamed } from "./resources.ts";
+import { requireServer } from "./resources.ts";
 import { system } from "./system.ts";
 
-const form: Form = {
+const form: ManifestShape = {
   type: "resource",
   versions: ["v1alpha", "v1beta"],
   own: {
@@ -50,11 +50,11 @@ export const applyResource = system.change({
       );
     const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
-    const server = serverNamed(registry, resource.operator, resource.type);
+    const server = requireServer(registry, resource.operator, resource.type);
     if (isRefusal(server)) return server;
     const refusal = await specRefusal(connected, server, { spec: resource.spec, hint: fixHint("resource") });
     const found =
-      refusal ?? (await placeFor(connected, registry, { ...server, ...resourcePlace({ name, workspace }) }));
+      refusal ?? (await readTargetState(connected, registry, { ...server, ...resourcePlace({ name, workspace }) }));
     return isRefusal(found) ? found : { ...read, found };
   },
   decide({ content, notes, found }, _args, { person }) {

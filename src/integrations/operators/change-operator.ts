@@ -5,16 +5,16 @@ import { counted } from "../../core/text/plural.ts";
 import { document, parsedWord } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
-import { flattenOperator, operatorMark } from "./operator-effect.ts";
+import { flattenOperator, operatorDigest } from "./operator-effect.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import { manifestForm, readName } from "./params.ts";
 import {
   findOperator,
   listDependents,
-  operatorNamed,
   type RegisteredOperator,
   readRegistry,
   readSchema,
+  requireOperator,
   resourceId,
 } from "./registry.ts";
 import { listResources } from "./resources.ts";
@@ -43,7 +43,7 @@ export const applyOperator = system.change({
   decide({ operator: written, schemas, notes, registry, old, before }, _args, { person }) {
     const { name } = written;
     const operator = { ...written, owner: written.owner || old?.owner || person.name };
-    if (operatorMark(old) === operatorMark(operator))
+    if (operatorDigest(old) === operatorDigest(operator))
       return refuse(
         "already-so",
         `The operator ${name} is already registered like this.`,
@@ -81,7 +81,7 @@ export const deleteOperator = system.change({
   async observe(connected, { name }) {
     const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
-    const operator = operatorNamed(registry, name);
+    const operator = requireOperator(registry, name);
     if (isRefusal(operator)) return operator;
     const listed = await listResources(connected, [operator], null);
     const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(resourceId)));

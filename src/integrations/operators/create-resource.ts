@@ -14,10 +14,10 @@ import {
 import type { Connected } from "../system/over-nats.ts";
 import { checkForCredential } from "./manifest/faults.ts";
 import * as words from "./params.ts";
-import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
+import { applyDraft, readTargetState, specRefusal } from "./plan-resource.ts";
 import type { Server } from "./queries.ts";
 import { readRegistry, readSchema, resourceId } from "./registry.ts";
-import { findResource, notThere, serverNamed } from "./resources.ts";
+import { findResource, missingResourceRefusal, requireServer } from "./resources.ts";
 import { buildSpec, listFields, parsePairs, toFormField } from "./schema/fields.ts";
 import { system } from "./system.ts";
 
@@ -58,13 +58,13 @@ export const createResource = system.change({
     const spec = await checkedSpec(connected, loaded, {});
     if (isRefusal(spec)) return spec;
     const place = words.resourcePlace({ name, workspace });
-    const found = await placeFor(connected, loaded.registry, { ...loaded.server, ...place });
+    const found = await readTargetState(connected, loaded.registry, { ...loaded.server, ...place });
     if (isRefusal(found)) return found;
     if (found.state.resource === null) return { found, spec };
     return refuse(
       "duplicate-object",
       `${resourceId(place)} already exists.`,
-      `To change it: \`/ops ${words.commandOn("edit", place)}\``,
+      `To change it: \`/ops ${words.resourceCommand("edit", place)}\``,
     );
   },
   decide: ({ found, spec }, _args, { person }) =>
@@ -116,7 +116,7 @@ export const editResource = system.change({
 async function loadForCreate(connected: Connected, args: ArgsOf<typeof createParams>) {
   const registry = await readRegistry(connected);
   if (isRefusal(registry)) return registry;
-  const server = serverNamed(registry, args.operator, args.type);
+  const server = requireServer(registry, args.operator, args.type);
   if (isRefusal(server)) return server;
   const command = `resource create ${args.operator} --type ${server.type.name} -w ${args.workspace ?? words.defaultWorkspace}`;
   const loaded = await readValues(connected, server, { command, values: args.values });
@@ -127,9 +127,9 @@ async function loadForEdit(connected: Connected, args: ArgsOf<typeof words.place
   const found = await findResource(connected, words.resourcePlace(args));
   if (isRefusal(found)) return found;
   const { resource } = found.state;
-  if (resource === null) return notThere(found);
+  if (resource === null) return missingResourceRefusal(found);
   const loaded = await readValues(connected, found, {
-    command: words.commandOn("edit", found.state),
+    command: words.resourceCommand("edit", found.state),
     values: args.values,
   });
   return isRefusal(loaded) ? loaded : { ...loaded, resource };

@@ -9,7 +9,7 @@ import { counted } from "../../core/text/plural.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
 import { defaultWorkspace, readName } from "./params.ts";
 import type { Server } from "./queries.ts";
-import { listDependents, operatorNamed, type RegisteredOperator, readRegistry, readSchema } from "./registry.ts";
+import { listDependents, type RegisteredOperator, readRegistry, readSchema, requireOperator } from "./registry.ts";
 import { type ListedResource, listResources } from "./resources.ts";
 import { type Field, listFields } from "./schema/fields.ts";
 import { system } from "./system.ts";
@@ -26,7 +26,7 @@ export const getOperator = system.read({
   async observe(connected, { name }) {
     const registry = await readRegistry(connected);
     if (isRefusal(registry)) return registry;
-    const selected = name === undefined ? null : operatorNamed(registry, name);
+    const selected = name === undefined ? null : requireOperator(registry, name);
     if (isRefusal(selected)) return selected;
     const operators =
       selected === null ? registry.operators.toSorted((a, b) => a.name.localeCompare(b.name)) : [selected];

@@ -8,10 +8,16 @@ import { redactedMask } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
 import { optionalParsedWord } from "../../core/verbs/params.ts";
-import { commandOn, defaultWorkspace, readName, workspaceParam } from "./params.ts";
+import { defaultWorkspace, readName, resourceCommand, workspaceParam } from "./params.ts";
 import { isRunning } from "./plan-resource.ts";
 import { type Registry, readRegistry, resourceId } from "./registry.ts";
-import { type FoundResource, findResource, type ListedResource, listResources, notThere } from "./resources.ts";
+import {
+  type FoundResource,
+  findResource,
+  type ListedResource,
+  listResources,
+  missingResourceRefusal,
+} from "./resources.ts";
 import { system } from "./system.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
@@ -86,7 +92,7 @@ function renderTable({ registry, listed }: ResourceList, workspace: string): Mes
 function renderDetails(found: FoundResource, instance: string): Message | Refusal {
   const { operator, type, state } = found;
   const { resource, run, doubt } = state;
-  if (resource === null || run === null) return notThere(found);
+  if (resource === null || run === null) return missingResourceRefusal(found);
   const summary = `${resourceId(state)}: ${doubt === "" ? run.runtime : `last seen ${run.runtime}`}`;
   const icon = doubt !== "" ? "warn" : run.runtime === "succeeded" ? "ok" : isRunning(found) ? "run" : "warn";
   const fields = [
@@ -103,7 +109,7 @@ function renderDetails(found: FoundResource, instance: string): Message | Refusa
     .map(([key, value]) => oneLine(`${key}: ${value}`, 500));
   const [label, verb] = isRunning(found) ? ["Stop", "stop"] : ["Re-run", "rerun"];
   const instanceFlag = instance === system.name ? "" : ` --instance ${instance}`;
-  const button: Button = { action: "run-command", label, value: `${commandOn(verb, state)}${instanceFlag}` };
+  const button: Button = { action: "run-command", label, value: `${resourceCommand(verb, state)}${instanceFlag}` };
   const parts: readonly (Part | false)[] = [
     { kind: "heading", icon, text: summary },
     doubt !== "" && { kind: "text", text: [`Its state is not confirmed: ${oneLine(doubt, 500)}`] },

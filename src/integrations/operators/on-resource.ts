@@ -4,10 +4,16 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import type { Place } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { commandOn, placeParams, resourcePlace } from "./params.ts";
-import { asVerb, isRunning, onResource, specRefusal, stillRuns } from "./plan-resource.ts";
+import { placeParams, resourceCommand, resourcePlace } from "./params.ts";
+import {
+  draftResourceChange,
+  isRunning,
+  resourceInvocation,
+  specRefusal,
+  stillRunningRefusal,
+} from "./plan-resource.ts";
 import { resourceId } from "./registry.ts";
-import { type FoundResource, findResource, notThere } from "./resources.ts";
+import { type FoundResource, findResource, missingResourceRefusal } from "./resources.ts";
 import { system } from "./system.ts";
 
 const formatResource = ({ state, operator }: FoundResource): string =>
@@ -16,10 +22,10 @@ const formatResource = ({ state, operator }: FoundResource): string =>
 async function findRunnable(connected: Connected, place: Place): Promise<FoundResource | Refusal> {
   const found = await findResource(connected, place);
   if (isRefusal(found)) return found;
-  if (found.state.resource === null) return notThere(found);
+  if (found.state.resource === null) return missingResourceRefusal(found);
   if (found.type.isRunnable) return found;
   const message = `${resourceId(place)} can't be re-run or stopped: its type ${found.type.name} is not runnable.`;
-  return refuse("wrong-kind", message, `Its state: \`/ops ${commandOn("get", place)}\``);
+  return refuse("wrong-kind", message, `Its state: \`/ops ${resourceCommand("get", place)}\``);
 }
 
 export const rerunResource = system.change({
@@ -34,11 +40,13 @@ export const rerunResource = system.change({
   async observe(connected, args) {
     const found = await findRunnable(connected, resourcePlace(args));
     if (isRefusal(found)) return found;
-    const hint = `The schema has changed. Correct the spec: \`/ops ${commandOn("edit", found.state)}\``;
+    const hint = `The schema has changed. Correct the spec: \`/ops ${resourceCommand("edit", found.state)}\``;
     return (await specRefusal(connected, found, { spec: found.state.resource?.spec ?? {}, hint })) ?? found;
   },
   decide: (found) =>
-    isRunning(found) ? stillRuns(found) : { ...onResource(found, "rerun"), title: `Re-run ${formatResource(found)}` },
+    isRunning(found)
+      ? stillRunningRefusal(found)
+      : { ...draftResourceChange(found, "rerun"), title: `Re-run ${formatResource(found)}` },
 });
 
 export const stopResource = system.change({
@@ -58,12 +66,12 @@ export const stopResource = system.change({
       return refuse(
         "already-so",
         `${resourceId(state)} is not running: its runtime is ${state.run?.runtime}.`,
-        `Its state: \`/ops ${commandOn("get", state)}\``,
+        `Its state: \`/ops ${resourceCommand("get", state)}\``,
       );
     const invocation = { verb: "resource rerun", args: { name, workspace } };
     return (
       checkStartConfirmed(found) ?? {
-        ...onResource(found, "stop"),
+        ...draftResourceChange(found, "stop"),
         title: `Stop ${formatResource(found)}`,
         undo: { kind: "command", invocation, says: "run it again from its beginning" },
       }
@@ -82,7 +90,7 @@ export const deleteResource = system.change({
   params: { ...placeParams, force: onOff("do not stop its run: for a platform that is gone") },
   observe: (connected, args) => findResource(connected, resourcePlace(args)),
   decide(found, { force }) {
-    const draft = onResource(found, "delete");
+    const draft = draftResourceChange(found, "delete");
     const { verb, args } = draft.plan.decidedAs;
     const stops = isRunning(found) && !force;
     const note = force ? "Its run is not stopped, and the operator no longer follows it." : "Its run is stopped first.";
@@ -97,7 +105,7 @@ export const deleteResource = system.change({
         plan: {
           ...draft.plan,
           decidedAs: { verb, args: { ...args, ...(force && { force: "" }) } },
-          ...(stops && { alsoDecidedAs: asVerb("resource stop", found) }),
+          ...(stops && { alsoDecidedAs: resourceInvocation("resource stop", found) }),
         },
       }
     );
@@ -107,6 +115,6 @@ export const deleteResource = system.change({
 /** While a start is not confirmed, there is nothing that identifies the run, so it can't be stopped. */
 function checkStartConfirmed({ state }: FoundResource): Refusal | null {
   if (state.status === "deleted" || state.run?.runtime !== "pending" || state.doubt === "") return null;
-  const hint = `Try again in a minute. Its state: \`/ops ${commandOn("get", state)}\``;
+  const hint = `Try again in a minute. Its state: \`/ops ${resourceCommand("get", state)}\``;
   return refuse("too-early", `The start of ${resourceId(state)} is not confirmed yet, so it can't be stopped.`, hint);
 }

@@ -39,7 +39,7 @@ function unflattenOperator(lines: JsonObject) {
 }
 
 /** Returns a digest of the registration that ignores the order of its types. */
-export const operatorMark = (operator: RegisteredOperator | null): string =>
+export const operatorDigest = (operator: RegisteredOperator | null): string =>
   digestOf(operator === null ? null : flattenOperator(operator));
 
 const parseOperator = (lines: Json): RegisteredOperator | null =>
@@ -48,10 +48,10 @@ const parseOperator = (lines: Json): RegisteredOperator | null =>
 export function operatorEffect(connected: Connected, { effect, on: name, input, before }: EffectChange): Effect {
   const next = effect === "operator-delete" ? null : parseOperator(input);
   const effectState = (registry: Registry) => {
-    const current = operatorMark(findOperator(registry, name));
-    return current === operatorMark(next)
+    const current = operatorDigest(findOperator(registry, name));
+    return current === operatorDigest(next)
       ? "done"
-      : current === operatorMark(parseOperator(before))
+      : current === operatorDigest(parseOperator(before))
         ? "undone"
         : "other";
   };

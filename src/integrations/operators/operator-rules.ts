@@ -2,9 +2,9 @@
 // The checks are pure: they run at planning, and again inside the compare-and-set.
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
-import { commandOn } from "./params.ts";
+import { resourceCommand } from "./params.ts";
 import { findOperator, listDependents, type RegisteredOperator, type Registry } from "./registry.ts";
-import { serves } from "./resources.ts";
+import { servesWorkspace } from "./resources.ts";
 
 const maxOperators = 200;
 
@@ -32,7 +32,7 @@ export function checkCanRegister(registry: Registry, next: RegisteredOperator): 
   };
   const before = findOperator(registry, next.name);
   const orphaned = listDependents(registry, next.name).filter(
-    ([id, [, type]]) => routeOf(before, type) !== routeOf(next, type) || !serves(next, id.split("/")[0] ?? ""),
+    ([id, [, type]]) => routeOf(before, type) !== routeOf(next, type) || !servesWorkspace(next, id.split("/")[0] ?? ""),
   );
   return checkNoDependents(
     `The operator ${next.name} can't lose a type, a subject or a workspace that is in use`,
@@ -53,6 +53,6 @@ function checkNoDependents(prefix: string, ids: readonly string[]): Refusal | nu
   return refuse(
     "target-refuses",
     `${prefix}: it has ${counted(ids.length, "dependent resource")} (${idList}).`,
-    `Delete ${ids.length === 1 ? "it" : "them"} first: \`/ops ${commandOn("delete", { workspace, name })}\``,
+    `Delete ${ids.length === 1 ? "it" : "them"} first: \`/ops ${resourceCommand("delete", { workspace, name })}\``,
   );
 }

@@ -34,7 +34,7 @@ export const withWorkspace = (args: TypedArgs): TypedArgs => ({
   workspace: args.workspace ?? defaultWorkspace,
 });
 
-export const commandOn = (verb: string, { workspace, name }: Place): string =>
+export const resourceCommand = (verb: string, { workspace, name }: Place): string =>
   `resource ${verb} ${name} -w ${workspace}`;
 
 export function textField(name: string, more: Partial<FormField> & Pick<FormField, "label" | "hint">): FormField {

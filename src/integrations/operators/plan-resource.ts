@@ -6,18 +6,18 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Declared, isUnderWay, type Place } from "../../operator-kit/protocol.ts";
 import type { SystemDraft } from "../system/change.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { checkForCredential, loadValidation, nestFaults, refusalFor } from "./manifest/faults.ts";
-import { commandOn } from "./params.ts";
-import { askState, type Server } from "./queries.ts";
+import { checkForCredential, faultsRefusal, loadValidation, nestFaults } from "./manifest/faults.ts";
+import { resourceCommand } from "./params.ts";
+import { fetchResourceState, type Server } from "./queries.ts";
 import { type Registry, readSchema, resourceId } from "./registry.ts";
 import { flattenResource, registrationId } from "./resource-effect.ts";
-import { claimedBy, type FoundResource, serves } from "./resources.ts";
+import { type FoundResource, findClaimingServer, servesWorkspace } from "./resources.ts";
 import { watchTimeoutMs } from "./watch.ts";
 
 const maxSpecBytes = 32_768;
 
 /** Rules see the workspace and the operator even if nobody typed them. */
-export const asVerb = (verb: string, { operator, type, state }: FoundResource): Invocation => ({
+export const resourceInvocation = (verb: string, { operator, type, state }: FoundResource): Invocation => ({
   verb,
   args: { name: state.name, workspace: state.workspace, operator: operator.name, type: type.name },
 });
@@ -25,7 +25,7 @@ export const asVerb = (verb: string, { operator, type, state }: FoundResource): 
 /**
  * Binds the plan to the operator's registration and to the resource's last command, but not to the status of its run.
  */
-export function onResource(found: FoundResource, action: Action) {
+export function draftResourceChange(found: FoundResource, action: Action) {
   const { operator, type, state } = found;
   return {
     effect: `resource-${action}`,
@@ -41,16 +41,16 @@ export function onResource(found: FoundResource, action: Action) {
         ? ["Its last run may have started and may still run. Check the platform first."]
         : [],
     undo: { kind: "none", because: "what a run did can't be taken back." },
-    plan: { verifyWithinMs: watchTimeoutMs, decidedAs: asVerb(`resource ${action}`, found) },
+    plan: { verifyWithinMs: watchTimeoutMs, decidedAs: resourceInvocation(`resource ${action}`, found) },
   } satisfies Omit<SystemDraft, "title">;
 }
 
 export const isRunning = ({ state: { status, run } }: FoundResource): boolean =>
   status !== "deleted" && run !== null && isUnderWay(run.runtime);
 
-export function stillRuns({ state }: FoundResource): Refusal {
+export function stillRunningRefusal({ state }: FoundResource): Refusal {
   const message = `The run of ${resourceId(state)} is still ${state.run?.runtime}.`;
-  return refuse("target-locked", message, `Wait for its end, or stop it: \`/ops ${commandOn("stop", state)}\``);
+  return refuse("target-locked", message, `Wait for its end, or stop it: \`/ops ${resourceCommand("stop", state)}\``);
 }
 
 /** Returns null if the spec may be sent. `hint` says how to correct it. */
@@ -68,7 +68,7 @@ export async function specRefusal(
   const schema = checkForCredential(spec, ["resource", "spec"]) ?? (await readSchema(connected, server.type));
   if (isRefusal(schema)) return schema;
   const faults = nestFaults(["resource", "spec"], (await loadValidation()).valueFaults(schema, spec));
-  return refusalFor(
+  return faultsRefusal(
     faults,
     `The spec does not fit the type ${server.type.name} of the operator ${server.operator.name}:`,
     hint,
@@ -76,26 +76,26 @@ export async function specRefusal(
 }
 
 /** Reads the resource's current state, if this operator may have one of that name in that workspace. */
-export async function placeFor(
+export async function readTargetState(
   connected: Connected,
   registry: Registry,
   target: Server & Place,
 ): Promise<FoundResource | Refusal> {
   const { operator, type, workspace } = target;
-  if (!serves(operator, workspace))
+  if (!servesWorkspace(operator, workspace))
     return refuse(
       "no-such-namespace",
       `The operator ${operator.name} is not enabled in the workspace ${workspace}.`,
       `Add -w ${operator.workspaces.slice(0, 5).join(" or -w ")}.`,
     );
-  const owner = claimedBy(registry, target);
+  const owner = findClaimingServer(registry, target);
   if (owner !== null && owner.type !== type)
     return refuse(
       "duplicate-object",
       `${resourceId(target)} is a resource of the type ${owner.type.name} of the operator ${owner.operator.name}.`,
-      `Choose another name, or delete it first: \`/ops ${commandOn("delete", target)}\``,
+      `Choose another name, or delete it first: \`/ops ${resourceCommand("delete", target)}\``,
     );
-  const state = await askState(connected, target, target);
+  const state = await fetchResourceState(connected, target, target);
   return isRefusal(state) ? state : { operator, type, state };
 }
 
@@ -106,10 +106,10 @@ export function applyDraft(found: FoundResource, declared: Declared, verb: strin
     return refuse(
       "already-so",
       `${resourceId(state)} is already like this.`,
-      `To run it again: \`/ops ${commandOn("rerun", state)}\``,
+      `To run it again: \`/ops ${resourceCommand("rerun", state)}\``,
     );
-  if (isRunning(found)) return stillRuns(found);
-  const draft = onResource(found, "apply");
+  if (isRunning(found)) return stillRunningRefusal(found);
+  const draft = draftResourceChange(found, "apply");
   const isSameSpec = canonicalJson(state.resource?.spec ?? null) === canonicalJson(declared.spec);
   const otherVerbs = [
     ...(verb === "resource apply" ? [] : ["resource apply"]),
@@ -123,8 +123,8 @@ export function applyDraft(found: FoundResource, declared: Declared, verb: strin
     notes: [...draft.notes, ...(removed.length === 0 ? [] : [`Removed from its spec: ${removed.join(", ")}.`])],
     plan: {
       ...draft.plan,
-      decidedAs: asVerb(verb, found),
-      alsoDecidedAs: [{ verb: "apply", args: {} }, ...otherVerbs.map((other) => asVerb(other, found))],
+      decidedAs: resourceInvocation(verb, found),
+      alsoDecidedAs: [{ verb: "apply", args: {} }, ...otherVerbs.map((other) => resourceInvocation(other, found))],
     },
   };
 }

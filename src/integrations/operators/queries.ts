@@ -32,7 +32,11 @@ async function sendQuery(
   return typeof reply.error === "string" ? unreachable(formatServer(server), reply.error) : { reply };
 }
 
-export async function askState(connected: Connected, server: Server, place: wire.Place): Promise<wire.State | Refusal> {
+export async function fetchResourceState(
+  connected: Connected,
+  server: Server,
+  place: wire.Place,
+): Promise<wire.State | Refusal> {
   const { workspace, name } = place;
   const answer = await sendQuery(connected, server, { query: "get", workspace, name });
   if (isRefusal(answer)) return answer;
@@ -43,7 +47,7 @@ export async function askState(connected: Connected, server: Server, place: wire
 }
 
 /** Lists the resources of one workspace, or of all for null. */
-export async function askRows(
+export async function fetchResourceRows(
   connected: Connected,
   server: Server,
   workspace: string | null,

@@ -88,7 +88,7 @@ export async function changeRegistry(
 export const findOperator = ({ operators }: Registry, name: string): RegisteredOperator | null =>
   operators.find((operator) => operator.name === name) ?? null;
 
-export function operatorNamed(registry: Registry, name: string): RegisteredOperator | Refusal {
+export function requireOperator(registry: Registry, name: string): RegisteredOperator | Refusal {
   const [near] = nearest(
     name,
     registry.operators.map((operator) => operator.name),

@@ -7,10 +7,10 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Command, commandLifeMs, type Declared, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { natsTitle, toRefusal } from "./broker-refusals.ts";
-import { operatorMark } from "./operator-effect.ts";
-import { askState, type Server } from "./queries.ts";
+import { operatorDigest } from "./operator-effect.ts";
+import { fetchResourceState, type Server } from "./queries.ts";
 import { changeRegistry, type Registry, readRegistry } from "./registry.ts";
-import { serverNamed } from "./resources.ts";
+import { requireServer } from "./resources.ts";
 import { watchCommand } from "./watch.ts";
 
 /** Flattens a resource for the card: one line for each field of the spec. */
@@ -32,7 +32,7 @@ function parseDeclared(lines: JsonObject): Declared {
 }
 
 /** Enough of the digest to tell registrations apart, and short enough for a card. */
-export const registrationId = ({ operator }: Server): string => operatorMark(operator).slice(7, 39);
+export const registrationId = ({ operator }: Server): string => operatorDigest(operator).slice(7, 39);
 
 export function resourceEffect(
   connected: Connected,
@@ -53,11 +53,11 @@ export function resourceEffect(
     ...(action === "apply" && { resource: parseDeclared(input) }),
     ...(at(input, "force") === true && { force: true }),
   };
-  const findServer = (registry: Registry) => serverNamed(registry, command.operator, command.type);
+  const findServer = (registry: Registry) => requireServer(registry, command.operator, command.type);
   async function state() {
     const registry = await readRegistry(connected);
     const server = isRefusal(registry) ? registry : findServer(registry);
-    return isRefusal(server) ? server : askState(connected, server, command);
+    return isRefusal(server) ? server : fetchResourceState(connected, server, command);
   }
   /** When the resource becomes a dependent, the operator must be the approved one, and no other may own the name. */
   function claim(registry: Registry): Registry | Refusal {

@@ -5,14 +5,14 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { commandOn } from "./params.ts";
-import { askRows, askState, type Server } from "./queries.ts";
+import { resourceCommand } from "./params.ts";
+import { fetchResourceRows, fetchResourceState, type Server } from "./queries.ts";
 import {
   findOperator,
-  operatorNamed,
   type RegisteredOperator,
   type Registry,
   readRegistry,
+  requireOperator,
   resourceId,
 } from "./registry.ts";
 
@@ -21,7 +21,7 @@ export interface ListedResource {
   readonly rows: readonly Row[] | Refusal;
 }
 
-export const serves = ({ workspaces }: RegisteredOperator, workspace: string): boolean =>
+export const servesWorkspace = ({ workspaces }: RegisteredOperator, workspace: string): boolean =>
   workspaces.length === 0 || workspaces.includes(workspace);
 
 export function listResources(
@@ -30,17 +30,17 @@ export function listResources(
   workspace: string | null,
 ): Promise<readonly ListedResource[]> {
   const servers = operators
-    .filter((operator) => workspace === null || serves(operator, workspace))
+    .filter((operator) => workspace === null || servesWorkspace(operator, workspace))
     .flatMap((operator) => operator.types.map((type) => ({ operator, type })));
   return mapConcurrently(servers, 100, async (server) => ({
     server,
-    rows: await askRows(connected, server, workspace),
+    rows: await fetchResourceRows(connected, server, workspace),
   }));
 }
 
 /** The type may be left out where the operator has only one. */
-export function serverNamed(registry: Registry, name: string, typeName: string | undefined): Server | Refusal {
-  const operator = operatorNamed(registry, name);
+export function requireServer(registry: Registry, name: string, typeName: string | undefined): Server | Refusal {
+  const operator = requireOperator(registry, name);
   if (isRefusal(operator)) return operator;
   const { types } = operator;
   const type = typeName === undefined && types.length === 1 ? types[0] : types.find((entry) => entry.name === typeName);
@@ -51,7 +51,7 @@ export function serverNamed(registry: Registry, name: string, typeName: string |
   return refuse("no-such-kind", `The operator ${name} has no type “${typeName}”.`, `Its types: ${names}.`);
 }
 
-export function claimedBy(registry: Registry, place: Place): Server | null {
+export function findClaimingServer(registry: Registry, place: Place): Server | null {
   const [name = "", typeName] = registry.claims[resourceId(place)] ?? [];
   const operator = findOperator(registry, name);
   const type = operator?.types.find((entry) => entry.name === typeName);
@@ -66,9 +66,9 @@ export interface FoundResource extends Server {
 export async function findResource(connected: Connected, place: Place): Promise<FoundResource | Refusal> {
   const registry = await readRegistry(connected);
   if (isRefusal(registry)) return registry;
-  const server = claimedBy(registry, place) ?? (await findUnclaimed(connected, registry, place));
+  const server = findClaimingServer(registry, place) ?? (await findUnclaimed(connected, registry, place));
   if (isRefusal(server)) return server;
-  const state = await askState(connected, server, place);
+  const state = await fetchResourceState(connected, server, place);
   return isRefusal(state) ? state : { ...server, state };
 }
 
@@ -84,14 +84,14 @@ async function findUnclaimed(connected: Connected, { operators }: Registry, plac
     `There is no resource “${place.name}” in the workspace ${place.workspace}.`,
     name === undefined
       ? `List: \`/ops resource get -w ${place.workspace}\``
-      : `Did you mean \`/ops ${commandOn("get", { ...place, name })}\`?`,
+      : `Did you mean \`/ops ${resourceCommand("get", { ...place, name })}\`?`,
   );
 }
 
-export function notThere({ operator, state }: FoundResource): Refusal {
+export function missingResourceRefusal({ operator, state }: FoundResource): Refusal {
   return refuse(
     "no-such-target",
     `The operator ${operator.name} does not have ${resourceId(state)}: its command has not arrived, or it was deleted.`,
-    `To free its name: \`/ops ${commandOn("delete", state)}\``,
+    `To free its name: \`/ops ${resourceCommand("delete", state)}\``,
   );
 }

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
-import { commandOn } from "./params.ts";
+import { resourceCommand } from "./params.ts";
 import { type changeRegistry, resourceId } from "./registry.ts";
 
 export const watchTimeoutMs = 6 * hourMs;
@@ -40,7 +40,7 @@ export function watchCommand(command: SentCommand, { state, release }: WatchOpti
     let lastAnswerAt = clock.now();
     const unconfirmed = (): GoalOutcome => ({
       kind: "aborted",
-      message: `${last} Its state: \`/ops ${commandOn("get", command)}\``,
+      message: `${last} Its state: \`/ops ${resourceCommand("get", command)}\``,
     });
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
       const { kind, message } = await pollOnce();

@@ -59,7 +59,7 @@ function addInsideBraces(braces: string, matcher: string): string {
 }
 
 /** The matchers that a query has on a label, each as its operator and its value without quotes. */
-export function matchersOn(query: string, label: string): readonly (readonly [how: string, value: string])[] {
+export function findLabelMatchers(query: string, label: string): readonly (readonly [how: string, value: string])[] {
   const matchers = new RegExp(`(\\w+)\\s*(=~|!~|!=|=)\\s*(${string})|${string}`, "gs");
   return [...withoutComments(query).matchAll(matchers)].flatMap(([, name, operator = "", value = ""]) =>
     name === label ? [[operator, value.slice(1, -1)] as const] : [],

@@ -59,7 +59,7 @@ function badQueryRefusal(api: JsonApi, query: string, message = ""): Refusal {
 
 const tooLargeText = "has more for it than can be shown.";
 
-export const isTooMuch = ({ message }: Refusal): boolean => message.endsWith(tooLargeText);
+export const isResultTooLarge = ({ message }: Refusal): boolean => message.endsWith(tooLargeText);
 
 function tooLargeRefusal(api: JsonApi): Refusal {
   return refuse(

@@ -1,7 +1,7 @@
 // Narrows a Prometheus to one cluster: adds its matcher to every query, and hides others' targets and rules.
 import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { addMatcher, matchersOn } from "./add-matcher.ts";
+import { addMatcher, findLabelMatchers } from "./add-matcher.ts";
 import type { Prometheus } from "./port.ts";
 import type { Rule } from "./state.ts";
 import { quote } from "./text.ts";
@@ -33,7 +33,7 @@ export function inView(port: Prometheus, view: ClusterView): Prometheus {
 
 /** A rule that names no cluster applies to all. */
 function appliesTo({ labels, query }: Rule, { label, values }: ClusterMatcher): boolean {
-  const inQuery = matchersOn(query, label).flatMap(([operator, value]) => (operator === "=" ? [value] : []));
+  const inQuery = findLabelMatchers(query, label).flatMap(([operator, value]) => (operator === "=" ? [value] : []));
   const ruleClusters = labels[label] ? [labels[label]] : inQuery;
   return ruleClusters.length === 0 || ruleClusters.some((value) => values.includes(value));
 }
@@ -42,5 +42,5 @@ function appliesTo({ labels, query }: Rule, { label, values }: ClusterMatcher): 
 export function portForQuery(port: Prometheus, query: string): Prometheus {
   const { view, whole } = port;
   if (view.matcher === null || whole === undefined) return port;
-  return matchersOn(query, view.matcher.label).length > 0 ? whole : port;
+  return findLabelMatchers(query, view.matcher.label).length > 0 ? whole : port;
 }

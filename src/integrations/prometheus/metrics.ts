@@ -1,20 +1,20 @@
 // `metrics`: runs PromQL, or a named query about a workload, and shows the result in few enough lines for a phone.
 
 import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
-import { onlyTheLast, withGapsFirst } from "../../core/messages/partial-period.ts";
+import { formatShortfall, withGapsFirst } from "../../core/messages/partial-period.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { asTyped, parsedFlag, scope, targetCluster, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
-import { isNamed, namedQuery, needsPlace } from "./named.ts";
+import { isQueryName, missingTargetRefusal, namedQuery } from "./named.ts";
 import { type Place, toPlace } from "./place.ts";
 import type { Prometheus, Range } from "./port.ts";
 import { type MetricsResult, seriesMessage } from "./render.ts";
 import { system } from "./system.ts";
 import { findThreshold } from "./threshold.ts";
-import { checkPointCount, overOrStep, type TypedQuery } from "./too-many-points.ts";
+import { checkPointCount, queryRangeOrSuggestStep, type TypedQuery } from "./too-many-points.ts";
 
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
@@ -70,7 +70,7 @@ export const metrics = system.read({
     const { query, target, since: sinceMs, step: requestedStepMs } = typed;
     const hasNoTarget = target === undefined || target.kind === "everything";
     const place = hasNoTarget ? null : toPlace(target);
-    if (!hasNoTarget && place === null) return needsPlace(query);
+    if (!hasNoTarget && place === null) return missingTargetRefusal(query);
     const spanMs = sinceMs ?? (place === null && requestedStepMs === undefined ? null : defaultSinceMs);
     const stepMs = requestedStepMs ?? Math.max(minStepMs, Math.ceil((spanMs ?? 0) / maxSamples / 1_000) * 1_000);
     const range = { fromMs: requestedAt - (spanMs ?? 0), untilMs: requestedAt, stepMs };
@@ -79,10 +79,13 @@ export const metrics = system.read({
     const shown = spanMs === null ? null : { ...range, zone: person.zone };
     if (place !== null) return runNamedQuery(prometheus, typed, { place, range, shown });
     const port = portForQuery(prometheus, query);
-    const found = spanMs === null ? await port.at(query, requestedAt) : await overOrStep(port, query, { range, typed });
+    const found =
+      spanMs === null
+        ? await port.at(query, requestedAt)
+        : await queryRangeOrSuggestStep(port, query, { range, typed });
     if (isRefusal(found)) return found;
     // A metric may have the same name as a named query.
-    if (found.series.length === 0 && isNamed(prometheus, query)) return needsPlace(query);
+    if (found.series.length === 0 && isQueryName(prometheus, query)) return missingTargetRefusal(query);
     return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
   answer: (result, { query, target, since: requestedMs }, on, { isForProgram = false }) => {
@@ -112,7 +115,7 @@ function coverageGaps({ series, range }: MetricsResult, title: string): readonly
   if (range === null || starts.length === 0) return [];
   const [first, requestedMs] = [starts.reduce((a, b) => Math.min(a, b)), range.untilMs - range.fromMs];
   if (first - range.fromMs <= Math.max(2 * range.stepMs, requestedMs / 20)) return [];
-  return [`This covers ${onlyTheLast(range.untilMs - first, requestedMs)}: ${title} has no earlier values for it.`];
+  return [`This covers ${formatShortfall(range.untilMs - first, requestedMs)}: ${title} has no earlier values for it.`];
 }
 
 async function runNamedQuery(
@@ -123,7 +126,7 @@ async function runNamedQuery(
   const named = await namedQuery(prometheus, typed.query, { place, range });
   if (isRefusal(named)) return named;
   const [found, limits, rules] = await Promise.all([
-    overOrStep(prometheus, named.query, { range, typed }),
+    queryRangeOrSuggestStep(prometheus, named.query, { range, typed }),
     named.limit === null ? null : prometheus.at(named.limit, range.untilMs),
     queriesWithThresholds.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesTimeoutMs)) : [],
   ]);

@@ -70,7 +70,7 @@ const isRequestMetric = (name: string): name is keyof typeof requestMetrics => O
 
 const builtIn = [...Object.keys(requestMetrics), ...Object.keys(containerMetrics)];
 
-export const isNamed = ({ queries }: Pick<Prometheus, "queries">, name: string): boolean =>
+export const isQueryName = ({ queries }: Pick<Prometheus, "queries">, name: string): boolean =>
   Object.hasOwn(queries, name) || builtIn.includes(name);
 
 /** Configured queries come first: an admin knows best what counts as an error there. */
@@ -119,7 +119,7 @@ function unknownQueryRefusal({ queries }: Prometheus, name: string, place: Place
 }
 
 /** Refuses a query's name without a target, if no metric has that name. */
-export function needsPlace(name: string): Refusal {
+export function missingTargetRefusal(name: string): Refusal {
   return refuse(
     "missing-argument",
     `“${name}” needs a workload or a namespace.`,

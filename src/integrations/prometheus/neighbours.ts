@@ -5,7 +5,7 @@ import type { BeforeAndAfter, Requests, TimeRange } from "../../core/ports/gauge
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Place, selector, toPlace } from "./place.ts";
 import type { Prometheus } from "./port.ts";
-import { countedFamilies, type Family, requestSelectors, withWorkload } from "./requests.ts";
+import { type Family, familiesWithCounter, requestSelectors, withWorkload } from "./requests.ts";
 import { requireComplete } from "./require-complete.ts";
 import type { Series } from "./series.ts";
 import { quote } from "./text.ts";
@@ -42,6 +42,6 @@ export async function readNeighbours(
       after: countRequests(series, after),
     }));
   };
-  const all = await Promise.all(countedFamilies(metrics).map(read));
+  const all = await Promise.all(familiesWithCounter(metrics).map(read));
   return all.find(isRefusal) ?? all.flatMap((result) => (isRefusal(result) ? [] : result));
 }

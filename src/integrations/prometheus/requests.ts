@@ -69,7 +69,7 @@ export function requestSelectors(place: Place): readonly string[] {
 }
 
 /** `metrics` lists the metric names that exist. */
-export const countedFamilies = (metrics: readonly string[]): readonly Family[] =>
+export const familiesWithCounter = (metrics: readonly string[]): readonly Family[] =>
   families.filter(({ counter }) => metrics.includes(counter));
 
 export interface RequestQueries {
@@ -83,7 +83,7 @@ export interface RequestQueries {
 
 /** `metrics` lists the metric names that exist. Queries that need other metrics are left out. */
 export function requestQueries(place: Place, metrics: readonly string[], window = "5m"): Partial<RequestQueries> {
-  const [counterFamily] = countedFamilies(metrics);
+  const [counterFamily] = familiesWithCounter(metrics);
   const latencyFamily = families.find(({ buckets }) => metrics.includes(buckets));
   return {
     ...(counterFamily && counterQueries(place, counterFamily, window)),

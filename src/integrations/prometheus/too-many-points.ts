@@ -5,8 +5,8 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg, hourMs } from "../../core/time/duration.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import type { Chosen } from "../system/choose.ts";
-import { isTooMuch } from "./api-call.ts";
+import type { ServerChoice } from "../system/choose.ts";
+import { isResultTooLarge } from "./api-call.ts";
 import type { Prometheus, PromqlResult, Range } from "./port.ts";
 
 /** The limit per series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
@@ -17,18 +17,18 @@ const maxValues = 100_000;
 const labelsAsValues = 12;
 
 /** The typed arguments, without time and step. */
-export interface TypedQuery extends Chosen {
+export interface TypedQuery extends ServerChoice {
   readonly query: string;
 }
 
 /** The series are counted only after the answer was too large. */
-export async function overOrStep(
+export async function queryRangeOrSuggestStep(
   prometheus: Prometheus,
   query: string,
   { range, typed }: { readonly range: Range; readonly typed: TypedQuery },
 ): Promise<PromqlResult | Refusal> {
   const found = await prometheus.over(query, range);
-  if (!isRefusal(found) || !isTooMuch(found)) return found;
+  if (!isRefusal(found) || !isResultTooLarge(found)) return found;
   // The query may end with a comment.
   const counted = await prometheus.at(`count(${query}\n)`, range.untilMs);
   const series = isRefusal(counted) ? undefined : counted.series[0]?.samples[0]?.[1];

@@ -5,7 +5,7 @@ import type { TimeRange, Traffic, TrafficQuery } from "../../core/ports/gauge.ts
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { selector, toPlace } from "./place.ts";
 import type { Prometheus, PromqlResult } from "./port.ts";
-import { countedFamilies, requestQueries, requestSelectors } from "./requests.ts";
+import { familiesWithCounter, requestQueries, requestSelectors } from "./requests.ts";
 import { requireComplete } from "./require-complete.ts";
 import type { Series } from "./series.ts";
 import { quote } from "./text.ts";
@@ -27,7 +27,7 @@ export async function readTraffic(
   if (place === null) return null;
   const metrics = checkOneCluster(port.title, port.view) ?? (await port.names(requestSelectors(place), before));
   if (isRefusal(metrics)) return metrics;
-  const [family] = countedFamilies(metrics);
+  const [family] = familiesWithCounter(metrics);
   if (family === undefined) return null;
   const counter = `${family.counter}${(family.where ?? selector)(place)}`;
   const intervalMs = await scrapeInterval(port, counter, before.untilMs);

@@ -37,7 +37,11 @@ const kindKey = (object: KubeObject): string =>
   `${textAt(object, "apiVersion").split("/").at(-2) ?? ""}/${textAt(object, "kind")}`;
 
 /** A custom kind counts as namespaced, unless its definition is rendered too or the app's status says otherwise. */
-export function inNamespace(objects: readonly KubeObject[], namespace: string, app: KubeObject): readonly KubeObject[] {
+export function withDefaultNamespace(
+  objects: readonly KubeObject[],
+  namespace: string,
+  app: KubeObject,
+): readonly KubeObject[] {
   const clusterKinds = new Set([
     ...builtInClusterKinds,
     ...objects

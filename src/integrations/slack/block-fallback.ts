@@ -6,8 +6,8 @@ import type { Log } from "../../core/ports/log.ts";
 import { type BlockSupport, responseUrl } from "./block-support.ts";
 import type { Api } from "./clients.ts";
 import { toFailure } from "./failure.ts";
-import { isNewer, olderBlocks } from "./render/older-blocks.ts";
-import { type Responded, respondTo } from "./respond.ts";
+import { isNewerBlock, olderBlocks } from "./render/older-blocks.ts";
+import { type RespondOutcome, respondTo } from "./respond.ts";
 
 type Arguments = Readonly<Record<string, unknown>>;
 
@@ -48,7 +48,7 @@ export function withBlockFallback(api: Api, { support, clock, log }: Fallback): 
   return {
     call: (method, args) => {
       const blocks = listBlocks(args);
-      if (!blocks.some(isNewer)) return api.call(method, args);
+      if (!blocks.some(isNewerBlock)) return api.call(method, args);
       return support.avoids(method, blocks) ? api.call(method, withOlderBlocks(args)) : tryNewer(method, args);
     },
   };
@@ -63,14 +63,14 @@ export async function respondWithFallback(
   url: string,
   body: Arguments,
   { support, log }: Fallback,
-): Promise<Responded> {
+): Promise<RespondOutcome> {
   const send = async (sent: Arguments) => {
     const response = await respondTo(url, sent, log);
     if (response.outcome === "taken") support.takenByUrl(listBlocks(sent));
     return response;
   };
   const blocks = listBlocks(body);
-  if (!blocks.some(isNewer)) return (await send(body)).outcome;
+  if (!blocks.some(isNewerBlock)) return (await send(body)).outcome;
   if (support.avoids(responseUrl, blocks)) return (await send(withOlderBlocks(body))).outcome;
   const { outcome, why } = await send(body);
   if (internalErrors.includes(why)) support.suspected(responseUrl, blocks);
@@ -89,7 +89,7 @@ function isAboutBlocks(error: unknown): boolean {
 }
 
 function logRefusal(log: Log, way: string, blocks: readonly KnownBlock[]): void {
-  const types = [...new Set(blocks.filter(isNewer).map(({ type }) => type))].join(", ");
+  const types = [...new Set(blocks.filter(isNewerBlock).map(({ type }) => type))].join(", ");
   log.info("slack refused newer blocks: older ones are sent for an hour", { way, types });
 }
 

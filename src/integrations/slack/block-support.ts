@@ -4,7 +4,7 @@
 import type { KnownBlock } from "@slack/types";
 import type { Clock } from "../../core/ports/clock.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
-import { isNewer, olderBlocks } from "./render/older-blocks.ts";
+import { isNewerBlock, olderBlocks } from "./render/older-blocks.ts";
 
 type Blocks = readonly KnownBlock[];
 
@@ -60,13 +60,14 @@ export class BlockSupport {
    * that it dropped an acknowledgement, so one carries only types that a response_url has taken lately.
    */
   forAck(blocks: Blocks): Blocks | null {
-    const chosen = blocks.some(isNewer) && this.avoids(responseUrl, blocks) ? olderBlocks(blocks, "message") : blocks;
+    const chosen =
+      blocks.some(isNewerBlock) && this.avoids(responseUrl, blocks) ? olderBlocks(blocks, "message") : blocks;
     const isAccepted = (type: string): boolean => (this.#acceptedUntil.get(type) ?? 0) > this.#clock.now();
     return unprovenTypes(chosen).every(isAccepted) ? chosen : null;
   }
 
   #avoid(way: string, blocks: Blocks, forMs: number): void {
-    for (const { type } of blocks.filter(isNewer)) {
+    for (const { type } of blocks.filter(isNewerBlock)) {
       this.#avoidedUntil.set(`${way} ${type}`, this.#clock.now() + forMs);
       this.#acceptedUntil.delete(type);
     }
@@ -77,6 +78,6 @@ export class BlockSupport {
 function unprovenTypes(blocks: Blocks): readonly string[] {
   return blocks.flatMap((block) => {
     if (block.type === "container") return [block.type, ...unprovenTypes(block.child_blocks)];
-    return block.type === "table" || isNewer(block) ? [block.type] : [];
+    return block.type === "table" || isNewerBlock(block) ? [block.type] : [];
   });
 }

@@ -13,7 +13,7 @@ export function commandPrefix(command: string, threadTs: string | null): string 
 }
 
 /** Rewrites the commands in a message. Returns the same object if the prefix is `/ops `. */
-export function messageAs(message: Message, prefix: string): Message {
+export function messageWithPrefix(message: Message, prefix: string): Message {
   return prefix === "/ops " ? message : mapMessage(message, (text) => commandsAs(text, prefix));
 }
 
@@ -29,7 +29,7 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
       const prefix = prefixFor(origin);
       if (isRefusal(form)) return refusalWithPrefix(form, prefix);
       // A diff is shown as it is, also where it holds "/ops ".
-      return { ...form, body: { ...messageAs(form.body, prefix), attachments: form.body.attachments } };
+      return { ...form, body: { ...messageWithPrefix(form.body, prefix), attachments: form.body.attachments } };
     },
     vote: async (input) => replyWithPrefix(await surface.vote(input), prefixFor(input.origin)),
     press: async (origin, action, value, card) =>
@@ -37,7 +37,7 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
     home: async (account) => {
       const shown = await surface.home(account);
       const prefix = commandPrefix(command, null);
-      return isRefusal(shown) ? refusalWithPrefix(shown, prefix) : messageAs(shown, prefix);
+      return isRefusal(shown) ? refusalWithPrefix(shown, prefix) : messageWithPrefix(shown, prefix);
     },
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     answerPosted: (...posted) => surface.answerPosted(...posted),
@@ -54,7 +54,7 @@ function replyWithPrefix(reply: Reply, prefix: string): Reply {
   if (prefix === "/ops ") return reply;
   switch (reply.kind) {
     case "message":
-      return { ...reply, message: messageAs(reply.message, prefix) };
+      return { ...reply, message: messageWithPrefix(reply.message, prefix) };
     case "refusal":
       return { ...reply, refusal: refusalWithPrefix(reply.refusal, prefix) };
     case "form":
@@ -79,6 +79,6 @@ function formWithPrefix(form: Form, prefix: string): Form {
   return {
     ...base,
     intro: commandsAs(intro, prefix),
-    ...(body === undefined ? {} : { body: messageAs(body, prefix) }),
+    ...(body === undefined ? {} : { body: messageWithPrefix(body, prefix) }),
   };
 }

@@ -25,7 +25,7 @@ import { makeSeen } from "./seen.ts";
 import { selectSupport } from "./select-support.ts";
 import { type SocketSettings, socketReceiver } from "./socket-receiver.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
-import { untilAnswered, type WaitListener } from "./until-answered.ts";
+import { retryUntilAnswered, type WaitListener } from "./until-answered.ts";
 import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
 
 export interface SlackSettings {
@@ -104,7 +104,7 @@ export async function openSlackSession(
   const clients = makeClients({ ...settings, log, token: token.heard }, (api) =>
     withBlockFallback(api, { support: blockSupport, clock, log }),
   );
-  const home = await untilAnswered(ports, () => fetchWorkspace(clients.lookup));
+  const home = await retryUntilAnswered(ports, () => fetchWorkspace(clients.lookup));
   return {
     settings,
     mode: (settings.appToken ?? "") === "" ? "http" : "socket",

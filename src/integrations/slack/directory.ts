@@ -6,7 +6,7 @@ import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { humanIdOf, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
-import { groupsBelow } from "../../core/policy/groups.ts";
+import { withNestedGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -259,7 +259,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     },
     forget: (userIds, names) => {
       for (const userId of userIds) users.forget(userId, freshMs);
-      const below = new Set(names.flatMap((name) => groupsBelow(settings.groups(), name)));
+      const below = new Set(names.flatMap((name) => withNestedGroups(settings.groups(), name)));
       if (settings.groups().some(({ name, slackUserGroup }) => below.has(name) && slackUserGroup !== null))
         groups.forget(freshMs);
     },

@@ -7,7 +7,7 @@ import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { leafLetters } from "./receive/comparable-text.ts";
+import { comparableText } from "./receive/comparable-text.ts";
 import { olderBlocks } from "./render/older-blocks.ts";
 
 /** A "final" post is never updated. Other posts are updated by whichever replica sends the outbox. */
@@ -87,7 +87,7 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
 function digestsOf(blocks: readonly KnownBlock[]): readonly string[] {
   // Slack may show the older form of the blocks.
   const forms = [...new Set([blocks, olderBlocks(blocks, "message")])];
-  return forms.map((form) => digestOf(leafLetters({ blocks: JSON.parse(JSON.stringify(form)) as Json })));
+  return forms.map((form) => digestOf(comparableText({ blocks: JSON.parse(JSON.stringify(form)) as Json })));
 }
 
 /** Only a digest is kept, because a card has some kilobytes and thousands are remembered. */

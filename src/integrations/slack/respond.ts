@@ -12,10 +12,10 @@ const respondMs = 4_000;
 const invalidBlocks = "invalid_blocks";
 
 /** "unknown": Slack did not confirm the answer, but the person may still see it. */
-export type Responded = "taken" | "refused" | "unknown";
+export type RespondOutcome = "taken" | "refused" | "unknown";
 
 export interface UrlResponse {
-  readonly outcome: Responded;
+  readonly outcome: RespondOutcome;
   /** Slack's code or the HTTP status of a failure; else "". */
   readonly why: string;
 }

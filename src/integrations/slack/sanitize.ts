@@ -3,11 +3,11 @@
 import { mapMessage } from "../../core/messages/map-message.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { visible } from "./render/visible.ts";
+import { escapeInvisible } from "./render/visible.ts";
 
 /** Redacts secrets in one outgoing string, then escapes its invisible characters. */
 export function sanitizeText(text: string): string {
-  return visible(redact(text));
+  return escapeInvisible(redact(text));
 }
 
 /** Sanitizes an outgoing message. Everything that is sent must go through here. */

@@ -5,10 +5,10 @@ import { hourMs } from "../../core/time/duration.ts";
 import type { Failure } from "./failure.ts";
 
 /** `unsure`: in HTTP mode the app's settings may have no URL to load options from. */
-export type Selects = "work" | "unsure" | "refused";
+export type SelectStatus = "work" | "unsure" | "refused";
 
 export interface SelectSupport {
-  now(): Selects;
+  now(): SelectStatus;
   /** Slack has asked for options. */
   asked(): void;
   /** Slack did not open this view. */

@@ -30,14 +30,14 @@ export interface SlackSocket {
   readonly appSockets: () => number | null;
 }
 
-export type Opened =
+export type OpenSocketResult =
   | { readonly kind: "open"; readonly line: SlackSocket }
   | { readonly kind: "later"; readonly afterMs: number | null }
   | { readonly kind: "end"; readonly code: string };
 
 const helloMs = 10_000;
 
-export async function openSlackSocket(settings: SlackSocketSettings, app: App | null): Promise<Opened> {
+export async function openSlackSocket(settings: SlackSocketSettings, app: App | null): Promise<OpenSocketResult> {
   const { clock, log } = settings;
   const ended = new AbortController();
   // HTTP/1.1, so that the WebSocket has a connection of its own.
@@ -64,8 +64,8 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
     closeReason = reason;
   });
   const opening = receiver.start().then(
-    (): Opened => ({ kind: "open", line: socket }),
-    (error: unknown): Opened => {
+    (): OpenSocketResult => ({ kind: "open", line: socket }),
+    (error: unknown): OpenSocketResult => {
       const failure = toFailure(error);
       const why = proxyError ?? (error === undefined ? (closeReason ?? "closed before hello") : failureText(failure));
       log.warn("Slack socket closed or refused", { why });
@@ -73,7 +73,7 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
       return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };
     },
   );
-  const opened = await withTimeout(clock, helloMs, opening, (): Opened => ({ kind: "later", afterMs: null }));
+  const opened = await withTimeout(clock, helloMs, opening, (): OpenSocketResult => ({ kind: "later", afterMs: null }));
   if (opened.kind !== "open") closeSlackSocket(socket, log);
   return opened;
 }

@@ -8,7 +8,7 @@ import { retrySlackCall } from "./retry.ts";
 export type WaitListener = (why: string) => void;
 
 /** Throws Slack's refusals, which a retry can't fix. */
-export function untilAnswered<T>(
+export function retryUntilAnswered<T>(
   ports: { readonly clock: Clock; readonly log: Log; readonly waits?: WaitListener },
   ask: () => Promise<T>,
 ): Promise<T> {

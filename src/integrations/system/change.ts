@@ -10,7 +10,7 @@ import { type AnyAction, defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ChangeTraits } from "../../core/verbs/verb-traits.ts";
-import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
+import { chooseInstance, instanceParams, type NamedSystem, portFor, type ServerChoice } from "./choose.ts";
 
 /** One change and its description for people. `defineChangeVerb` adds the server. */
 export interface SystemDraft extends Omit<EffectChange, "kind" | "system"> {
@@ -63,29 +63,34 @@ export function defineChangeVerb<Port, P extends Params, F>(
     params: { ...params, ...instanceParams(system.title) },
     needs: isPriced ? ["systems", "manifests", "prices"] : ["systems", "manifests"],
     observe: async ({ systems, manifests, prices }, args, commandContext) => {
-      const on = chooseInstance(system, systems, args as Chosen);
+      const on = chooseInstance(system, systems, args as ServerChoice);
       if (isRefusal(on)) return on;
-      const facts = await observe(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext, manifests);
+      const facts = await observe(
+        portFor(system, on, args as ServerChoice),
+        args as ArgsOf<P>,
+        commandContext,
+        manifests,
+      );
       if (isRefusal(facts)) return facts;
-      const priced = isPriced ? prices(on.clusters[0] ?? (args as Chosen).cluster ?? "") : null;
+      const priced = isPriced ? prices(on.clusters[0] ?? (args as ServerChoice).cluster ?? "") : null;
       return { facts, on, priced, isOnly: systems.instances(system.name).length === 1 };
     },
     form: async ({ systems }, args, commandContext) => {
-      const on = chooseInstance(system, systems, args as Chosen);
+      const on = chooseInstance(system, systems, args as ServerChoice);
       if (form === undefined || isRefusal(on)) return null;
-      const result = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext);
+      const result = await form(portFor(system, on, args as ServerChoice), args as ArgsOf<P>, commandContext);
       return isRefusal(result) ? result : { ...result, text: `${result.text} --instance ${on.name}` };
     },
     decide: ({ facts, on, priced, isOnly: isOnlyServer }, args, commandContext): Draft | Refusal => {
       const result = decide(facts, args as ArgsOf<P>, commandContext, priced);
-      return isRefusal(result) ? result : addServerArgs(buildDraft(result, on, isOnlyServer), on, args as Chosen);
+      return isRefusal(result) ? result : addServerArgs(buildDraft(result, on, isOnlyServer), on, args as ServerChoice);
     },
   });
   return { ...(action as unknown as AnyAction), system: system.name };
 }
 
 /** Rules about `--instance` and `--cluster` also hold for a verb that spells out its arguments itself. */
-function addServerArgs(draft: Draft, { name: instance }: SystemInstance, { cluster }: Chosen): Draft {
+function addServerArgs(draft: Draft, { name: instance }: SystemInstance, { cluster }: ServerChoice): Draft {
   const withServer = ({ verb, args }: Invocation) => ({
     verb,
     args: { ...args, instance, ...(cluster && { cluster }) },

@@ -7,7 +7,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, type Param, type Target, targetCluster } from "../../core/verbs/params.ts";
 
-export interface Chosen {
+export interface ServerChoice {
   /** Typed, or filled in from the channel by dispatch. */
   readonly cluster?: string | undefined;
   readonly instance?: string | undefined;
@@ -23,7 +23,7 @@ export function instanceParams(title: string): Readonly<Record<"cluster" | "inst
   };
 }
 
-const impliedCluster = ({ cluster, target }: Chosen): string | undefined =>
+const impliedCluster = ({ cluster, target }: ServerChoice): string | undefined =>
   (target === undefined ? null : targetCluster(target)) ?? cluster;
 
 export interface NamedSystem<Port> {
@@ -33,7 +33,7 @@ export interface NamedSystem<Port> {
 }
 
 /** The server's port, narrowed to the cluster of the command. */
-export function portFor<Port>({ inView }: NamedSystem<Port>, server: SystemInstance, choice: Chosen): Port {
+export function portFor<Port>({ inView }: NamedSystem<Port>, server: SystemInstance, choice: ServerChoice): Port {
   // The port is the value that this system's own `open` returned.
   const port = server.port as Port;
   return inView?.(port, narrowToCluster(server.clusterScope, impliedCluster(choice) ?? null)) ?? port;
@@ -42,7 +42,7 @@ export function portFor<Port>({ inView }: NamedSystem<Port>, server: SystemInsta
 export function chooseInstance(
   { name: system, title }: { readonly name: string; readonly title: string },
   systems: Systems,
-  choice: Chosen,
+  choice: ServerChoice,
 ): SystemInstance | Refusal {
   const { instance } = choice;
   const cluster = impliedCluster(choice);

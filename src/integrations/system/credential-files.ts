@@ -4,7 +4,7 @@
 import { createSecureContext } from "node:tls";
 import type { AuthConfig } from "../../core/config/auth.ts";
 import { mebibyte, readLimited } from "../../core/files/read-limited.ts";
-import { type OwnSecrets, unlessOwn } from "../../core/secrets/own-secrets.ts";
+import { assertNotOwnSecret, type OwnSecrets } from "../../core/secrets/own-secrets.ts";
 import { CredentialError } from "../cloud/index.ts";
 import type { ClientCertificate } from "../https/get.ts";
 
@@ -45,7 +45,7 @@ export function readClientCertificate(
 }
 
 function readCredentialFile(file: string, key: string, ownSecrets: OwnSecrets): string {
-  return unlessOwn(ownSecrets, { value: readText(file, key) }, `its ${key} ${file}`);
+  return assertNotOwnSecret(ownSecrets, { value: readText(file, key) }, `its ${key} ${file}`);
 }
 
 function readText(file: string, key: string): string {

@@ -18,7 +18,7 @@ export const fields = s.object(
   },
   { default: {} },
 );
-export type NamedFields = s.ValueOf<typeof fields> & { readonly cluster?: string };
+export type ConfiguredFields = s.ValueOf<typeof fields> & { readonly cluster?: string };
 
 /** The fields of one shipper's lines. A server may hold the lines of several. */
 export interface Fields {
@@ -61,7 +61,7 @@ const usualLevels = [
 ];
 
 /** All candidate field names, for servers that must be asked about each one. */
-export function candidateFields(configured: NamedFields): readonly string[] {
+export function candidateFields(configured: ConfiguredFields): readonly string[] {
   return [...new Set([...usualFields.flat(), ...usualLevels, ...Object.values(configured)])];
 }
 
@@ -72,7 +72,7 @@ export function candidateFields(configured: NamedFields): readonly string[] {
 export function layoutsAmong(
   title: string,
   { known, are }: { readonly known: ReadonlySet<string>; readonly are: "labels" | "keys" },
-  configured: NamedFields,
+  configured: ConfiguredFields,
 ): readonly Fields[] | Refusal {
   const missing = Object.entries(configured).find(([, field]) => !known.has(field));
   if (missing !== undefined) return missingFieldRefusal(title, `no field “${missing[1]}”`, missing[0]);
@@ -91,13 +91,13 @@ export function layoutsAmong(
   return found.map(([namespace = "", pod = ""], index) => ({
     namespace,
     pod: configured.pod === undefined && known.has(pod) ? pod : fallback,
-    levels: levelsAmong(known, configured),
+    levels: levelFieldsAmong(known, configured),
     cluster: configured.cluster ?? null,
     earlier: found.length === 1 ? null : found.slice(0, index).map(([field = ""]) => field),
   }));
 }
 
-export const levelsAmong = (known: ReadonlySet<string>, { level }: NamedFields): readonly string[] =>
+export const levelFieldsAmong = (known: ReadonlySet<string>, { level }: ConfiguredFields): readonly string[] =>
   level === undefined ? usualLevels.filter((field) => known.has(field)) : [level];
 
 function missingFieldRefusal(title: string, lacks: string, setting: string): Refusal {
@@ -107,7 +107,7 @@ function missingFieldRefusal(title: string, lacks: string, setting: string): Ref
 }
 
 /** The server does not report a wrong tenant as an error. It just has no data for it. */
-export function noLines(title: string): Refusal {
+export function noLogsRefusal(title: string): Refusal {
   const hint = "The admin of the bot checks its tenant in the configuration, and that logs are sent there.";
   return refuse("target-refuses", `${title} has no recent logs at all.`, hint);
 }

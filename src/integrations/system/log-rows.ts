@@ -1,7 +1,7 @@
 // Hides the data rows of validation results in log search results.
 // A search finds single lines, so a bare row does not show what it is part of.
 
-import { isJsonDocumentLine, isValidationResultLine, leftOut } from "../../core/messages/without-rows.ts";
+import { isJsonDocumentLine, isValidationResultLine, omissionNote } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
@@ -21,7 +21,10 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
       const isFromCleanPod = await findPodsWithoutResults(logs, query, result.found);
       const isHidden = (line: LogLine) =>
         isValidationResultLine(line.text) || (isJsonDocumentLine(line.text) && !isFromCleanPod(line));
-      return { ...result, found: result.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
+      return {
+        ...result,
+        found: result.found.map((line) => (isHidden(line) ? { ...line, text: omissionNote } : line)),
+      };
     },
     async patterns(query, max) {
       const result = await logs.patterns(query, max);

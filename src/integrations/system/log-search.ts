@@ -2,7 +2,7 @@
 import type { LogLine, LogSearch, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns, linesThatFit } from "./log-checks.ts";
-import type { Fields, NamedFields } from "./log-fields.ts";
+import type { ConfiguredFields, Fields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
 import { searchWithoutRows } from "./log-rows.ts";
 import type { LogSystem } from "./log-system.ts";
@@ -24,12 +24,12 @@ type SampledLine = Origin & Pick<LogLine, "pod">;
 
 const sampledLines = 200;
 
-export function searchIn<Layout extends Fields>(system: LogSystem<Layout>, fields: NamedFields): Logs {
+export function createCheckedLogs<Layout extends Fields>(system: LogSystem<Layout>, fields: ConfiguredFields): Logs {
   const unfiltered = createLogSearch(system, fields);
   return { ...unfiltered, ...searchWithoutRows(unfiltered) };
 }
 
-function createLogSearch(system: LogSystem, fields: NamedFields): Logs {
+function createLogSearch(system: LogSystem, fields: ConfiguredFields): Logs {
   const cache = new Map<string | undefined, { readonly atMs: number; readonly found: Promise<Layouts | Refusal> }>();
   const fetchLayouts = async (label: string | undefined): Promise<Layouts | Refusal> => {
     const found = await system.layouts(label === undefined ? fields : { ...fields, cluster: label });

@@ -1,7 +1,7 @@
 // Defines what a log system must provide to be searched.
 import type { LogLine, LogPattern, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { Fields, NamedFields } from "./log-fields.ts";
+import type { ConfiguredFields, Fields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
 
 /** Lines counted together. */
@@ -18,7 +18,7 @@ export interface LogSystem<Layout extends Fields = Fields> {
   /** The display name. */
   readonly title: string;
   /** The layouts of recent lines, each of which is searched. Warns of lines that fit none. */
-  layouts(configured: NamedFields): Promise<Answer<Layout>>;
+  layouts(configured: ConfiguredFields): Promise<Answer<Layout>>;
   /** How long the layouts may be cached. */
   readonly layoutsLastMs: number;
   lines(query: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;

@@ -15,7 +15,12 @@ import type { Signals } from "../../core/ports/signals.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { createOwnSecrets, OwnSecretError, unlessOwn, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
+import {
+  assertNotOwnSecret,
+  createOwnSecrets,
+  OwnSecretError,
+  usualOwnSecrets,
+} from "../../core/secrets/own-secrets.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
 import { openAuth, withoutScheme } from "./auth.ts";
@@ -184,7 +189,7 @@ function withoutOwnSecrets(
 ): SecretLookup {
   return (variable, use) => {
     const value = lookUpSecret(variable);
-    if (use !== "incoming") unlessOwn(ownSecrets, { variable, value: value ?? "" });
+    if (use !== "incoming") assertNotOwnSecret(ownSecrets, { variable, value: value ?? "" });
     return value;
   };
 }

@@ -8,7 +8,14 @@ import { type AnyAction, defineRead } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ReadTraits } from "../../core/verbs/verb-traits.ts";
-import { type Chosen, chooseInstance, instanceParams, type NamedSystem, placesOfInstance, portFor } from "./choose.ts";
+import {
+  chooseInstance,
+  instanceParams,
+  type NamedSystem,
+  placesOfInstance,
+  portFor,
+  type ServerChoice,
+} from "./choose.ts";
 
 export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly name: string;
@@ -29,19 +36,19 @@ export function defineReadVerb<Port, P extends Params, F>(
   system: NamedSystem<Port>,
   { params, observe, answer, ...traits }: SystemRead<Port, P, F>,
 ): AnyAction {
-  const choose = (systems: Systems, args: Chosen) => chooseInstance(system, systems, args);
+  const choose = (systems: Systems, args: ServerChoice) => chooseInstance(system, systems, args);
   const action = defineRead({
     ...traits,
     params: { ...params, ...instanceParams(system.title) },
     needs: ["systems"],
     looksAt: async ({ systems }, args) => {
-      const on = choose(systems, args as Chosen);
+      const on = choose(systems, args as ServerChoice);
       return isRefusal(on) ? on : placesOfInstance(system.name, on);
     },
     observe: async ({ systems }, args, commandContext): Promise<{ facts: F; on: SystemInstance } | Refusal> => {
-      const on = choose(systems, args as Chosen);
+      const on = choose(systems, args as ServerChoice);
       if (isRefusal(on)) return on;
-      const port = portFor(system, on, args as Chosen);
+      const port = portFor(system, on, args as ServerChoice);
       const facts = await trackWait(on.title, observe(port, args as ArgsOf<P>, commandContext));
       return isRefusal(facts) ? facts : { facts, on };
     },

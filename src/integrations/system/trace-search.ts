@@ -4,9 +4,9 @@ import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
-import { groupIntoTraces, isReadable, namespaceKey, type StoredSpan, type Trace } from "./trace-spans.ts";
+import { groupIntoTraces, isSpanInScope, namespaceKey, type StoredSpan, type Trace } from "./trace-spans.ts";
 
-export interface WantedTraces extends TraceSearchQuery {
+export interface TraceSystemQuery extends TraceSearchQuery {
   /** The attributes that a span of the service must have: its namespace and its cluster. */
   readonly attributes: Readonly<Record<string, string>>;
   /** Only traces in which a span of the service took at least this long; 0 for any. */
@@ -23,7 +23,7 @@ export interface TraceSystem {
   readonly title: string;
   services: TraceSearch["services"];
   /** Returns all spans that the system gives. Some may not match the query. */
-  search(query: WantedTraces): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
+  search(query: TraceSystemQuery): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   /** For systems whose search returns only the matching spans: fetches one whole trace. */
   whole?(id: string): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   page(trace: Trace): string | null;
@@ -141,7 +141,7 @@ async function findSlowest(system: TraceSystem, query: TraceSearchQuery, max: nu
   return answer(false);
 }
 
-type Search = Omit<WantedTraces, "max" | "attributes">;
+type Search = Omit<TraceSystemQuery, "max" | "attributes">;
 
 /** Jaeger and Zipkin take one value for an attribute, so each value of the cluster label has its own search. */
 async function read(system: TraceSystem, search: Search): Promise<SearchResult | Refusal> {
@@ -164,7 +164,7 @@ async function read(system: TraceSystem, search: Search): Promise<SearchResult |
 /** Jaeger before 2.19 ignores the attributes of a search, and so sends the newest traces, failed or not. */
 async function readWithUnfilteredFallback(
   system: TraceSystem,
-  query: Omit<WantedTraces, "max">,
+  query: Omit<TraceSystemQuery, "max">,
 ): Promise<SearchResult | Refusal> {
   const first = await readWithinSizeLimit(system, query);
   if (isRefusal(first) || first.isAll || !query.isFailed || first.isUnfiltered !== true) return first;
@@ -182,7 +182,7 @@ async function readWithUnfilteredFallback(
 /** If the response is too large, retries with fewer traces, down to the newest alone. */
 async function readWithinSizeLimit(
   system: TraceSystem,
-  query: Omit<WantedTraces, "max">,
+  query: Omit<TraceSystemQuery, "max">,
 ): Promise<SearchResult | Refusal> {
   for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
     const read = await readOnce(system, { ...query, max });
@@ -190,12 +190,12 @@ async function readWithinSizeLimit(
   }
 }
 
-async function readOnce(system: TraceSystem, query: WantedTraces): Promise<SearchResult | Refusal> {
+async function readOnce(system: TraceSystem, query: TraceSystemQuery): Promise<SearchResult | Refusal> {
   const answer = await system.search(query);
   if (isRefusal(answer)) return answer;
   const count = (fits: (span: StoredSpan) => boolean): number =>
     new Set(answer.found.filter(fits).map(({ traceId }) => traceId)).size;
-  const [given, readableCount] = [count(() => true), count((span) => isReadable(span, query))];
+  const [given, readableCount] = [count(() => true), count((span) => isSpanInScope(span, query))];
   return {
     found: groupIntoTraces(answer.found, query),
     warnings: [...answer.warnings, ...(readableCount < given ? [leftOutWarning(system, query)] : [])],

@@ -17,7 +17,7 @@ export const namespaceKey = "k8s.namespace.name";
 
 type TraceFilter = Pick<TraceSearchQuery, "service" | "operation" | "namespace" | "cluster">;
 
-export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: TraceFilter): boolean {
+export function isSpanInScope({ attribute }: StoredSpan, { namespace, cluster }: TraceFilter): boolean {
   const isInCluster = cluster?.values.includes(attribute(cluster.label)) ?? true;
   return isInCluster && (namespace === null || attribute(namespaceKey) === namespace);
 }
@@ -25,7 +25,7 @@ export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: Tr
 /** Ignores spans of other namespaces and clusters, whatever the server returned. */
 export function groupIntoTraces(spans: readonly StoredSpan[], filter: TraceFilter): readonly Trace[] {
   const { service, operation } = filter;
-  const readable = spans.filter((span) => isReadable(span, filter));
+  const readable = spans.filter((span) => isSpanInScope(span, filter));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
     const serviceSpans = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
     const span = longestSpan(serviceSpans.filter(({ hasFailed }) => hasFailed)) ?? longestSpan(serviceSpans);

@@ -33,7 +33,7 @@ export function toMarkdown({ lines, marker }: TicketDraft): string {
   return ["```text", ...lines.map((line) => `    ${oneLine(line, 2_000)}`), "```", "", marker].join("\n");
 }
 
-export function createdBy(
+export function readCreatedTicket(
   api: JsonApi,
   answer: JsonAnswer,
   read: (body: Json) => Ticket | null,
@@ -60,7 +60,7 @@ const perPage = 50;
 const maxPages = 20;
 
 /** Reads the list itself, because labels may be dropped and search lags. `read` answers null for other issues. */
-export async function findListed(
+export async function findTicketInList(
   api: JsonApi,
   { path, query }: { readonly path: string; readonly query: Readonly<Record<string, string>> },
   read: (issue: Json) => Ticket | null,

@@ -9,7 +9,7 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { msAt, parseAttributes, parseSpans } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type TraceSystemQuery, type Traces } from "../system/trace-search.ts";
 import type { StoredSpan, Trace } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -84,7 +84,7 @@ function createTraceSystem(api: JsonApi, { page, datasource, tenant }: Settings)
 }
 
 /** Rounds outwards to whole seconds, so that none of the requested time is left out. */
-function rangeParams({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs">) {
+function rangeParams({ fromMs, untilMs }: Pick<TraceSystemQuery, "fromMs" | "untilMs">) {
   return { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
 }
 
@@ -95,7 +95,7 @@ function incompleteWarnings(answer: Json, title: string): readonly string[] {
 }
 
 /** A span comes with the attributes that the query names. Source: grafana/tempo, pkg/traceql/engine.go, asTraceSearchMetadata. */
-function matchedSpans(trace: Json, { service, operation, isFailed }: WantedTraces): readonly StoredSpan[] {
+function matchedSpans(trace: Json, { service, operation, isFailed }: TraceSystemQuery): readonly StoredSpan[] {
   return listAt(trace, "spanSets").flatMap((set) =>
     listAt(set, "spans").map((span) => ({
       traceId: textAt(trace, "traceID"),
@@ -130,7 +130,7 @@ const quote = (text: string): string =>
  * Builds the TraceQL query for a trace search. Source: grafana.com/docs/tempo/latest/traceql. All conditions apply to
  * one span. Failed spans are queried separately, because the answer does not mark them.
  */
-function buildQuery({ service, operation, attributes, minMs, isFailed }: WantedTraces): string {
+function buildQuery({ service, operation, attributes, minMs, isFailed }: TraceSystemQuery): string {
   const conditions = [
     `resource.service.name=${quote(service)}`,
     ...(operation === null ? [] : [`name=${quote(operation)}`]),

@@ -10,10 +10,17 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { candidateFields, type Fields, fields, layoutsAmong, type NamedFields, noLines } from "../system/log-fields.ts";
+import {
+  type ConfiguredFields,
+  candidateFields,
+  type Fields,
+  fields,
+  layoutsAmong,
+  noLogsRefusal,
+} from "../system/log-fields.ts";
 import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
 import { originFields, readOrigin } from "../system/log-origin.ts";
-import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
+import { createCheckedLogs, type Logs, literalPattern } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -28,7 +35,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   name: "victorialogs",
   title: "VictoriaLogs",
   settings,
-  open: (api, { fields: configured, tenant }) => searchIn(createLogSystem(api, tenant), configured),
+  open: (api, { fields: configured, tenant }) => createCheckedLogs(createLogSystem(api, tenant), configured),
   examine: (port) => port.examine(),
   logs: (port) => port,
 });
@@ -43,7 +50,7 @@ interface Layout extends Fields {
 
 const shipperField = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
 
-function detectLayouts(title: string, names: readonly string[], configured: NamedFields) {
+function detectLayouts(title: string, names: readonly string[], configured: ConfiguredFields) {
   const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, configured);
   const hasKeys = names.some((name) => !shipperField.test(name) && !candidateFields(configured).includes(name));
   return isRefusal(found) ? found : completeResult(found.map((fields): Layout => ({ ...fields, hasKeys })));
@@ -76,7 +83,7 @@ function createLogSystem(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
         const names = rows.flatMap((row) => listAt(row, "values").map((entry) => textAt(entry, "value")));
         if (names.length > 0) return detectLayouts(api.system, names, configured);
       }
-      return noLines(api.system);
+      return noLogsRefusal(api.system);
     },
     async lines(searchQuery, found, max) {
       const columns = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(searchQuery, found)]);

@@ -9,7 +9,7 @@ export interface SourceLocation {
 }
 
 /** Thrown to stop parsing from any depth. It is not returned, because a manifest may itself have `kind: refusal`. */
-export class Unreadable extends Error {
+export class UnreadableManifest extends Error {
   readonly refusal: Refusal;
   /** The line where parsing failed for an unknown reason; null if the refusal gives the reason. */
   readonly lostAt: number | null;
@@ -28,8 +28,8 @@ export function pathText(path: Path): string {
   return path.map((step, index) => (typeof step === "number" ? `[${step}]` : index === 0 ? step : `.${step}`)).join("");
 }
 
-export function unreadable(location: SourceLocation, message: string, hint: string): Unreadable {
-  return new Unreadable(refuse("bad-yaml", `${formatLocation(location)} cannot be read: ${message}.`, hint));
+export function unreadable(location: SourceLocation, message: string, hint: string): UnreadableManifest {
+  return new UnreadableManifest(refuse("bad-yaml", `${formatLocation(location)} cannot be read: ${message}.`, hint));
 }
 
 /** An error of which only the location is known. The lines around it may show the cause. */
@@ -37,11 +37,11 @@ export function unexplainedError(
   location: SourceLocation,
   message: string,
   hint = "Correct that line and send it again.",
-): Unreadable {
-  return new Unreadable(unreadable(location, message, hint).refusal, location.line);
+): UnreadableManifest {
+  return new UnreadableManifest(unreadable(location, message, hint).refusal, location.line);
 }
 
-export function overLimit(location: SourceLocation, text: string): Unreadable {
+export function overLimit(location: SourceLocation, text: string): UnreadableManifest {
   const message = `${formatLocation(location)} is over the limit: ${text}.`;
-  return new Unreadable(refuse("manifest-too-large", message, "Send less in one request."));
+  return new UnreadableManifest(refuse("manifest-too-large", message, "Send less in one request."));
 }

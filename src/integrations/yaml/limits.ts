@@ -30,7 +30,7 @@ export function manifestLimits({ limits }: Pick<Config, "limits">): Pick<Manifes
 }
 
 /** The size that counts against `bytes`: the text without its indentation. */
-export function textWeight(text: string): number {
+export function sizeWithoutIndent(text: string): number {
   let indentation = 0;
   for (const [spaces] of text.matchAll(/^[ \t]+/gm)) indentation += spaces.length;
   return Buffer.byteLength(text, "utf8") - indentation;

@@ -4,7 +4,7 @@ import { threadEnv } from "../../core/async/thread-env.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import type { YamlNode } from "../../core/ports/yaml-outline.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { defaultLimits, type ManifestLimits, parseDeadlineMs, textWeight } from "./limits.ts";
+import { defaultLimits, type ManifestLimits, parseDeadlineMs, sizeWithoutIndent } from "./limits.ts";
 import type { Job } from "./worker.ts";
 
 export interface OpenManifests extends Manifests {
@@ -35,7 +35,7 @@ export function openManifests(overrides: Partial<ManifestLimits> = {}): OpenMani
 
   return {
     read(text, as = "objects") {
-      const bytes = textWeight(text);
+      const bytes = sizeWithoutIndent(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
       return enqueue<readonly ManifestDocument[]>({ text, limits, as });
     },
@@ -44,7 +44,7 @@ export function openManifests(overrides: Partial<ManifestLimits> = {}): OpenMani
       return isRefusal(lines) ? fields.map(() => null) : lines;
     },
     outline(text) {
-      const bytes = textWeight(text);
+      const bytes = sizeWithoutIndent(text);
       if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
       return enqueue<readonly YamlNode[] | null>({ text, limits, isOutline: true });
     },

@@ -3,9 +3,9 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "..
 import type { ManifestDocument, ReinterpretedValue } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Path, pathText } from "./errors.ts";
-import { hiddenCharacter } from "./hidden.ts";
-import { otherFile } from "./other-files.ts";
-import { templateInObject } from "./templates.ts";
+import { findHiddenCharacter } from "./hidden.ts";
+import { checkOtherFile } from "./other-files.ts";
+import { checkObjectForTemplate } from "./templates.ts";
 import type { ParsedDocument } from "./to-json.ts";
 
 /** An object within a document. */
@@ -16,17 +16,17 @@ interface Part {
 }
 
 /** A document that can map a path back to its source line. */
-export interface Located extends ManifestDocument {
+export interface LocatedDocument extends ManifestDocument {
   readonly lineAt: (path: Path) => number | null;
 }
 
 /** Expands `List`, and every other kind that ends in List and has items, as kubectl does. Nested lists are expanded too. */
-export function expandObjects(read: ParsedDocument, index: number): readonly Located[] | Refusal {
+export function expandObjects(read: ParsedDocument, index: number): readonly LocatedDocument[] | Refusal {
   return extractObjects(read.value, { read, path: [], where: "" }, index);
 }
 
 /** Accepts any map unchanged, as a document of an outside system. */
-export function asMap(read: ParsedDocument, index: number): readonly Located[] | Refusal {
+export function asMap(read: ParsedDocument, index: number): readonly LocatedDocument[] | Refusal {
   const { value } = read;
   const line = read.lineOf(value);
   if (!isJsonObject(value))
@@ -35,7 +35,7 @@ export function asMap(read: ParsedDocument, index: number): readonly Located[] |
   return [{ index, line, content: value, lineAt: (path) => read.lineAt(path), readAs }];
 }
 
-function extractObjects(value: Json, { read, path }: Part, index: number): readonly Located[] | Refusal {
+function extractObjects(value: Json, { read, path }: Part, index: number): readonly LocatedDocument[] | Refusal {
   const line = read.lineOf(value);
   const where = `Document ${index} (line ${line})`;
   if (!isJsonObject(value))
@@ -45,7 +45,7 @@ function extractObjects(value: Json, { read, path }: Part, index: number): reado
       "A Kubernetes object starts with apiVersion and kind.",
     );
   if (textAt(value, "kind").endsWith("List") && Array.isArray(at(value, "items"))) {
-    const documents: Located[] = [];
+    const documents: LocatedDocument[] = [];
     for (const [position, item] of listAt(value, "items").entries()) {
       const inner = extractObjects(item, { read, path: [...path, "items", position], where }, index);
       if (isRefusal(inner)) return inner;
@@ -54,7 +54,7 @@ function extractObjects(value: Json, { read, path }: Part, index: number): reado
     return documents;
   }
   const part = { read, path, where };
-  const refusal = otherFile(value, where) ?? templateInObject(value, where) ?? checkComplete(value, part);
+  const refusal = checkOtherFile(value, where) ?? checkObjectForTemplate(value, where) ?? checkComplete(value, part);
   if (refusal !== null) return refusal;
   const readAs = reinterpretedValues(value, part);
   const lineAt = (inside: Path) => read.lineAt([...path, ...inside]);
@@ -106,7 +106,7 @@ function checkName(found: Json, path: readonly string[], { read, path: parentPat
     const hint = typeof found === "object" ? "Give one name." : `Quote it: "${typed}".`;
     return refuse("incomplete-object", `${where}: ${name} is ${JSON.stringify(found)}, not a text.`, hint);
   }
-  const hidden = hiddenCharacter(found);
+  const hidden = findHiddenCharacter(found);
   if (hidden === null) return null;
   const message = `${where}: ${name} holds the invisible character ${hidden}.`;
   return refuse("bad-yaml", message, "Type the name by hand.");

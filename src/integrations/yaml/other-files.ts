@@ -39,7 +39,7 @@ function isComposeService(service: Json): boolean {
   return isJsonObject(service) && ("image" in service || "build" in service);
 }
 
-export function otherFile(document: JsonObject, where: string): Refusal | null {
+export function checkOtherFile(document: JsonObject, where: string): Refusal | null {
   const found = otherFiles.find(({ is }) => is(document));
   return found === undefined ? null : refuse("incomplete-object", `${where} ${found.message}.`, found.hint);
 }

@@ -2,9 +2,9 @@
 import type { ManifestDocument, ManifestReadMode } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { parseSteps } from "../../kubernetes/field-path.ts";
-import { Unreadable } from "./errors.ts";
+import { UnreadableManifest } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { asMap, expandObjects, type Located } from "./objects.ts";
+import { asMap, expandObjects, type LocatedDocument } from "./objects.ts";
 import { readDocuments } from "./read.ts";
 
 /** Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
@@ -17,7 +17,7 @@ export function parseManifest(
     const read = parseObjects(text, limits, as);
     return isRefusal(read) ? read : read.map(({ lineAt: _lineAt, ...document }) => document);
   } catch (error) {
-    if (error instanceof Unreadable) return error.refusal;
+    if (error instanceof UnreadableManifest) return error.refusal;
     throw error;
   }
 }
@@ -45,8 +45,8 @@ function parseObjects(
   text: string,
   limits: ManifestLimits,
   as: ManifestReadMode = "objects",
-): readonly Located[] | Refusal {
-  const documents: Located[] = [];
+): readonly LocatedDocument[] | Refusal {
+  const documents: LocatedDocument[] = [];
   for (const read of readDocuments(text, limits)) {
     const objects = (as === "maps" ? asMap : expandObjects)(read, documents.length + 1);
     if (isRefusal(objects)) return objects;

@@ -1,7 +1,7 @@
 // Parses a manifest's text into the values of its YAML documents, as kubectl reads them.
 import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
-import { causeNear, type YamlMistake } from "../../core/text/yaml-causes.ts";
-import { Unreadable, unexplainedError, unreadable } from "./errors.ts";
+import { findYamlCause, type YamlMistake } from "../../core/text/yaml-causes.ts";
+import { UnreadableManifest, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { reindent } from "./reindent.ts";
 import { type Piece, splitManifest } from "./split.ts";
@@ -26,8 +26,8 @@ function readOrExplain(piece: Piece, limits: ManifestLimits): ParsedDocument | n
   try {
     return readPiece(piece, limits);
   } catch (error) {
-    if (!(error instanceof Unreadable) || error.lostAt === null) throw error;
-    const cause = causeNear(piece.text.split("\n"), error.lostAt - piece.linesBefore - 1, [detectTemplate]);
+    if (!(error instanceof UnreadableManifest) || error.lostAt === null) throw error;
+    const cause = findYamlCause(piece.text.split("\n"), error.lostAt - piece.linesBefore - 1, [detectTemplate]);
     if (cause === null) throw error;
     throw unreadable({ line: cause.line + piece.linesBefore + 1, path: [] }, cause.message, cause.hint);
   }

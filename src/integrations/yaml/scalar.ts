@@ -1,8 +1,8 @@
 // Converts one YAML value or key as kubectl does, and refuses what JSON or Kubernetes can't hold.
 import type { Scalar } from "yaml";
 import type { Json } from "../../core/json/json.ts";
-import { type SourceLocation, type Unreadable, unexplainedError, unreadable } from "./errors.ts";
-import { hiddenCharacter } from "./hidden.ts";
+import { type SourceLocation, type UnreadableManifest, unexplainedError, unreadable } from "./errors.ts";
+import { findHiddenCharacter } from "./hidden.ts";
 import { type PlainValue, plainValue } from "./plain.ts";
 
 const standardTagPrefix = "tag:yaml.org,2002:";
@@ -33,7 +33,7 @@ export function keyName(node: Scalar, location: SourceLocation): string {
   if (name === "__proto__") throw unreadable(location, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
   if (node.type === "PLAIN" && otherSpaces.test(name))
     throw unexplainedError(location, "a key begins or ends with a strange space");
-  const hidden = hiddenCharacter(name);
+  const hidden = findHiddenCharacter(name);
   if (hidden !== null)
     throw unreadable(location, `a key holds the invisible character ${hidden}`, "Type the key by hand.");
   return name;
@@ -82,7 +82,7 @@ function wholeNumber(value: bigint, location: SourceLocation): number {
   throw roundingError(value, location);
 }
 
-function roundingError(value: bigint | string, location: SourceLocation): Unreadable {
+function roundingError(value: bigint | string, location: SourceLocation): UnreadableManifest {
   return unreadable(
     location,
     `the number ${value} has more digits than can be carried without rounding`,

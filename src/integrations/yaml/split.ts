@@ -1,7 +1,7 @@
 // Splits a manifest's text into documents as kubectl does: at `---` lines, or after each JSON object.
 
 import { unreadable } from "./errors.ts";
-import { hiddenCharacter } from "./hidden.ts";
+import { findHiddenCharacter } from "./hidden.ts";
 
 export interface Piece {
   readonly text: string;
@@ -21,7 +21,7 @@ function yamlPieces(text: string): readonly Piece[] {
   const found = control.exec(text);
   if (found !== null) {
     const line = countLineBreaks(text.slice(0, found.index)) + 1;
-    const message = `it holds the control character ${hiddenCharacter(found[0])}`;
+    const message = `it holds the control character ${findHiddenCharacter(found[0])}`;
     throw unreadable({ line, path: [] }, message, "Delete it, or write it as an escape within double quotes.");
   }
   const pieces: Piece[] = [];

@@ -39,7 +39,7 @@ const freeText = new Set(
 );
 
 /** Kubernetes would accept `image: "{{ .Values.image }}"` unchanged, and `privileged: ${ON}` would look harmless. */
-export function templateInObject(object: JsonObject, where: string): Refusal | null {
+export function checkObjectForTemplate(object: JsonObject, where: string): Refusal | null {
   const { apiVersion = null, kind = null, metadata = null } = object;
   const names = [apiVersion, kind, textAt(metadata, "name"), textAt(metadata, "namespace")];
   const found = findTemplate(names) ?? (plainKinds.test(String(apiVersion)) ? findTemplate(object) : null);

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { createTraceSearch, type TraceSystem, type Traces, type WantedTraces } from "../system/trace-search.ts";
+import { createTraceSearch, type TraceSystem, type TraceSystemQuery, type Traces } from "../system/trace-search.ts";
 import type { StoredSpan } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -49,7 +49,7 @@ function createTraceSystem(api: JsonApi, page: string | undefined): TraceSystem 
   };
 }
 
-function buildQuery(search: WantedTraces): Readonly<Record<string, string>> {
+function buildQuery(search: TraceSystemQuery): Readonly<Record<string, string>> {
   const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, max } = search;
   const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {

@@ -1,7 +1,7 @@
 // Inspects BullMQ's tables in PostgreSQL: whether they exist and fit this version. Changes nothing.
 import { BULLMQ_MAJOR_VERSION, LATEST_SCHEMA_VERSION, DEFAULT_SCHEMA as schema } from "bullmq";
 import pg from "pg";
-import { within } from "../queue.ts";
+import { withDeadline } from "../queue.ts";
 import type { PostgresQueueOptions } from "./postgres.ts";
 
 export type QueueSchemaInfo =
@@ -17,8 +17,8 @@ export async function inspectPostgresQueue({ pool }: Pick<PostgresQueueOptions, 
   const client = new pg.Client(pool);
   client.on("error", () => undefined);
   try {
-    await within(timeoutMs, "connecting to the database", client.connect());
-    return await within(timeoutMs, "asking the database", readSchema(client));
+    await withDeadline(timeoutMs, "connecting to the database", client.connect());
+    return await withDeadline(timeoutMs, "asking the database", readSchema(client));
   } finally {
     await client.end().catch(() => undefined);
   }
@@ -44,7 +44,10 @@ async function readSchema(client: pg.Client): Promise<QueueSchemaInfo> {
 }
 
 /** Compares the tables' version with the one that this BullMQ needs. */
-export function fits({ version, needs }: Extract<QueueSchemaInfo, { kind: "there" }>): "yes" | "older" | "newer" {
+export function compareSchemaVersion({
+  version,
+  needs,
+}: Extract<QueueSchemaInfo, { kind: "there" }>): "yes" | "older" | "newer" {
   if (needs > BULLMQ_MAJOR_VERSION) return "newer";
   return version < LATEST_SCHEMA_VERSION ? "older" : "yes";
 }

@@ -1,5 +1,5 @@
 // Inspects a Redis server: whether it answers, its version, and whether it would evict jobs.
-import { within } from "../queue.ts";
+import { withDeadline } from "../queue.ts";
 import { redisClient, withoutCommand } from "./redis.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
@@ -25,8 +25,8 @@ export async function inspectRedis(address: RedisAddress): Promise<RedisInfo> {
     problem = error;
   });
   try {
-    await within(timeoutMs, "connecting to Redis", client.connect());
-    return parseRedisInfo(await within(timeoutMs, "asking Redis", client.info()));
+    await withDeadline(timeoutMs, "connecting to Redis", client.connect());
+    return parseRedisInfo(await withDeadline(timeoutMs, "asking Redis", client.info()));
   } catch (error) {
     throw withoutCommand(problem ?? error);
   } finally {

@@ -2,7 +2,7 @@
 import type { BackendClasses, Job as BullJob, Queue as BullQueue, IQueueBackend, Worker } from "bullmq";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { type JobPool, jobPools, poolConcurrency } from "../pools.ts";
-import { type Hint, type Queue, type QueueDeps, within } from "../queue.ts";
+import { type Hint, type Queue, type QueueDeps, withDeadline } from "../queue.ts";
 
 export interface BullBackend<B extends IQueueBackend, C> {
   readonly classes: BackendClasses<B, C>;
@@ -36,7 +36,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
 ): Promise<Queue> {
   const queues = perPool((lane) => createQueue(backend, lane, deps));
   const workers = perPool((lane) => createWorker(backend, lane, deps));
-  const check = (): Promise<void> => within(addWithinMs, "asking the queue", backend.check());
+  const check = (): Promise<void> => withDeadline(addWithinMs, "asking the queue", backend.check());
   const close = async (): Promise<void> => {
     // BullMQ would wait forever to close a connection that is reconnecting.
     const isDown = await check().then(
@@ -47,12 +47,12 @@ export async function openBullMq<B extends IQueueBackend, C>(
       ...Object.values(workers).map((worker) => worker.close(isDown)),
       ...Object.values(queues).map((queue) => queue.close()),
     ];
-    await within(closeWithinMs, "closing the queue", Promise.all(closing)).catch(() => undefined);
+    await withDeadline(closeWithinMs, "closing the queue", Promise.all(closing)).catch(() => undefined);
     await backend.end();
   };
   try {
     const ready = [...Object.values(queues), ...Object.values(workers)].map((client) => client.waitUntilReady());
-    await within(openWithinMs, "opening the queue", Promise.all(ready));
+    await withDeadline(openWithinMs, "opening the queue", Promise.all(ready));
   } catch (error) {
     await close();
     throw error;
@@ -63,7 +63,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
       .catch((error: unknown) => deps.log.warn("a worker of the queue has ended", { lane, says: errorMessage(error) }));
   return {
     add: (lane, hints, now) =>
-      within(
+      withDeadline(
         addWithinMs,
         "adding to the queue",
         addJobs(

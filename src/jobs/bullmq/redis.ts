@@ -3,7 +3,7 @@ import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
 import { backoffMs } from "../../core/async/backoff.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
-import { type QueueSource, within } from "../queue.ts";
+import { type QueueSource, withDeadline } from "../queue.ts";
 import { openBullMq } from "./open.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
@@ -155,7 +155,7 @@ async function connect<C extends RedisClient>(client: C): Promise<C> {
   };
   client.on("error", rememberError);
   try {
-    await within(2 * connectWithinMs, "connecting to Redis", client.connect());
+    await withDeadline(2 * connectWithinMs, "connecting to Redis", client.connect());
   } catch (error) {
     throw lastError ?? error;
   } finally {

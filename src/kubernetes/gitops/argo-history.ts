@@ -21,7 +21,7 @@ export const syncedRevisions = (app: JsonObject): readonly string[] =>
     .filter((item) => item !== "");
 
 /** A commit may be typed short, and a chart version may not. */
-export function isMeant(revision: string, typed: string): boolean {
+export function matchesRevision(revision: string, typed: string): boolean {
   const [whole, parts] = [revision.split(","), typed.split(",")];
   return (
     whole.length === parts.length &&

@@ -18,7 +18,7 @@ export const isApplicationSet = (object: JsonObject): boolean => object.kind ===
 export const withoutAutomated: Suspension = { field: ["spec", "syncPolicy", "automated"], during: null };
 
 /** A set can't be suspended, so it is told to ignore the sync policy of its apps (Controlling-Resource-Modification.md). */
-export function setSuspension(set: JsonObject): Suspension {
+export function appSetSuspension(set: JsonObject): Suspension {
   const field = ["spec", "ignoreApplicationDifferences"];
   return { field, during: [...listAt(set, ...field), { jsonPointers: ["/spec/syncPolicy"] }] };
 }
@@ -35,13 +35,13 @@ function covers(rule: Json, field: readonly string[]): boolean {
 }
 
 /** With a null `app`, this asks about all of the set's apps. */
-export const setIgnores = (set: JsonObject, app: string | null, field: readonly string[]): boolean =>
+export const appSetIgnores = (set: JsonObject, app: string | null, field: readonly string[]): boolean =>
   listAt(set, "spec", "ignoreApplicationDifferences").some(
     (rule) => ["", app].includes(textAt(rule, "name")) && covers(rule, field),
   );
 
 /** The controller's flag `--policy` overrides this, and the bot can't see that flag. */
-export const setNeverUpdates = (set: JsonObject): boolean =>
+export const appSetNeverUpdates = (set: JsonObject): boolean =>
   ["create-only", "create-delete"].includes(textAt(set, "spec", "syncPolicy", "applicationsSync"));
 
 /** Argo CD leaves a field alone that Git does not have. A field that is there already is taken to come from Git. */

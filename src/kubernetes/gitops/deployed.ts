@@ -4,7 +4,7 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds, type Deployed } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { inventory, isRemote, isSet, kindWord } from "./inventory.ts";
+import { inventory, isAppSet, isRemote, kindWord } from "./inventory.ts";
 
 /** With more objects the policy is asked about their namespaces instead. */
 const maxObjects = 100;
@@ -65,7 +65,7 @@ export function deployedThrough({ apps, unread }: Children): readonly Deployed[]
 
 /** The parent's sync may change the child's source, so whole namespaces count. A ClusterRole does not stand for the whole cluster. */
 function childAppReach(app: JsonObject): readonly Deployed[] {
-  if (isSet(app)) return appSetReach(app);
+  if (isAppSet(app)) return appSetReach(app);
   const namespaces = deployedBy(app, "anything");
   const unscoped = inventory(app).filter(({ namespace }) => namespace === null);
   if (isRemote(app) || unscoped.length === 0 || unscoped.length > maxObjects) return namespaces;

@@ -15,7 +15,7 @@ const entriesOfController = (object: JsonObject) =>
   listAt(object, "metadata", "managedFields").filter((entry) => textAt(entry, "manager") === helmManager);
 
 /** A copy has the same labels and annotations, but another manager wrote it. */
-export function isOfRelease(app: JsonObject, object: JsonObject): boolean {
+export function belongsToRelease(app: JsonObject, object: JsonObject): boolean {
   const [release, latest] = [claimedHelmRelease(object), mapAt(app, "status", "history", 0)];
   if (release === null || release.name !== latest.name || release.namespace !== latest.namespace) return false;
   return entriesOfController(object).length > 0 || listAt(object, "metadata", "managedFields").length === 0;

@@ -9,7 +9,7 @@ export const kindWord = (kind: string, group: string): string => `${kind.toLower
 
 export function inventory(app: JsonObject): readonly Deployed[] {
   const entries =
-    isArgo(app) || isSet(app)
+    isArgo(app) || isAppSet(app)
       ? listAt(app, "status", "resources").map((item) =>
           ["namespace", "name", "group", "kind"].map((key) => textAt(item, key)),
         )
@@ -39,4 +39,4 @@ export function listsObject(app: JsonObject, { kind, namespace, name }: Locator)
   );
 }
 
-export const isSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";
+export const isAppSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";

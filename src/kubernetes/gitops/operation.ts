@@ -47,4 +47,4 @@ export function formatOperation(operation: Json | undefined): string | null {
 export const isBlockedByWindow = (state: JsonObject): boolean =>
   textAt(state, "message").startsWith("Sync operation blocked by sync window");
 
-export const terminating = { status: { operationState: { phase: "Terminating" } } };
+export const terminatePatch = { status: { operationState: { phase: "Terminating" } } };

@@ -2,7 +2,7 @@
 
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { requestAnnotation } from "../../core/kube/kube.ts";
-import { isBlockedByWindow, terminating } from "./operation.ts";
+import { isBlockedByWindow, terminatePatch } from "./operation.ts";
 
 export const isRunning = (app: JsonObject): boolean =>
   ["Running", "Terminating"].includes(textAt(app, "status", "operationState", "phase"));
@@ -38,5 +38,5 @@ export function nextStopStep(app: JsonObject, token: string | null, now: number)
     return { kind: "withdraw", patch: { operation: null, status: { operationState } } };
   }
   // As `argocd app terminate-op`: the controller deletes the hooks that run, and ends the operation.
-  return phase === "Running" ? { kind: "terminate", patch: terminating } : { kind: "terminating" };
+  return phase === "Running" ? { kind: "terminate", patch: terminatePatch } : { kind: "terminating" };
 }

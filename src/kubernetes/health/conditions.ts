@@ -34,7 +34,7 @@ export interface Condition {
 }
 
 /** null if the object has no such condition. */
-export function conditionIn(object: Json | undefined, type: string): Condition | null {
+export function readCondition(object: Json | undefined, type: string): Condition | null {
   const found = findCondition(object, type);
   if (found === undefined) return null;
   const status = textAt(found, "status");

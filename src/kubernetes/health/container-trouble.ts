@@ -4,7 +4,7 @@ import { at, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodEnding } from "../../core/kube/pod-past.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type Container, containersOf, isFailing, isLost, isWanted, runLengthMs } from "./containers.ts";
+import { type Container, containersOf, isActivePod, isFailing, isLost, runLengthMs } from "./containers.ts";
 import { lastSeen, objectEvents, type PodContext } from "./events.ts";
 
 export type Trouble =
@@ -92,7 +92,7 @@ function endingTrouble(context: PodContext, pod: KubeObject, container: Containe
   if (end.reason === "OOMKilled" || isKilledAtStart(end.message)) return "out-of-memory";
   if (["StartError", "ContainerCannotRun"].includes(end.reason)) return "command";
   if (hasFailedHook(context, pod, container)) return "hook";
-  if (probeThatKills(context, pod, container) !== "") return "probe-kill";
+  if (killingProbe(context, pod, container) !== "") return "probe-kill";
   if (isLost(end) && container.state === "terminated" && !hasPodEnded(pod)) return "creating";
   if (!["", "Error", "Completed"].includes(end.reason)) return "other";
   if ([126, 127].includes(end.exitCode) || notExecuted.test(context.log(pod, container.name).trim())) return "command";
@@ -120,7 +120,7 @@ const hasFailedHook = (context: PodContext, pod: KubeObject, container: Containe
   eventsOfContainer(context, pod, container, "FailedPostStartHook").some((event) => explainsEnd(event, container));
 
 /** `liveness` or `startup`; "" where no probe ended the container. */
-export function probeThatKills(context: PodContext, pod: KubeObject, container: Container): string {
+export function killingProbe(context: PodContext, pod: KubeObject, container: Container): string {
   const kinds = eventsOfContainer(context, pod, container, "Killing").map((event) => {
     const [, name, kind = ""] =
       /^(?:Init c|C)ontainer (\S+) failed (liveness|startup) probe/.exec(textAt(event, "message")) ?? [];
@@ -131,4 +131,4 @@ export function probeThatKills(context: PodContext, pod: KubeObject, container: 
 
 /** The first container of a wanted pod that has this trouble. */
 export const containerWith = (context: PodContext, pod: KubeObject, trouble: Trouble): Container | undefined =>
-  isWanted(pod) ? containersOf(pod).find((item) => findTrouble(context, pod, item) === trouble) : undefined;
+  isActivePod(pod) ? containersOf(pod).find((item) => findTrouble(context, pod, item) === trouble) : undefined;

@@ -36,7 +36,7 @@ export interface Container {
  * True for a pod that is neither finished nor being deleted. A controller replaces a failed pod, so that counts only
  * under a Job or without an owner.
  */
-export const isWanted = (pod: KubeObject): boolean =>
+export const isActivePod = (pod: KubeObject): boolean =>
   textAt(pod, "metadata", "deletionTimestamp") === "" &&
   textAt(pod, "status", "phase") !== "Succeeded" &&
   (textAt(pod, "status", "phase") !== "Failed" ||

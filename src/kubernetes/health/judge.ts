@@ -3,28 +3,28 @@ import { numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { rolloutState } from "../argo-rollout.ts";
 import { changedAt, isTrue } from "./conditions.ts";
-import { isWanted } from "./containers.ts";
+import { isActivePod } from "./containers.ts";
 import { lastSeen, type PodContext } from "./events.ts";
 import { presentSymptoms } from "./pod-symptoms.ts";
 import { repetitionSymptoms } from "./repetition.ts";
 import { isPlaceholder } from "./starting.ts";
 import type { Health, HealthFacts, Symptom } from "./symptom.ts";
-import { podIn, podPasts } from "./workload-history.ts";
+import { eventPod, podPasts } from "./workload-history.ts";
 import { workloadState } from "./workload-status.ts";
 
 export function judgeHealth(facts: HealthFacts): Health {
   const podEvents = facts.events.filter((event) => textAt(event, "involvedObject", "kind") === "Pod");
   const events = Map.groupBy(
     podEvents.toSorted((a, b) => lastSeen(b) - lastSeen(a)),
-    podIn,
+    eventPod,
   );
-  return judgeIn({ at: facts.now, events: ({ name }) => events.get(name) ?? [], log: () => "" }, facts);
+  return judgeInContext({ at: facts.now, events: ({ name }) => events.get(name) ?? [], log: () => "" }, facts);
 }
 
 /** For a caller that has the events by pod already. Of `facts.events`, only the evictions are needed then. */
-export function judgeIn(context: PodContext, facts: HealthFacts): Health {
+export function judgeInContext(context: PodContext, facts: HealthFacts): Health {
   const { workload, pods, now } = facts;
-  const wanted = pods.filter(isWanted);
+  const wanted = pods.filter(isActivePod);
   const ready = wanted.filter((pod) => isTrue(pod, "Ready")).length;
   const { desired, stuck } = workloadStatus(workload, wanted.length, now);
   const past = repetitionSymptoms({ pasts: podPasts(facts, context), desired, now });

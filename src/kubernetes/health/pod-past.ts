@@ -1,11 +1,11 @@
 // Reads what has happened to a pod from its status and its events.
 import { textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
-import type { Eviction, PodPast } from "../../core/kube/pod-past.ts";
+import type { Eviction, PodHistory } from "../../core/kube/pod-past.ts";
 import { rolloutHash } from "../argo-rollout.ts";
 import { podWorkloadKey } from "../pod-workload.ts";
 import { changedAt } from "./conditions.ts";
-import { containersOf, isWanted } from "./containers.ts";
+import { containersOf, isActivePod } from "./containers.ts";
 import { firstSeen } from "./events.ts";
 import { earliest, momentAt } from "./times.ts";
 
@@ -17,13 +17,13 @@ export function revisionOfPod(pod: KubeObject): string {
 }
 
 /** A status does not tell how often the pod stopped being ready, so `unreadyAt` is empty. */
-export function toPodPast(pod: KubeObject, events: readonly KubeObject[] = []): PodPast {
+export function toPodPast(pod: KubeObject, events: readonly KubeObject[] = []): PodHistory {
   return {
     namespace: textAt(pod, "metadata", "namespace"),
     pod: textAt(pod, "metadata", "name"),
     workload: podWorkloadKey(pod),
     revision: revisionOfPod(pod),
-    restarted: (isWanted(pod) ? containersOf(pod) : []).flatMap(
+    restarted: (isActivePod(pod) ? containersOf(pod) : []).flatMap(
       ({ name, state, restarts, podStart, runsSince, lastEnd }) =>
         state === "running" && lastEnd !== null
           ? [{ name, restarts, podStart, runsSince, lastEnd: { ...lastEnd, message: "" } }]

@@ -2,7 +2,7 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { changedAt, conditionIn, isTrue } from "./conditions.ts";
+import { changedAt, isTrue, readCondition } from "./conditions.ts";
 import { findTrouble, type Trouble } from "./container-trouble.ts";
 import { type Container, containersOf } from "./containers.ts";
 import type { PodContext } from "./events.ts";
@@ -61,7 +61,7 @@ export function presentSymptoms(context: PodContext, pod: KubeObject): readonly 
   const level = lastedMs >= graceMs.notReady && !isStarting(context, pod) ? "failing" : "noted";
   const detail = hasNode
     ? { kind: "not-ready" as const, container: unready?.name ?? "", reason: unready?.waits ?? "" }
-    : { kind: "no-node" as const, container: "", reason: conditionIn(pod, "PodScheduled")?.reason ?? "" };
+    : { kind: "no-node" as const, container: "", reason: readCondition(pod, "PodScheduled")?.reason ?? "" };
   return [{ ...base, ...detail, level, count: 1, lastAt: context.at }];
 }
 

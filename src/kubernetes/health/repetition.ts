@@ -1,12 +1,12 @@
 // Judges the short episodes in the past of a workload's pods: one is noted, and those that repeat are a failure.
-import type { PodPast, RestartedContainer } from "../../core/kube/pod-past.ts";
+import type { PodHistory, RestartedContainer } from "../../core/kube/pod-past.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { endsAtOnce } from "./container-trouble.ts";
 import { firstEndTime, isLost, keepsEndingUntil, runLengthMs } from "./containers.ts";
 import type { Symptom } from "./symptom.ts";
 
 export interface Episodes {
-  readonly pasts: readonly PodPast[];
+  readonly pasts: readonly PodHistory[];
   /** How many pods the workload is meant to have. */
   readonly desired: number;
   readonly now: number;
@@ -20,7 +20,7 @@ export const repetitionSymptoms = (episodes: Episodes): readonly Symptom[] => [
 ];
 
 /** Whether anything in the pod's past can still count, alone or with what happens to other pods. */
-export const mayCount = ({ restarted, eviction, unreadyAt }: PodPast, now: number): boolean =>
+export const isStillRelevant = ({ restarted, eviction, unreadyAt }: PodHistory, now: number): boolean =>
   restarted.some((item) => now < Math.max(endTime(item) + hourMs, keepsEndingUntil(item, item.lastEnd))) ||
   (eviction !== null && now - eviction.at < hourMs) ||
   unreadyAt.some((at) => now - at < flapping.withinMs);
@@ -35,7 +35,7 @@ function symptomLevel(now: number, overdueAt: number, countsUntil: number): Pick
   return { level: now < countsUntil ? "recovering" : "noted" };
 }
 
-const podFields = ({ pod, revision }: PodPast) => ({ pod, revision, container: "", isPresent: false });
+const podFields = ({ pod, revision }: PodHistory) => ({ pod, revision, container: "", isPresent: false });
 const endTime = ({ lastEnd }: RestartedContainer): number => lastEnd.finishedAt ?? 0;
 
 function restartSymptoms({ pasts, desired, now }: Episodes): readonly Symptom[] {
@@ -112,7 +112,7 @@ function evictionSymptoms({ pasts, now }: Episodes): readonly Symptom[] {
 /** This many losses of readiness within this time count as flapping. */
 export const flapping = { times: 3, withinMs: 15 * minuteMs };
 
-function flappingSymptoms(past: PodPast, now: number): readonly Symptom[] {
+function flappingSymptoms(past: PodHistory, now: number): readonly Symptom[] {
   const last = past.unreadyAt.at(-1) ?? 0;
   const times = past.unreadyAt.filter((at) => last - at < flapping.withinMs);
   const [since = last] = times;

@@ -26,7 +26,7 @@ export interface Sign {
 }
 
 /** The topic `jobs` reports these. A pod that is owned by a pod is a Spark executor. */
-export const isOfJob = (workload: string): boolean => /^(?:Job|SparkApplication|Pod)\//.test(workload);
+export const isJobWorkload = (workload: string): boolean => /^(?:Job|SparkApplication|Pod)\//.test(workload);
 
 /** A rollout at its quota waits for old pods to end, which takes 30 s by default. */
 const stalledMs = 45_000;
@@ -40,7 +40,7 @@ export function podSigns({
   hasEnded,
   lastEnd = "",
 }: UnhealthyPod): Sign[] {
-  if (isOfJob(owner)) return [];
+  if (isJobWorkload(owner)) return [];
   const sign = (cause: string, fromMs: number, isError: boolean): Sign => ({
     workload: owner || `Pod/${name}`,
     id: `${name} ${cause}`,
@@ -76,7 +76,7 @@ export function workloadSigns({ object, health, ready, desired, updated, statusT
 }
 
 /** The episodes that repeat often enough to fail, by `shop/Deployment/checkout`. */
-export function repeatingIn(
+export function repeatedFailures(
   { pasts = [], workloads, isPartial }: Pick<Overview, "pasts" | "workloads" | "isPartial">,
   now: number,
 ): ReadonlyMap<string, readonly Symptom[]> {
@@ -84,7 +84,7 @@ export function repeatingIn(
   const rows = new Map(
     workloads.map((row) => [`${row.object.namespace}/${row.object.kind.kind}/${row.object.name}`, row]),
   );
-  const serving = pasts.filter(({ workload }) => !isOfJob(workload));
+  const serving = pasts.filter(({ workload }) => !isJobWorkload(workload));
   const byWorkload = Map.groupBy(serving, ({ namespace, workload, pod }) => `${namespace}/${workload || `Pod/${pod}`}`);
   return new Map(
     [...byWorkload].flatMap(([key, group]) => {
@@ -100,7 +100,7 @@ export function repeatingIn(
 /** Takes the overview of one namespace. A pod that is crashing right now already has a sign for that. */
 export function repetitionSigns(overview: Overview, now: number): readonly Sign[] {
   const looping = new Set(overview.troubled.filter((pod) => pod.sinceMs >= graceMs.laterCrash).map(({ name }) => name));
-  return [...repeatingIn(overview, now)].flatMap(([key, symptoms]) =>
+  return [...repeatedFailures(overview, now)].flatMap(([key, symptoms]) =>
     symptoms
       .filter(({ pod, container }) => container === "" || !looping.has(pod))
       .map(({ pod, kind, lastAt, failsUntil = now }) => ({

@@ -26,7 +26,7 @@ export function isStarting(context: PodContext, pod: KubeObject): boolean {
 /** The time that the container's own probes give it. */
 const probeDelayMs = ({ spec, isStarted }: Container): number =>
   Math.max(
-    isStarted ? 0 : patienceMs(at(spec, "startupProbe")),
+    isStarted ? 0 : probeGraceMs(at(spec, "startupProbe")),
     1_000 * numberAt(spec, 0, "readinessProbe", "initialDelaySeconds"),
   );
 
@@ -34,7 +34,7 @@ const isWithinProbeDelay = (container: Container, now: number): boolean =>
   container.restarts === 0 && now - (container.runsSince ?? 0) < probeDelayMs(container);
 
 /** How long after a container's start this probe fails it at the earliest; 0 without a probe. */
-export const patienceMs = (probe: Json | undefined): number =>
+export const probeGraceMs = (probe: Json | undefined): number =>
   probe === undefined
     ? 0
     : 1_000 *

@@ -1,6 +1,6 @@
 // Types for the judgement of a workload's health: its overall state and its symptoms.
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { PodPast } from "../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../core/kube/pod-past.ts";
 
 export interface HealthFacts {
   /** Includes its `kind`. A pod without a controller is its own workload. */
@@ -10,7 +10,7 @@ export interface HealthFacts {
   /** The events of its namespace. Those about other objects are ignored. Warnings and `Killing` matter. */
   readonly events: readonly KubeObject[];
   /** What the watch caches saw happen to its pods. Without it, flapping is inferred from events. */
-  readonly watched?: readonly PodPast[];
+  readonly watched?: readonly PodHistory[];
   readonly now: number;
 }
 

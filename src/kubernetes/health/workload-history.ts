@@ -1,21 +1,21 @@
 // Combines the pods' status, their events and the watch caches into the history of a workload's pods.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { PodPast } from "../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../core/kube/pod-past.ts";
 import { podNamePattern } from "../pod-names.ts";
-import { isWanted } from "./containers.ts";
+import { isActivePod } from "./containers.ts";
 import { firstSeen, objectEvents, type PodContext } from "./events.ts";
 import { isOverOwnLimit, toPodPast } from "./pod-past.ts";
 import { inferredLosses } from "./probe-history.ts";
 import { flapping } from "./repetition.ts";
 import type { HealthFacts } from "./symptom.ts";
 
-export const podIn = (event: KubeObject): string => textAt(event, "involvedObject", "name");
+export const eventPod = (event: KubeObject): string => textAt(event, "involvedObject", "name");
 
 /** A pod loses its readiness only after several probes have failed. */
 const probesBeforeLossMs = 60_000;
 
-export function podPasts(facts: HealthFacts, context: PodContext): readonly PodPast[] {
+export function podPasts(facts: HealthFacts, context: PodContext): readonly PodHistory[] {
   const { workload, pods, events, watched = [] } = facts;
   const [kind, name] = [textAt(workload, "kind"), textAt(workload, "metadata", "name")];
   const namespace = textAt(workload, "metadata", "namespace");
@@ -24,9 +24,9 @@ export function podPasts(facts: HealthFacts, context: PodContext): readonly PodP
       past.namespace === namespace && (past.workload === `${kind}/${name}` || (kind === "Pod" && past.pod === name)),
   );
   const losses = new Map(own.filter(({ eviction }) => eviction === null).map((past) => [past.pod, past.unreadyAt]));
-  const read = pods.map((pod): PodPast => {
+  const read = pods.map((pod): PodHistory => {
     const past = toPodPast(pod, objectEvents(context, pod));
-    if (!isWanted(pod)) return past;
+    if (!isActivePod(pod)) return past;
     const observed = losses.get(past.pod) ?? [];
     const inferred = observed.length >= flapping.times ? [] : inferredLosses(context, pod);
     // Events are a guess, so they count only for the time before the first loss that was seen.
@@ -37,13 +37,13 @@ export function podPasts(facts: HealthFacts, context: PodContext): readonly PodP
   const isOwn = (pod: string): boolean => new RegExp(`^${podNamePattern({ kind: { kind }, name })}$`).test(pod);
   const evictions = events
     .filter(
-      (event) => textAt(event, "reason") === "Evicted" && textAt(event, "type") === "Warning" && isOwn(podIn(event)),
+      (event) => textAt(event, "reason") === "Evicted" && textAt(event, "type") === "Warning" && isOwn(eventPod(event)),
     )
-    .map((event): PodPast => {
+    .map((event): PodHistory => {
       const eviction = { at: firstSeen(event), ranMs: 0, isOverOwnLimit: isOverOwnLimit(textAt(event, "message")) };
       return {
         namespace,
-        pod: podIn(event),
+        pod: eventPod(event),
         workload: `${kind}/${name}`,
         revision: "",
         restarted: [],
@@ -60,7 +60,7 @@ export function podPasts(facts: HealthFacts, context: PodContext): readonly PodP
 const sameEvictionMs = 45_000;
 
 /** Only the pods of a StatefulSet come back under their name. */
-const isSameEviction = (a: PodPast, b: PodPast): boolean =>
+const isSameEviction = (a: PodHistory, b: PodHistory): boolean =>
   a.pod === b.pod &&
   a.eviction !== null &&
   b.eviction !== null &&

@@ -10,7 +10,7 @@ import type { Live } from "./live.ts";
 type Found = Promise<readonly Live[] | Refusal>;
 
 /** Lists in the object's namespace. A partial list proves nothing, so it is refused. */
-export async function listBeside(
+export async function listInNamespace(
   cluster: Cluster,
   { namespace }: ObjectRef,
   resource: string,
@@ -25,7 +25,7 @@ export async function listBeside(
 }
 
 export const podsWith = (cluster: Cluster, service: ObjectRef, selector: JsonObject): Found =>
-  listBeside(cluster, service, "pods.", selector);
+  listInNamespace(cluster, service, "pods.", selector);
 
 export const listSlices = (cluster: Cluster, service: ObjectRef): Found =>
-  listBeside(cluster, service, "endpointslices.discovery.k8s.io", { "kubernetes.io/service-name": service.name });
+  listInNamespace(cluster, service, "endpointslices.discovery.k8s.io", { "kubernetes.io/service-name": service.name });

@@ -33,7 +33,7 @@ export async function readOrigin(clusters: Clusters, target: ObjectRef, kind: st
   return isRefusal(makes) ? makes : { ...live, makes };
 }
 
-export function creationFrom(
+export function buildCreation(
   { ref, makes: kind }: Origin,
   { metadata, spec }: Content,
   { requestId }: CommandContext,

@@ -7,7 +7,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
-import { isOfRelease, lacksInventory } from "../gitops/flux-release.ts";
+import { belongsToRelease, lacksInventory } from "../gitops/flux-release.ts";
 import { listsObject } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 
@@ -68,7 +68,7 @@ async function findListingApp(cluster: Cluster, claim: Claim, owned: Locator): P
   if (first !== null && !isRefusal(first) && listsObject(first, owned)) return toLive(cluster, kind, first);
   if (first !== null && !isRefusal(first) && lacksInventory(first)) {
     const object = await cluster.read(owned);
-    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return toLive(cluster, kind, first);
+    if (object !== null && !isRefusal(object) && belongsToRelease(first, object)) return toLive(cluster, kind, first);
   }
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });

@@ -9,12 +9,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { healsItself, isArgo, suspension, syncsByItself } from "../gitops/app.ts";
 import {
+  appSetIgnores,
+  appSetNeverUpdates,
+  appSetSuspension,
   isApplicationSet,
   parentUndoes,
   type Suspension,
-  setIgnores,
-  setNeverUpdates,
-  setSuspension,
   withoutAutomated,
 } from "../gitops/argo-owners.ts";
 import { controllerReference, ownerClaims } from "../gitops/claimed-owners.ts";
@@ -30,7 +30,7 @@ export const asSuspend = (clusters: Clusters, person: Person, cluster: Cluster):
 
 /** A dry run tells whether the CRD knows `automated.enabled`. Reading the CRD would need another right. */
 export async function readSuspension(cluster: Reader, { object, ref }: Live): Promise<Suspension> {
-  if (isApplicationSet(object)) return setSuspension(object);
+  if (isApplicationSet(object)) return appSetSuspension(object);
   const usual = suspension(object);
   if (!isArgo(object) || !syncsByItself(object) || at(object, ...usual.field) !== undefined) return usual;
   const dryRun = await cluster.preview({
@@ -59,7 +59,7 @@ export async function readSpecOwner(cluster: Reader, app: Live, given?: Suspensi
     const [kind, name] = [textAt(controller, "kind"), textAt(controller, "name")];
     const set = await readIfPossible(cluster, { group: ref.kind.group, kind, namespace: ref.namespace, name });
     if (set === null) return { kind: "unread", title: `${kind} ${name}` };
-    const leavesAlone = setNeverUpdates(set.object) || setIgnores(set.object, ref.name, (await getField()).field);
+    const leavesAlone = appSetNeverUpdates(set.object) || appSetIgnores(set.object, ref.name, (await getField()).field);
     return { kind: "read", live: set, undoes: !leavesAlone };
   }
   const claim = ownerClaims(object, ref).find(({ kind }) => kind === "argo");

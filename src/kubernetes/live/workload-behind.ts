@@ -6,7 +6,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Backend, serviceOfHost } from "../routes.ts";
 import { selectorMatches } from "../selectors/matches.ts";
-import { listBeside } from "./backends.ts";
+import { listInNamespace } from "./backends.ts";
 import type { Live } from "./live.ts";
 
 /** Requires exactly one workload, because the old version's requests would hide the new one's errors. */
@@ -19,7 +19,7 @@ export async function workloadBehind(
   if (isRefusal(matchLabels)) return matchLabels;
   const found: Live[] = [];
   for (const resource of ["deployments.apps", "statefulsets.apps"]) {
-    const all = await listBeside(cluster, route, resource);
+    const all = await listInNamespace(cluster, route, resource);
     if (isRefusal(all)) return all;
     found.push(
       ...all.filter(({ object }) =>
@@ -49,13 +49,13 @@ async function backendSelector(
 ): Promise<JsonObject | Refusal> {
   const namespace = route.namespace ?? "";
   const name = serviceOfHost(host, namespace);
-  const services = await listBeside(cluster, route, "services.");
+  const services = await listInNamespace(cluster, route, "services.");
   if (isRefusal(services)) return services;
   const selector = mapAt(services.find(({ ref }) => ref.name === name)?.object, "spec", "selector");
   if (Object.keys(selector).length === 0)
     return refuseUnfit(route, "services", `${host} is not a Service with a selector in ${namespace}.`);
   if (subset === "") return selector;
-  const rules = await listBeside(cluster, route, "destinationrules.networking.istio.io");
+  const rules = await listInNamespace(cluster, route, "destinationrules.networking.istio.io");
   if (isRefusal(rules)) return rules;
   const defined = rules
     .filter(({ object }) => serviceOfHost(textAt(object, "spec", "host"), namespace) === name)

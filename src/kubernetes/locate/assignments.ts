@@ -14,11 +14,11 @@ export interface Assignment {
 export const isEmptyCollection = (value: Json | undefined): boolean =>
   typeof value === "object" && value !== null && Object.keys(value).length === 0;
 
-export const below = (prefix: Path, all: readonly Assignment[]): readonly Assignment[] =>
+export const withPrefix = (prefix: Path, all: readonly Assignment[]): readonly Assignment[] =>
   all.map(({ path, value }) => ({ path: [...prefix, ...path], value }));
 
 /** Applies them in order. */
-export const assigned = (values: JsonObject, all: readonly Assignment[]): JsonObject =>
+export const applyAssignments = (values: JsonObject, all: readonly Assignment[]): JsonObject =>
   mapAt(all.reduce<Json | undefined>((result, next) => withValue(result, next, isEmptyCollection), values));
 
 /** `isDropped` says which of the maps and lists above a removed value go with it. */

@@ -1,7 +1,7 @@
 // Tries the candidates for one field, narrowest first, and picks the narrowest that is proved, unless it has an equal rival.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { type Failed, misses } from "./prove.ts";
+import { type Failed, failedEdit } from "./prove.ts";
 
 /**
  * - `written`: the value is written there.
@@ -42,7 +42,7 @@ type Choice<C, P> =
 
 /** Each trial costs a render. */
 const maxTrials = 16;
-const untried = misses("was not tried, because there are too many candidates");
+const untried = failedEdit("was not tried, because there are too many candidates");
 
 /** `isRival`: whether two equally narrow candidates are different places, of which nobody can tell the right one. */
 export async function choose<C extends Rank, P extends { readonly kind: "proved" }>(

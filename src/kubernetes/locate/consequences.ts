@@ -54,7 +54,7 @@ function versionForms(image: string): readonly string[] {
   return [image, version, tag, tag.replace(/^v/, ""), version.replaceAll(/[@:]/g, "-").slice(0, 63)];
 }
 
-export function describe({ after, path }: Difference): string {
+export function formatDifference({ after, path }: Difference): string {
   const { kind, name } = objectIdentity(after);
   const steps = path.map((step, index) =>
     typeof step === "number" ? (at(after, ...path.slice(0, index + 1), "name") ?? step) : step,

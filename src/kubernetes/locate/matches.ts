@@ -18,7 +18,7 @@ export interface Match<L extends Leaf> {
 const leafText = ({ value }: Leaf): string => String(value ?? "");
 const leafKey = ({ path }: Leaf): string => String(path.at(-1));
 
-export function matchesIn<L extends Leaf>(leaves: readonly L[], goal: Goal): readonly Match<L>[] {
+export function findMatches<L extends Leaf>(leaves: readonly L[], goal: Goal): readonly Match<L>[] {
   const families = Map.groupBy(leaves, ({ path }) => path.slice(0, -1).join("\n"));
   return [...families.values()].flatMap((family) => {
     const siblings = new Map(family.map((leaf) => [leafKey(leaf), leafText(leaf)]));
@@ -90,14 +90,16 @@ function valueMatch(leaf: Leaf, goal: Goal): LeafMatch | null {
     const isCount = isReplicas || /count$|size$|scale$/i.test(leafKey(leaf));
     const isSet = isCount && text === String(goal.current);
     return isSet || (text === "" && /replica(s|Count)$/i.test(leafKey(leaf)))
-      ? editMatch(leaf, likeOld(leaf, goal.value), isReplicas ? 4 : 0)
+      ? editMatch(leaf, withOldType(leaf, goal.value), isReplicas ? 4 : 0)
       : null;
   }
-  return isScalar(goal.current) && text === String(goal.current) ? editMatch(leaf, likeOld(leaf, goal.value), 0) : null;
+  return isScalar(goal.current) && text === String(goal.current)
+    ? editMatch(leaf, withOldType(leaf, goal.value), 0)
+    : null;
 }
 
 /** Keeps the scalar's type: a parameter is a text, and a template may quote a number. */
-export function likeOld({ value: old }: Leaf, value: Scalar): Scalar {
+export function withOldType({ value: old }: Leaf, value: Scalar): Scalar {
   if (typeof old === "string" && old !== "") return String(value);
   if (typeof old === "number" && /^(0|[1-9]\d{0,5})$/.test(String(value))) return Number(value);
   if (typeof old === "boolean" && /^(true|false)$/.test(String(value))) return String(value) === "true";

@@ -13,8 +13,8 @@ export interface Failed {
   readonly setsField: boolean;
 }
 
-export const misses = (reason: string): Failed => ({ kind: "failed", reason, setsField: false });
-export const doesMore = (reason: string): Failed => ({ kind: "failed", reason, setsField: true });
+export const failedEdit = (reason: string): Failed => ({ kind: "failed", reason, setsField: false });
+export const inexactEdit = (reason: string): Failed => ({ kind: "failed", reason, setsField: true });
 
 interface Checked {
   readonly kind: "checked";
@@ -32,13 +32,13 @@ export async function checkRender(
   due: readonly WantedField[],
 ): Promise<Checked | Failed> {
   const workload = after.find((object) => isNamed(object, target.workload));
-  if (workload === undefined) return misses("removes or renames the object");
-  if (!due.every((field) => hasValue(workload, field))) return misses("does not give the wanted value");
+  if (workload === undefined) return failedEdit("removes or renames the object");
+  if (!due.every((field) => hasValue(workload, field))) return failedEdit("does not give the wanted value");
   const comparison = await compare();
-  if (comparison === null) return doesMore("adds, removes or renames an object");
+  if (comparison === null) return inexactEdit("adds, removes or renames an object");
   const own = comparison.changed.find((pair) => isNamed(pair.after, target.workload));
-  if (own === undefined) return misses("changes nothing that stays the same from one render to the next");
-  if (!due.every((field) => isInOrder(own, field))) return doesMore("may put it at the wrong place in its list");
+  if (own === undefined) return failedEdit("changes nothing that stays the same from one render to the next");
+  if (!due.every((field) => isInOrder(own, field))) return inexactEdit("may put it at the wrong place in its list");
   const extras = unwantedDifferences(comparison, target).filter((d) => !isInherent(d, comparison.changed, target));
   return { kind: "checked", workload, comparison, extras };
 }

@@ -4,16 +4,16 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { formatValuePath } from "../helm-values.ts";
-import { type Assignment, assigned } from "./assignments.ts";
+import { type Assignment, applyAssignments } from "./assignments.ts";
 import { byNarrowness, choose, describeRejected } from "./choose.ts";
 import { type Comparison, compare, isNamed } from "./compare.ts";
-import { describe } from "./consequences.ts";
+import { formatDifference } from "./consequences.ts";
 import { fieldsFor } from "./field-changes.ts";
 import { hasValue, type Target, type WantedField } from "./fields.ts";
 import { fieldName, type Goal, toGoal, workloadName } from "./goal.ts";
 import type { Layer, ValuesCandidate } from "./layers.ts";
 import { valuesReadBy } from "./passed-through.ts";
-import { checkRender, doesMore, type Failed, misses } from "./prove.ts";
+import { checkRender, type Failed, failedEdit, inexactEdit } from "./prove.ts";
 import { valuesCandidates } from "./values.ts";
 
 interface ReleaseSearch extends Target {
@@ -68,7 +68,7 @@ async function changeField(
   earlier: readonly Assignment[],
 ): Promise<Proved | Refusal> {
   const layers: readonly Layer[] = [
-    { values: assigned(search.values, earlier), isOwn: true, isParents: false, isLocked: false },
+    { values: applyAssignments(search.values, earlier), isOwn: true, isParents: false, isLocked: false },
     { values: search.defaults, isOwn: false, isParents: false, isLocked: false },
   ];
   const candidates = valuesCandidates(layers, valuesReadBy(search.templates), goal)
@@ -78,14 +78,14 @@ async function changeField(
   const prove = async (changes: readonly Assignment[]): Promise<Proved | Failed> => {
     const after = await search.render(changes);
     renders.push(after);
-    if (isRefusal(after)) return misses(`fails with “${oneLine(after.message, 160)}”`);
+    if (isRefusal(after)) return failedEdit(`fails with “${oneLine(after.message, 160)}”`);
     const compared = (objects: readonly KubeObject[]) =>
       objects.filter((object) => !search.mayChangeMore || isNamed(object, search.workload));
     const before = compared(search.objects);
     const checked = await checkRender(after, async () => compare(before, before, compared(after)), search, due);
     if (checked.kind === "failed") return checked;
     if (checked.extras[0] !== undefined && !search.mayChangeMore)
-      return doesMore(`also changes ${describe(checked.extras[0])}`);
+      return inexactEdit(`also changes ${formatDifference(checked.extras[0])}`);
     return { kind: "proved", changes, changed: checked.comparison.changed, workload: checked.workload };
   };
   const choice = await choose<ValuesCandidate<Layer>, Proved>(

@@ -5,7 +5,7 @@ import type { Goal } from "./goal.ts";
 import { imageAttempts, parseImage } from "./image.ts";
 import { type Layer, passedThroughCandidates, type ValuesCandidate } from "./layers.ts";
 import { listLeaves } from "./leaves.ts";
-import { matchesIn } from "./matches.ts";
+import { findMatches } from "./matches.ts";
 
 /** `read`: the paths that the chart's templates read. */
 export function valuesCandidates<L extends Layer>(
@@ -21,7 +21,7 @@ export function valuesCandidates<L extends Layer>(
     const ownLayers = above.filter(({ isOwn }) => isOwn);
     return [false, true].flatMap((isParents) => ownLayers.find((item) => item.isParents === isParents) ?? []);
   };
-  const found = matchesIn(effective, goal).flatMap(({ leaf, attempts, fit, isUnset }) => {
+  const found = findMatches(effective, goal).flatMap(({ leaf, attempts, fit, isUnset }) => {
     const { layer, path } = leaf;
     const ownTier = isUnset ? "override" : "written";
     const targets = overriding(layers.slice(0, layers.indexOf(layer)));

@@ -17,7 +17,7 @@ const keptAnnotations: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether two templates start the same pods, ignoring the restart timestamp. */
-export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
+export function startsSamePods(a: JsonObject, b: JsonObject): boolean {
   return canonicalJson(withoutRestartTime(a)) === canonicalJson(withoutRestartTime(b));
 }
 
@@ -25,7 +25,7 @@ export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
  * Among the revisions that differ from this template, returns the newest with ready pods, else the newest, else null.
  */
 export function lastReady(revisions: readonly Revision[], template: JsonObject): Revision | null {
-  const others = revisions.toReversed().filter((revision) => !startsTheSame(revision.template, template));
+  const others = revisions.toReversed().filter((revision) => !startsSamePods(revision.template, template));
   return others.find(({ readyPods = 0 }) => readyPods > 0) ?? others[0] ?? null;
 }
 

@@ -38,7 +38,7 @@ export function memoryFormula({ heap, overhead, offHeap, python, request, limit 
 }
 
 /** `2 executors`, `2 to 10 executors` */
-export function executorCount({ executors: { min, max } }: RunSize): string {
+export function formatExecutorCount({ executors: { min, max } }: RunSize): string {
   if (max === null) return `${min} or more executors`;
   return `${min === max ? min : `${min} to ${max}`} ${plural(max, "executor")}`;
 }

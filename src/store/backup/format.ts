@@ -44,7 +44,7 @@ export class BackupRefused extends Error {
   }
 }
 
-export function damaged(why: string): BackupRefused {
+export function damagedBackup(why: string): BackupRefused {
   return new BackupRefused(`The backup is damaged: ${why}`, "Copy it again, or use another backup.");
 }
 

@@ -4,16 +4,16 @@ import { isDeepStrictEqual } from "node:util";
 import { isJsonObject, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { migrations } from "../migrations/index.ts";
 import type { SqlValue } from "../worker-messages.ts";
-import { type Backup, BackupRefused, damaged, formatVersion, type Header, type Item } from "./format.ts";
+import { type Backup, BackupRefused, damagedBackup, formatVersion, type Header, type Item } from "./format.ts";
 import { type Schema, schemaAfter, type TableShape } from "./schema.ts";
-import { truncated, unpack } from "./unpack.ts";
+import { truncatedBackup, unpack } from "./unpack.ts";
 
 /** Reads only the header at once. Throws `BackupRefused`, and so do the items. */
 export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Backup> {
   const values = readValues(bytes);
   try {
     const { value: first } = await values.next();
-    if (!isJsonObject(first)) throw truncated();
+    if (!isJsonObject(first)) throw truncatedBackup();
     const schema = parseSchema(first);
     return { header: parseHeader(first), schema, items: readItems(values, schema) };
   } catch (error) {
@@ -28,14 +28,15 @@ async function* readValues(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Jso
   let hasEnded = false;
   for await (const lines of unpack(bytes))
     for (const line of lines) {
-      if (hasEnded) throw damaged("it goes on after its end.");
+      if (hasEnded) throw damagedBackup("it goes on after its end.");
       hasEnded = line.startsWith('{"sha256":');
-      if (hasEnded && textAt(parse(line), "sha256") !== hash.digest("hex")) throw damaged("its checksum differs.");
+      if (hasEnded && textAt(parse(line), "sha256") !== hash.digest("hex"))
+        throw damagedBackup("its checksum differs.");
       if (hasEnded) continue;
       hash.update(`${line}\n`);
       yield parse(line);
     }
-  if (!hasEnded) throw truncated();
+  if (!hasEnded) throw truncatedBackup();
   return null;
 }
 
@@ -43,7 +44,7 @@ function parse(line: string): Json {
   try {
     return JSON.parse(line) as Json;
   } catch {
-    throw damaged("a line is not JSON.");
+    throw damagedBackup("a line is not JSON.");
   }
 }
 
@@ -56,7 +57,7 @@ function parseSchema(first: JsonObject): Schema {
       "Use that version, or a later one.",
     );
   if (names.length === 0 || !isDeepStrictEqual(names, knownNames.slice(0, names.length)))
-    throw damaged("it does not name the version of its tables.");
+    throw damagedBackup("it does not name the version of its tables.");
   return schemaAfter(names);
 }
 
@@ -69,7 +70,7 @@ const parseProgram = (first: JsonObject): string =>
 function parseHeader(first: JsonObject): Header {
   const [takenAt, entries] = [numberAt(first, Number.NaN, "takenAt"), numberAt(first, Number.NaN, "entries")];
   if (Number.isNaN(new Date(takenAt).getTime()) || !Number.isSafeInteger(entries))
-    throw damaged("its header is incomplete.");
+    throw damagedBackup("its header is incomplete.");
   return {
     program: parseProgram(first),
     takenAt,
@@ -88,13 +89,13 @@ async function* readItems(values: AsyncIterable<Json>, { tables }: Schema): Asyn
     else if (textAt(value, "checkpoint") !== "") yield { kind: "checkpoint", note: textAt(value, "checkpoint") };
     else {
       table = tables.find(({ name, columns }) => isDeepStrictEqual(value, { table: name, columns }));
-      if (table === undefined) throw damaged("it has a table that its version does not have.");
+      if (table === undefined) throw damagedBackup("it has a table that its version does not have.");
     }
   }
 }
 
 function parseRow({ name, columns }: TableShape, values: readonly Json[]): Record<string, SqlValue> {
-  const badRow = () => damaged(`a row does not fit the table ${name}.`);
+  const badRow = () => damagedBackup(`a row does not fit the table ${name}.`);
   if (values.length !== columns.length) throw badRow();
   const row: Record<string, SqlValue> = {};
   for (const [index, column] of columns.entries()) {

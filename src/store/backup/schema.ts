@@ -1,6 +1,6 @@
 // The tables that a store has after some of the migrations. A backup keeps the version of the store it was taken from.
 import { DatabaseSync } from "node:sqlite";
-import { checkKnown, type Migration, migrationsTable } from "../migrate.ts";
+import { type Migration, migrationsTable, requireKnownMigrations } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
 import { readTables, type StoredTable } from "../offline.ts";
 
@@ -14,7 +14,7 @@ export interface Schema {
 
 /** Throws if a name is that of a newer version's migration. */
 export function schemaAfter(names: readonly string[]): Schema {
-  checkKnown(new Set(names), migrations);
+  requireKnownMigrations(new Set(names), migrations);
   const applied = migrations.filter(({ name }) => names.includes(name));
   const database = new DatabaseSync(":memory:");
   try {

@@ -2,7 +2,7 @@
 import { pipeline, Readable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
-import { BackupRefused, damaged, formatName } from "./format.ts";
+import { BackupRefused, damagedBackup, formatName } from "./format.ts";
 
 const headerPrefix = `{"format":"${formatName}",`;
 const gzipMagic = "1f8b";
@@ -11,7 +11,7 @@ const sampleBytes = 4_096;
 /** Far longer than any row. */
 const maxLineLength = 64 * 1024 * 1024;
 
-export const truncated = (): BackupRefused =>
+export const truncatedBackup = (): BackupRefused =>
   new BackupRefused(
     "The backup is truncated: its end is missing.",
     "The command that wrote or copied it did not finish. Copy it again, or use another backup.",
@@ -36,15 +36,15 @@ export async function* unpack(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<
       if (!isBackup && !headerPrefix.startsWith(lines[0]?.slice(0, headerPrefix.length) ?? "")) throw notABackup();
       partialLine = lines.pop() ?? "";
       isBackup ||= lines.length > 0;
-      if (partialLine.length > maxLineLength) throw damaged("a line does not end.");
+      if (partialLine.length > maxLineLength) throw damagedBackup("a line does not end.");
       yield lines;
     }
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
-    if (code === "Z_BUF_ERROR") throw truncated();
-    throw code.startsWith("Z_") ? damaged("it can't be unpacked.") : error;
+    if (code === "Z_BUF_ERROR") throw truncatedBackup();
+    throw code.startsWith("Z_") ? damagedBackup("it can't be unpacked.") : error;
   }
-  if (partialLine !== "") throw truncated();
+  if (partialLine !== "") throw truncatedBackup();
 }
 
 async function* checkingStart(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

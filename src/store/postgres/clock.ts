@@ -20,7 +20,7 @@ const everyMs = 10_000;
 /** A measurement that took longer is too imprecise. */
 const maxRoundTripMs = 1_000;
 
-export interface Measured {
+export interface Measurement {
   readonly database: number;
   readonly at: number;
 }
@@ -29,14 +29,14 @@ export interface Measured {
 export async function measure(
   readTime: () => Promise<number>,
   local: Pick<LocalClock, "monotonic">,
-): Promise<Measured | null> {
+): Promise<Measurement | null> {
   const sentAt = local.monotonic();
   const database = await readTime();
   const answeredAt = local.monotonic();
   return answeredAt - sentAt > maxRoundTripMs ? null : { database, at: (sentAt + answeredAt) / 2 };
 }
 
-export function askOn(pool: Pool): () => Promise<number> {
+export function databaseTimeReader(pool: Pool): () => Promise<number> {
   const sql = "SELECT CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT) AS now";
   return async () => {
     const client = await pool.connect();
@@ -81,7 +81,7 @@ export async function startClock(readTime: () => Promise<number>, local: LocalCl
   };
 }
 
-async function measureFirst(readTime: () => Promise<number>, local: LocalClock): Promise<Measured> {
+async function measureFirst(readTime: () => Promise<number>, local: LocalClock): Promise<Measurement> {
   for (let tries = 0; tries < 3; tries += 1) {
     const measured = await measure(readTime, local);
     if (measured !== null) return measured;

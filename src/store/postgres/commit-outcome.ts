@@ -18,7 +18,7 @@ export interface LookUpOptions {
 }
 
 /** Never throws. */
-export function commitLookUpOn({ pool, clock, tries, pauseMs }: LookUpOptions): LookUpCommit {
+export function createCommitLookUp({ pool, clock, tries, pauseMs }: LookUpOptions): LookUpCommit {
   return async (evidence) => {
     for (let count = 0; count < tries; count += 1) {
       if (count > 0) await clock.wait(pauseMs);

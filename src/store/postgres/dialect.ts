@@ -12,7 +12,7 @@ export const postgres: DialectParts = {
  * Adapts a migration's statement to PostgreSQL. Text is compared by bytes, as in SQLite, so orders match and a libc
  * change can't corrupt an index. Integer keys become BIGINT, since they may pass 2^31.
  */
-export function tablesIn(sql: string): string {
+export function toPostgresDdl(sql: string): string {
   return sql
     .replace(/\bTEXT\b/g, 'TEXT COLLATE "C"')
     .replace(/\bINTEGER NOT NULL PRIMARY KEY\b/g, "BIGINT NOT NULL PRIMARY KEY");

@@ -1,9 +1,9 @@
 // Lists and applies PostgreSQL migrations without opening a store, for the command line.
 import type { Migration } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
-import { tablesIn } from "./dialect.ts";
-import { migrateOn, pendingOn } from "./migrate.ts";
-import { rightsMissing } from "./open.ts";
+import { toPostgresDdl } from "./dialect.ts";
+import { applyMigrations, readPendingMigrations } from "./migrate.ts";
+import { explainMissingRights } from "./open.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
@@ -12,15 +12,15 @@ type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
  * The pending migrations, in PostgreSQL's SQL; changes nothing. Throws if a newer version has migrated the database.
  */
 export async function pendingMigrations(options: Options): Promise<readonly Migration[]> {
-  const pending = await withOwnConnection(options, (client) => pendingOn(client, migrations));
-  return pending.map(({ name, statements }) => ({ name, statements: statements.map(tablesIn) }));
+  const pending = await withOwnConnection(options, (client) => readPendingMigrations(client, migrations));
+  return pending.map(({ name, statements }) => ({ name, statements: statements.map(toPostgresDdl) }));
 }
 
 /** Returns the names of the migrations that it applied. Idempotent. */
 export function migrateDatabase(options: Options, now: number): Promise<readonly string[]> {
   return withOwnConnection(options, (client) =>
-    migrateOn(client, migrations, now).catch((error: unknown) => {
-      throw rightsMissing(error, options.settings.address) ?? error;
+    applyMigrations(client, migrations, now).catch((error: unknown) => {
+      throw explainMissingRights(error, options.settings.address) ?? error;
     }),
   );
 }

@@ -1,8 +1,8 @@
 // Applies the pending migrations to PostgreSQL: one replica at a time, and each in its own transaction.
 import type { Client } from "pg";
-import { checkKnown, type Migration, migrationsTable } from "../migrate.ts";
+import { type Migration, migrationsTable, requireKnownMigrations } from "../migrate.ts";
 import type { Statement } from "../worker-messages.ts";
-import { tablesIn } from "./dialect.ts";
+import { toPostgresDdl } from "./dialect.ts";
 import { command, send, sendOne } from "./send.ts";
 
 /** "counters" in ASCII: any number that no other program takes in this database. */
@@ -20,17 +20,21 @@ export async function beginWithMigrationLock(client: Client): Promise<void> {
 }
 
 /** Returns the pending migrations, in order. Throws if the database was written by a newer version. */
-export async function pendingOn(client: Client, list: readonly Migration[]): Promise<readonly Migration[]> {
+export async function readPendingMigrations(client: Client, list: readonly Migration[]): Promise<readonly Migration[]> {
   const table = await sendOne(client, command("SELECT to_regclass('migrations')::text AS name"));
   if (table.rows[0]?.name === null) return list;
   const { rows } = await sendOne(client, command("SELECT name FROM migrations ORDER BY name"));
   const applied = new Set(rows.map(({ name }) => String(name)));
-  checkKnown(applied, list);
+  requireKnownMigrations(applied, list);
   return list.filter(({ name }) => !applied.has(name));
 }
 
 /** Returns the names of the migrations that it applied. Idempotent; concurrent calls wait for each other. */
-export async function migrateOn(client: Client, list: readonly Migration[], now: number): Promise<readonly string[]> {
+export async function applyMigrations(
+  client: Client,
+  list: readonly Migration[],
+  now: number,
+): Promise<readonly string[]> {
   const done: string[] = [];
   for (;;) {
     const next = await applyNext(client, list, now);
@@ -42,7 +46,7 @@ export async function migrateOn(client: Client, list: readonly Migration[], now:
 async function applyNext(client: Client, list: readonly Migration[], now: number): Promise<string | null> {
   try {
     await beginWithMigrationLock(client);
-    const [next] = await pendingOn(client, list);
+    const [next] = await readPendingMigrations(client, list);
     if (next === undefined) {
       await send(client, [command("ROLLBACK")]);
       return null;
@@ -58,7 +62,7 @@ async function applyNext(client: Client, list: readonly Migration[], now: number
 
 export function migrationStatements({ name, statements }: Migration, now: number): readonly Statement[] {
   return [
-    ...[migrationsTable, ...statements].map((sql) => command(tablesIn(sql))),
+    ...[migrationsTable, ...statements].map((sql) => command(toPostgresDdl(sql))),
     { sql: "INSERT INTO migrations (name, applied_at) VALUES (?, ?)", params: [name, now], mustChange: 1 },
   ];
 }

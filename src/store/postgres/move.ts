@@ -4,8 +4,8 @@ import type { Client } from "pg";
 import { migrations } from "../migrations/index.ts";
 import type { StoredTable } from "../offline.ts";
 import type { Row, SqlValue, Statement } from "../worker-messages.ts";
-import { beginWithMigrationLock, migrateOn } from "./migrate.ts";
-import { linesOn, rowsOn } from "./offline.ts";
+import { applyMigrations, beginWithMigrationLock } from "./migrate.ts";
+import { readAuditLines, readTableRows } from "./offline.ts";
 import { command, send } from "./send.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
@@ -21,13 +21,13 @@ export type Moved =
   | { readonly kind: "refused"; readonly why: string };
 
 /** Rows of one statement: PostgreSQL takes at most 65,535 parameters. */
-export const rowsAtOnce = 500;
+export const rowsPerInsert = 500;
 
 /** Other processes that migrate or start meanwhile wait. On a database error, this throws and keeps nothing. */
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
   const { where } = options.settings.address;
   return withOwnConnection(options, async (client) => {
-    await migrateOn(client, migrations, move.now);
+    await applyMigrations(client, migrations, move.now);
     await beginWithMigrationLock(client);
     const moved = await copyAndVerify(client, move, where);
     await send(client, [command(moved.kind === "moved" ? "COMMIT" : "ROLLBACK")]);
@@ -49,7 +49,7 @@ async function copyAndVerify(client: Client, move: Move, where: string): Promise
   const difference = await firstDifference(client, move.tables);
   if (difference !== null)
     return { kind: "refused", why: `The copy of ${difference} differs, so nothing was kept. Try again.` };
-  const why = await move.check(linesOn(client));
+  const why = await move.check(readAuditLines(client));
   return why === null ? { kind: "moved", rows: counts(move.tables) } : { kind: "refused", why };
 }
 
@@ -78,14 +78,17 @@ async function copy(client: Client, table: StoredTable): Promise<void> {
   let batch: Row[] = [];
   for (const row of table.rows()) {
     batch.push(row);
-    if (batch.length < rowsAtOnce) continue;
-    await send(client, [insertion(table, batch)]);
+    if (batch.length < rowsPerInsert) continue;
+    await send(client, [insertRowsStatement(table, batch)]);
     batch = [];
   }
-  if (batch.length > 0) await send(client, [insertion(table, batch)]);
+  if (batch.length > 0) await send(client, [insertRowsStatement(table, batch)]);
 }
 
-export function insertion({ name, columns }: Pick<StoredTable, "name" | "columns">, rows: readonly Row[]): Statement {
+export function insertRowsStatement(
+  { name, columns }: Pick<StoredTable, "name" | "columns">,
+  rows: readonly Row[],
+): Statement {
   const placeholders = `(${columns.map(() => "?").join(", ")})`;
   const list = columns.map((column) => `"${column}"`).join(", ");
   const params = rows.flatMap((row) => columns.map((column): SqlValue => row[column] ?? null));
@@ -102,7 +105,7 @@ async function firstDifference(client: Client, tables: readonly StoredTable[]): 
     const source = digest(table);
     for (const row of table.rows()) if (isCopied(table, row)) source.take(row);
     const target = digest(table);
-    for await (const row of rowsOn(client, table)) if (isCopied(table, row)) target.take(row);
+    for await (const row of readTableRows(client, table)) if (isCopied(table, row)) target.take(row);
     if (source.end() !== target.end()) return table.name;
   }
   return null;

@@ -103,13 +103,13 @@ async function readPage(client: Client, after: number): Promise<PageOfLines> {
 }
 
 /** The log's lines as this connection's transaction sees them. */
-export async function* linesOn(client: Client): AsyncGenerator<string> {
+export async function* readAuditLines(client: Client): AsyncGenerator<string> {
   const audit = { name: "audit", columns: ["line"], keys: ["seq"] };
-  for await (const row of rowsOn(client, audit)) yield String(row.line);
+  for await (const row of readTableRows(client, audit)) yield String(row.line);
 }
 
 /** Reads through a cursor of the current transaction, in the order of the table's key. */
-export async function* rowsOn(
+export async function* readTableRows(
   client: Client,
   table: Pick<StoredTable, "name" | "columns" | "keys">,
 ): AsyncGenerator<Row> {

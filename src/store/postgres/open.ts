@@ -4,18 +4,18 @@ import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { AuditHead } from "../backend.ts";
-import { databaseOn } from "../dialect.ts";
-import { keyOfStore } from "../key-fingerprint.ts";
+import { createDatabase } from "../dialect.ts";
+import { loadStoreKey } from "../key-fingerprint.ts";
 import { migrations } from "../migrations/index.ts";
-import { type AuditLoss, type StoreOptions, storeOn } from "../store-on.ts";
+import { type AuditLoss, createStore, type StoreOptions } from "../store-on.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import type { Address } from "./address.ts";
-import { askOn, type DatabaseClock, startClock } from "./clock.ts";
-import { commitLookUpOn } from "./commit-outcome.ts";
+import { type DatabaseClock, databaseTimeReader, startClock } from "./clock.ts";
+import { createCommitLookUp } from "./commit-outcome.ts";
 import { postgres } from "./dialect.ts";
 import { toFault } from "./faults.ts";
 import { inspectDatabase } from "./inspect.ts";
-import { migrateOn } from "./migrate.ts";
+import { applyMigrations } from "./migrate.ts";
 import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
 import { send, sendOne } from "./send.ts";
 import type { PostgresSettings } from "./session.ts";
@@ -53,7 +53,7 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
   if (refusal !== null) throw new StoreUnavailable(refusal);
   if (!fsync) log.warn("the database runs with fsync = off: a crash of its machine loses committed data");
   const reads = createPool(settings, { max: Math.max(1, settings.connections - 1), pipeline: false }, log);
-  const clock = await startClock(askOn(reads), local, log).catch(async (error: unknown) => {
+  const clock = await startClock(databaseTimeReader(reads), local, log).catch(async (error: unknown) => {
     await closeWithTimeout(reads, local);
     throw toFault(error, settings.address.where);
   });
@@ -93,25 +93,25 @@ async function openPostgresStore(options: PostgresOptions, { reads, close, ...op
   const { settings, local, log } = options;
   const { where } = settings.address;
   const key = await withOwnConnection(options, async (client) => {
-    const done = await migrateOn(client, migrations, opening.clock.now()).catch((error: unknown) => {
-      throw rightsMissing(error, settings.address) ?? error;
+    const done = await applyMigrations(client, migrations, opening.clock.now()).catch((error: unknown) => {
+      throw explainMissingRights(error, settings.address) ?? error;
     });
     for (const migration of done) log.info("the database was migrated", { migration });
-    return keyOfStore((statements) => send(client, statements), { ...opening, log, isShared: true });
+    return loadStoreKey((statements) => send(client, statements), { ...opening, log, isShared: true });
   });
   const sealer = { key, random: opening.random };
   const pool = createPool(settings, { max: 1, pipeline: true }, log);
-  const lookUp = commitLookUpOn({ pool, clock: local, tries: 4, pauseMs: 500 });
+  const lookUp = createCommitLookUp({ pool, clock: local, tries: 4, pauseMs: 500 });
   const wentBack = (loss: AuditLoss): void => opening.wentBack?.(loss);
   const writer = new WriteQueue({ pool, where, log, lookUp, wentBack });
-  const database = databaseOn((statement) => runRead(reads, statement, where), postgres);
+  const database = createDatabase((statement) => runRead(reads, statement, where), postgres);
   const end = async (): Promise<void> => {
     await closeWithTimeout(pool, local);
     await close();
   };
   // Space that is freed is overwritten by the server's own vacuum, in its own time.
   const overwrite = async (): Promise<void> => undefined;
-  return storeOn({ writer, database, sealer, exclusive: false, overwrite, close: end }, opening);
+  return createStore({ writer, database, sealer, exclusive: false, overwrite, close: end }, opening);
 }
 
 async function runRead(pool: pg.Pool, statement: Statement, where: string): Promise<StatementResult> {
@@ -128,7 +128,7 @@ async function runRead(pool: pg.Pool, statement: Statement, where: string): Prom
 }
 
 /** Returns a readable error if the user may not create tables, or null for any other error. */
-export function rightsMissing(error: unknown, address: Pick<Address, "user" | "where">): Error | null {
+export function explainMissingRights(error: unknown, address: Pick<Address, "user" | "where">): Error | null {
   const code = typeof error === "object" && error !== null && "code" in error ? error.code : null;
   if (code !== "42501") return null;
   return new StoreUnavailable(

@@ -6,8 +6,8 @@ import { schemaAfter, type TableShape } from "../backup/schema.ts";
 import { migrations } from "../migrations/index.ts";
 import type { Row } from "../worker-messages.ts";
 import { beginWithMigrationLock, migrationStatements } from "./migrate.ts";
-import { insertion, rowsAtOnce } from "./move.ts";
-import { rightsMissing } from "./open.ts";
+import { insertRowsStatement, rowsPerInsert } from "./move.ts";
+import { explainMissingRights } from "./open.ts";
 import { command, send, sendOne } from "./send.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
@@ -30,11 +30,11 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
       // Migrations put first rows into some tables.
       ...schema.tables.map(({ name }) => command(`DELETE FROM ${name}`)),
     ]);
-    for await (const batch of toBatches(rows)) await send(client, [insertion(batch.table, batch.rows)]);
+    for await (const batch of toBatches(rows)) await send(client, [insertRowsStatement(batch.table, batch.rows)]);
     await send(client, [command("COMMIT")]);
     return oldLocation;
   }).catch((error: unknown) => {
-    throw rightsMissing(error, address) ?? error;
+    throw explainMissingRights(error, address) ?? error;
   });
 }
 
@@ -91,7 +91,7 @@ async function* toBatches(rows: AsyncIterable<TableRow>): AsyncGenerator<Batch> 
   let batch: Batch | null = null;
   let length = 0;
   for await (const { table, row } of rows) {
-    if (batch === null || batch.table !== table || batch.rows.length === rowsAtOnce || length > maxBatchLength) {
+    if (batch === null || batch.table !== table || batch.rows.length === rowsPerInsert || length > maxBatchLength) {
       if (batch !== null) yield batch;
       batch = { table, rows: [] };
       length = 0;

@@ -1,7 +1,7 @@
 // Reads a PostgreSQL store as it was at one moment, while replicas go on writing. Nothing is migrated or changed.
 import { schemaAfter } from "../backup/schema.ts";
 import type { Snapshot } from "../backup/snapshot.ts";
-import { rowsOn } from "./offline.ts";
+import { readTableRows } from "./offline.ts";
 import { command, send } from "./send.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
@@ -21,7 +21,7 @@ export function withSnapshotOn<T>(
     return work({
       schema: schemaAfter((applied?.rows ?? []).map(({ name }) => String(name))),
       head: { size: Number(head?.size), hash: String(head?.hash) },
-      rows: (table) => rowsOn(client, table),
+      rows: (table) => readTableRows(client, table),
     });
   });
 }

@@ -2,7 +2,7 @@
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { moveHeadStatements } from "../audit.ts";
 import type { AuditHead, Transaction } from "../backend.ts";
-import { type Database, databaseOn } from "../dialect.ts";
+import { createDatabase, type Database } from "../dialect.ts";
 import { TransactionRows } from "../row-cache.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import { postgres } from "./dialect.ts";
@@ -33,7 +33,7 @@ export class UnitOfWork implements Transaction {
   }
 
   get database(): Database {
-    this.#database ??= databaseOn((statement) => this.ask(statement), postgres);
+    this.#database ??= createDatabase((statement) => this.ask(statement), postgres);
     return this.#database;
   }
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { type ControlSource, controlPath, listenForControl } from "../../../src/app/server/control.ts";
 import { findBot } from "../../../src/app/server/control-client.ts";
-import { linesIn } from "../../../src/audit/files.ts";
+import { splitLines } from "../../../src/audit/files.ts";
 import { silent, temporaryDirectory } from "../../store/samples.ts";
 
 const status = {
@@ -59,7 +59,7 @@ test("the log comes as it is stored, line by line, however long it is", async (t
   const bot = await findBot(directory);
   assert.ok(bot !== null);
   const expected = await all(manyLines(5_000));
-  assert.deepEqual(await all(linesIn(bot.auditLog())), expected);
+  assert.deepEqual(await all(splitLines(bot.auditLog())), expected);
 });
 
 test("a log that breaks off is an error, never a short log", async (t) => {
@@ -76,7 +76,7 @@ test("a log that breaks off is an error, never a short log", async (t) => {
   t.after(() => control.close());
   const bot = await findBot(directory);
   assert.ok(bot !== null);
-  await assert.rejects(all(linesIn(bot.auditLog())), /stopped while it sent its audit log/);
+  await assert.rejects(all(splitLines(bot.auditLog())), /stopped while it sent its audit log/);
 });
 
 test("only the bot's own user may ask: the socket has mode 0600 and goes when the bot does", async (t) => {

@@ -6,13 +6,13 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { type Answers, listenForOperations } from "../../../src/app/operations/listen.ts";
-import { readiness } from "../../../src/app/operations/ready.ts";
+import { listenForOperations, type PathHandlers } from "../../../src/app/operations/listen.ts";
+import { readinessResponse } from "../../../src/app/operations/ready.ts";
 import type { ComponentHealth } from "../../../src/core/ports/health.ts";
 import { silent } from "../../store/samples.ts";
 import { longPause } from "../../support/pause.ts";
 
-async function listening(t: TestContext, answers: Answers) {
+async function listening(t: TestContext, answers: PathHandlers) {
   const listener = await listenForOperations({ host: "127.0.0.1", port: 0, answers, log: silent });
   t.after(() => listener.close());
   return async (path: string, method = "GET") => {
@@ -97,7 +97,7 @@ test("what is not ready is listed with since when; a part may be left out of the
   // Without the queue all is done from the store: no replica is taken out for it.
   const parts = [part("store", "", "gone"), part("queue", "", "gone"), ...clusters];
   const named = (query: string, notServing: { message: string; since: number } | null = null) => {
-    const { status, body } = readiness({ notServing, parts }, new URLSearchParams(query));
+    const { status, body } = readinessResponse({ notServing, parts }, new URLSearchParams(query));
     const { notReady } = JSON.parse(body) as { notReady: { part: string; since: string }[] };
     assert.equal(status, notReady.length === 0 ? 200 : 503);
     return notReady.map(({ part: one, since }) => `${one} ${since}`);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
 import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import type { RiskKind } from "../../../src/core/policy/risk.ts";
-import { aboutPlan } from "../../../src/dispatch/plan/question.ts";
+import { planScope } from "../../../src/dispatch/plan/question.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "../make.ts";
 import { change, digest, type Manifest, podSpec } from "./make.ts";
 
@@ -20,7 +20,7 @@ const known = (before: Manifest | null, after: Manifest): readonly RiskKind[] =>
 
 const risksOf = (before: Manifest | null, after: Manifest) => {
   const changes = [change(before, after)];
-  const { risks, newRisks } = aboutPlan(
+  const { risks, newRisks } = planScope(
     { changes, risks: riskFactsOf(changes) },
     { environmentOf: () => "production", clustersOf: () => [] },
   );

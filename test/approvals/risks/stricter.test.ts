@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
-import { solve } from "../../../src/approvals/quorum/quorum.ts";
+import { solveNeed } from "../../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../../src/core/ids.ts";
 import type { Match } from "../../../src/core/policy/match.ts";
 import type { Decision, Rule } from "../../../src/core/policy/policy.ts";
@@ -59,7 +59,7 @@ const crowds = [0, 1, 2].flatMap((a) =>
   ),
 );
 const isMet = (decision: Decision, crowd: (typeof crowds)[number]): boolean =>
-  decision.kind === "allow" || (decision.kind === "approvals" && solve(decision.requirement.need, crowd).met);
+  decision.kind === "allow" || (decision.kind === "approvals" && solveNeed(decision.requirement.need, crowd).met);
 
 test("law: whoever may do something with the fact could do it without", () => {
   fc.assert(

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
-import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
+import { collectFacts } from "../../../src/commands/diagnose/gather/collect.ts";
 import { nameOf } from "../../../src/commands/diagnose/object-names.ts";
 import { type JsonObject, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
@@ -105,7 +105,7 @@ function targetOf({ cluster: { info } }: FakeCluster, asked: Question): Target {
 }
 
 export async function factsAbout(fake: FakeCluster, asked: Question): Promise<Facts | Refusal> {
-  const facts = await collect(fake.cluster, new HandClock(now), targetOf(fake, asked));
+  const facts = await collectFacts(fake.cluster, new HandClock(now), targetOf(fake, asked));
   return isRefusal(facts) ? facts : { ...facts, signals: [] };
 }
 

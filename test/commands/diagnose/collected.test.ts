@@ -8,7 +8,7 @@ import { type TestContext, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../../demo/cluster/json.ts";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
+import { collectFacts } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
@@ -47,7 +47,7 @@ const seed: readonly JsonObject[] = [
 interface Asked {
   readonly sample: SampleCluster;
   readonly ask: (name: string) => Promise<Diagnosis>;
-  readonly collected: (apiVersion: string, kind: string, name: string) => ReturnType<typeof collect>;
+  readonly collected: (apiVersion: string, kind: string, name: string) => ReturnType<typeof collectFacts>;
 }
 
 /** Four minutes after everything was made. */
@@ -80,7 +80,7 @@ async function open(t: TestContext): Promise<Asked> {
     const kind = await cluster.kindOfManifest(apiVersion, kindName);
     assert.ok(!isRefusal(kind));
     const object = { cluster: name, kind, namespace: "shop", name: objectName, uid: "" };
-    return collect(cluster, clock, { kind: "object", object });
+    return collectFacts(cluster, clock, { kind: "object", object });
   };
   return {
     sample,

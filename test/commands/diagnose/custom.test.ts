@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
-import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
+import { collectFacts } from "../../../src/commands/diagnose/gather/collect.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
 import { textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
@@ -28,7 +28,11 @@ async function targetOf(cluster: Cluster, one: KubeObject): Promise<Target> {
 async function answer(objects: readonly KubeObject[], asked?: KubeObject): Promise<string> {
   const { cluster } = fakeCluster(objects);
   const shop = { kind: "namespace", cluster: "test", namespace: "shop" } as const;
-  const facts = await collect(cluster, new HandClock(now), asked === undefined ? shop : await targetOf(cluster, asked));
+  const facts = await collectFacts(
+    cluster,
+    new HandClock(now),
+    asked === undefined ? shop : await targetOf(cluster, asked),
+  );
   return isRefusal(facts) ? facts.message : shown({ ...facts, signals: [] });
 }
 
@@ -65,7 +69,7 @@ test("the first read has the same deadline as all others", { timeout: 10_000 }, 
     [{ kind: "cluster", cluster: "test" }, 5_000, /^test has not answered yet/],
   ] as const) {
     const clock = new HandClock(now);
-    const facts = collect(silent, clock, target);
+    const facts = collectFacts(silent, clock, target);
     clock.advance(ms);
     const refused = await facts;
     assert.match(isRefusal(refused) ? refused.message : "", says);

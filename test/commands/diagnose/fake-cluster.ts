@@ -1,5 +1,5 @@
 // A fake cluster that serves given objects and records what was requested.
-import type { LogEnd } from "../../../src/commands/diagnose/facts.ts";
+import type { LogTail } from "../../../src/commands/diagnose/facts.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import { textAt } from "../../../src/core/json/json.ts";
 import { type Kind, type KubeObject, labelsOf } from "../../../src/core/kube/kube.ts";
@@ -31,7 +31,7 @@ export interface FakeCluster {
 }
 
 interface Options {
-  readonly logs?: readonly LogEnd[];
+  readonly logs?: readonly LogTail[];
   /** Kinds that may not be read. */
   readonly forbidden?: readonly string[];
 }

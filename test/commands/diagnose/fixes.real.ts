@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import type { Next } from "../../../src/commands/diagnose/finding.ts";
+import type { NextStep } from "../../../src/commands/diagnose/finding.ts";
 import { formatCommand } from "../../../src/commands/diagnose/gather/command.ts";
 import { at, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { startKubelet } from "../../cluster/kubelet.ts";
@@ -84,7 +84,7 @@ function testFix(fault: Fixed): void {
 /** One person types one command at a time. */
 let chat: Promise<unknown> = Promise.resolve();
 
-async function carryOut(fix: Next): Promise<void> {
+async function carryOut(fix: NextStep): Promise<void> {
   if (fix.kind === "edit") {
     const [, ...words] = (fix.paste ?? "").match(/'[^']*'|\S+/g) ?? [];
     await bed.admin(...words.map((word) => word.replaceAll("'", "")));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
+import { collectFacts } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
@@ -16,7 +16,7 @@ async function diagnosed(objects: readonly KubeObject[], without: readonly strin
   const kind = await cluster.kindOfManifest("apps/v1", "Deployment");
   assert.ok(!isRefusal(kind));
   const place = { cluster: asClusterName("test"), namespace: "shop", name: "checkout", uid: "uid-of-checkout" };
-  const facts = await collect(cluster, new HandClock(now), { kind: "object", object: { ...place, kind } });
+  const facts = await collectFacts(cluster, new HandClock(now), { kind: "object", object: { ...place, kind } });
   assert.ok(!isRefusal(facts));
   return { asked, diagnosis: diagnose({ ...facts, signals: [] }) };
 }

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
-import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
+import { collectFacts } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -49,7 +49,7 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
   if (cluster === null) throw new Error("the cluster is not open");
   const factsOf = async (target: Target, afterMs = laterMs): Promise<Facts> => {
     const later = { ...systemClock, now: () => systemClock.now() + afterMs };
-    const facts = await collect(cluster, later, target);
+    const facts = await collectFacts(cluster, later, target);
     if (isRefusal(facts)) throw new Error(facts.message);
     // The nodes would have renewed their leases by then.
     const unread = facts.unread.filter((one) => !one.includes("silent nodes"));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FactSource } from "../../../src/commands/diagnose/gather/fact-source.ts";
-import { gatherAlone, gatherShared, judge } from "../../../src/commands/diagnose/gather/shared-work.ts";
+import { diagnoseCached, gatherShared, gatherUnshared } from "../../../src/commands/diagnose/gather/shared-work.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
@@ -43,10 +43,10 @@ for (const target of [workload, { kind: "cluster", cluster: name }] as const) {
   test(`ten people share one diagnosis of the ${target.kind} for a second, and each makes each read once`, async () => {
     const { clock, person, ask } = oneCluster(target);
     const alone = person();
-    await ask(alone, gatherAlone);
+    await ask(alone, gatherUnshared);
     const people = Array.from({ length: 10 }, () => person());
     const all = await Promise.all(people.map((one) => ask(one)));
-    assert.equal(new Set(all.map((facts) => judge(facts, { signals: [], unread: [] }))).size, 1);
+    assert.equal(new Set(all.map((facts) => diagnoseCached(facts, { signals: [], unread: [] }))).size, 1);
     for (const { asked } of people) assert.deepEqual(asked, alone.asked);
     clock.advance(1_000);
     assert.notEqual(await ask(person()), all[0]);
@@ -59,7 +59,7 @@ for (const target of [workload, { kind: "cluster", cluster: name }] as const) {
       const limited = hidden === "logs" ? { ...few, shared: { ...few.shared, logs: denied("Ben") } } : few;
       const [first, second] = await Promise.all([ask(person()), ask(limited)]);
       assert.match(JSON.stringify(first.logs), /private/);
-      assert.deepEqual(second, await ask(limited, gatherAlone), hidden);
+      assert.deepEqual(second, await ask(limited, gatherUnshared), hidden);
     }
   });
 }
@@ -115,6 +115,6 @@ test("a refusal is not shared, and nobody waits more than a second for another's
 test("what outside systems told one person is not in another's diagnosis", async () => {
   const { person, ask } = oneCluster();
   const facts = await ask(person());
-  assert.ok(judge(facts, { signals: [], unread: ["Only for Ana."] }).unread.includes("Only for Ana."));
-  assert.ok(!judge(facts, { signals: [], unread: [] }).unread.includes("Only for Ana."));
+  assert.ok(diagnoseCached(facts, { signals: [], unread: ["Only for Ana."] }).unread.includes("Only for Ana."));
+  assert.ok(!diagnoseCached(facts, { signals: [], unread: [] }).unread.includes("Only for Ana."));
 });

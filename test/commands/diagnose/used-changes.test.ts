@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { UsedChange } from "../../../src/commands/diagnose/facts.ts";
-import { usedChanges } from "../../../src/commands/diagnose/gather/changes.ts";
+import { readSettingChanges } from "../../../src/commands/diagnose/gather/changes.ts";
 import type { Cluster } from "../../../src/core/ports/clusters.ts";
 import type { RecentChange, SeenChanges } from "../../../src/core/ports/recent-changes.ts";
 import { HandClock } from "../../support/hand-clock.ts";
@@ -90,7 +90,7 @@ test("only what pods use is asked for, and a cluster that does not say keeps nob
   };
   const answer = { changes: [seen] } as unknown as SeenChanges;
   const cluster = (changes: Cluster["changes"]) => ({ changes }) as Cluster;
-  const found = await usedChanges(
+  const found = await readSettingChanges(
     cluster(async ({ about }) => {
       assert.deepEqual(about, [settings]);
       return answer;
@@ -102,7 +102,7 @@ test("only what pods use is asked for, and a cluster that does not say keeps nob
     found.map(({ by, pods }) => [by, pods]),
     [["Request r-4k7m2qx", [podNamed("checkout-1-a")]]],
   );
-  const late = usedChanges(
+  const late = readSettingChanges(
     cluster(() => new Promise(() => undefined)),
     clock,
     facts,

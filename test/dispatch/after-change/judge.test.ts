@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import type { TrafficPoint } from "../../../src/core/ports/gauge.ts";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
 import { isChangedSince, specFingerprint } from "../../../src/dispatch/after-change/changed-since.ts";
-import type { Finding, Moment } from "../../../src/dispatch/after-change/finding.ts";
+import type { CheckTiming, Finding } from "../../../src/dispatch/after-change/finding.ts";
 import { judgeAll, judgeWorkload, type Reading } from "../../../src/dispatch/after-change/judge.ts";
 import { judgeErrors } from "../../../src/dispatch/after-change/judge-errors.ts";
 import { nextVerdict } from "../../../src/dispatch/after-change/next-verdict.ts";
@@ -14,7 +14,7 @@ import { judgeHealth } from "../../../src/kubernetes/health/judge.ts";
 
 const minute = 60_000;
 const startedAt = 1_000 * minute;
-const moment = (minutes: number, over: Partial<Moment> = {}): Moment => ({
+const moment = (minutes: number, over: Partial<CheckTiming> = {}): CheckTiming => ({
   now: startedAt + minutes * minute,
   startedAt,
   endedAt: startedAt + minute,
@@ -23,8 +23,8 @@ const moment = (minutes: number, over: Partial<Moment> = {}): Moment => ({
   isFinal: minutes >= 11,
   ...over,
 });
-const rolling = (minutes: number): Moment => moment(minutes, { state: "verifying", endedAt: null });
-const shortly = (minutes: number): Moment => moment(minutes, { endedAt: startedAt, windowMs: minute });
+const rolling = (minutes: number): CheckTiming => moment(minutes, { state: "verifying", endedAt: null });
+const shortly = (minutes: number): CheckTiming => moment(minutes, { endedAt: startedAt, windowMs: minute });
 
 const stamp = (minutes: number): string => new Date(startedAt + minutes * minute).toISOString();
 const well = {
@@ -74,7 +74,7 @@ function podOf(
   };
 }
 
-type Read = (when: Moment) => Reading;
+type Read = (when: CheckTiming) => Reading;
 
 const reading =
   (given: readonly Pod[], over: Partial<Reading> = {}, replicas = 2): Read =>
@@ -107,7 +107,7 @@ function errors(
 }
 const down = { kind: "missing", why: "Prometheus gave no metrics" } as const;
 
-const cases: readonly (readonly [string, Read, Moment, Finding["kind"]])[] = [
+const cases: readonly (readonly [string, Read, CheckTiming, Finding["kind"]])[] = [
   ["new pods crash", reading([old, old, crashing]), rolling(0.2), "worse"],
   [
     "a new pod restarts and is ready between",

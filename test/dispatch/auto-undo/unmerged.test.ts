@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
 import type { Request } from "../../../src/core/records/request.ts";
-import { recordFound } from "../../../src/dispatch/after-change/record.ts";
+import { recordCheck } from "../../../src/dispatch/after-change/record.ts";
 import { checkUndoAgain } from "../../../src/dispatch/auto-undo/as-approved.ts";
-import { interrupt } from "../../../src/dispatch/execute/execute.ts";
+import { stopEarlierWatches } from "../../../src/dispatch/execute/execute.ts";
 import type { ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
 import { verifying } from "../../approvals/fixtures.ts";
@@ -50,7 +50,7 @@ test("an undo ends the watch of its change only with its merge", async () => {
     [{ landed }, "superseded"],
   ] as const) {
     const { change, undo } = await staged(commit);
-    await interrupt({ deps, watchers: new Map() } as unknown as ExecutionContext, undo);
+    await stopEarlierWatches({ deps, watchers: new Map() } as unknown as ExecutionContext, undo);
     assert.equal((await current(store, change)).state, state);
   }
 });
@@ -61,6 +61,6 @@ test("Guarantee (git): The pull request of an undo is not merged once the harm i
   const beforeMerge = async () =>
     codeOf(await checkUndoAgain({ store, clusters, ports: {} as never }, undo, undo.plan));
   assert.equal(await beforeMerge(), "not refused");
-  await recordFound(deps, change, { verdict: verdict("same") });
+  await recordCheck(deps, change, { verdict: verdict("same") });
   assert.equal(await beforeMerge(), "no-exact-undo");
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Request } from "../../../src/core/records/request.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";
-import { finishExecution, interrupt } from "../../../src/dispatch/execute/execute.ts";
+import { finishExecution, stopEarlierWatches } from "../../../src/dispatch/execute/execute.ts";
 import { handOverWatchers } from "../../../src/dispatch/execute/verify.ts";
 import type { ApplyOutcome, ExecutionContext, Watchers } from "../../../src/dispatch/handling.ts";
 import { executing, held, verifying } from "../../approvals/fixtures.ts";
@@ -29,9 +29,9 @@ test("only a request that was typed as a verb that stops supersedes an earlier o
   const verbs = new Map([["rollback", { stops: true }]]);
   const acting = { deps: { ...deps, verbs }, watchers: new Map() } as unknown as ExecutionContext;
   const typedAs = { ...makeQuestion({ verb: "promote" }), step: "promote" };
-  await interrupt(acting, { ...request, plan: { ...request.plan, typedAs } });
+  await stopEarlierWatches(acting, { ...request, plan: { ...request.plan, typedAs } });
   assert.equal((await current(store, earlier)).state, "verifying");
-  await interrupt(acting, request);
+  await stopEarlierWatches(acting, request);
   assert.equal((await current(store, earlier)).state, "superseded");
 });
 

@@ -5,7 +5,7 @@ import type { Change, Plan } from "../../../src/core/records/plan.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import type { Deps } from "../../../src/dispatch/deps.ts";
-import { actAs, type JobOutcome, planAgain } from "../../../src/dispatch/execute/context.ts";
+import { contextAsRequester, type JobOutcome, planAgain } from "../../../src/dispatch/execute/context.ts";
 import { execute } from "../../../src/dispatch/execute/execute.ts";
 import type { ExecutionDeps } from "../../../src/dispatch/handling.ts";
 import { approved } from "../../approvals/fixtures.ts";
@@ -75,7 +75,7 @@ export async function stage(store: Store, staging: Staging = {}): Promise<Staged
   } as unknown as Partial<Deps>);
   const checks = { noteBefore: async () => undefined };
   const executing = { deps, checks, portsFor: () => ({ clusters }), watchers: new Map() } as unknown as ExecutionDeps;
-  const acting = await actAs(executing, approved());
+  const acting = await contextAsRequester(executing, approved());
   const plan = isRefusal(acting) ? acting : await planAgain(acting, approved());
   if (isRefusal(plan)) assert.fail(plan.message);
   const { digest } = plan;

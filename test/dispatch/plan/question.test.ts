@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { undoIfWorseParam } from "../../../src/core/verbs/undo-if-worse.ts";
-import { aboutPlan, alsoAsked, withoutDocuments } from "../../../src/dispatch/plan/question.ts";
+import { otherVerbQuestions, planScope, withoutDocuments } from "../../../src/dispatch/plan/question.ts";
 
 const aboutRisks = (...risks: readonly object[]) =>
-  aboutPlan({ changes: [], risks } as never, { environmentOf: () => "", clustersOf: () => [] });
+  planScope({ changes: [], risks } as never, { environmentOf: () => "", clustersOf: () => [] });
 
 const [owned, bad] = [{ kind: "helm-owns" }, { kind: "bad-revision" }];
 
@@ -25,7 +25,7 @@ test("a verb that both the plan and the definition name is asked about once, wit
   const verb = { action: { alsoDecidedAs: ["scale", "restart"] }, invocation: { args: { target: "checkout" } } };
   const plan = { changes: [], alsoDecidedAs: { verb: "scale", args: { replicas: "0" } } };
   assert.deepEqual(
-    alsoAsked(verb as never, plan as never, aboutRisks()).map(({ verb, args }) => [verb, args]),
+    otherVerbQuestions(verb as never, plan as never, aboutRisks()).map(({ verb, args }) => [verb, args]),
     [
       ["scale", { replicas: "0" }],
       ["restart", { target: "checkout" }],

@@ -6,8 +6,8 @@ import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import {
   endRetryDelayMs,
-  nextWarning,
-  warningDue,
+  findDueWarning,
+  nextWarningOrPollAt,
   warningLeadTimes,
 } from "../../../src/features/access/model/grant-jobs.ts";
 import { type GrantEvent, stepGrant } from "../../../src/features/access/model/grant-lifecycle.ts";
@@ -123,9 +123,9 @@ test("holders are warned ten minutes before the end, of long grants an hour befo
     [4 * hour - 10 * minute, 10 * minute],
     [4 * hour, null],
   ] as const)
-    assert.equal(warningDue(long, now + at), due, String(at));
-  assert.equal(nextWarning(long, now + 3 * hour - minute), now + 3 * hour);
-  assert.equal(nextWarning(long, now + 4 * hour - minute), null, "the end comes first");
+    assert.equal(findDueWarning(long, now + at), due, String(at));
+  assert.equal(nextWarningOrPollAt(long, now + 3 * hour - minute), now + 3 * hour);
+  assert.equal(nextWarningOrPollAt(long, now + 4 * hour - minute), null, "the end comes first");
 });
 
 test("an end that does not come about is tried at once, then ever more seldom, and at least once a minute", () => {

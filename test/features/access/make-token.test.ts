@@ -5,7 +5,7 @@ import { objectChanges, type Plan } from "../../../src/core/records/plan.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { ExecutionContext } from "../../../src/dispatch/handling.ts";
-import { makeTokenFirst } from "../../../src/features/access/make-token.ts";
+import { createTokenBeforeBinding } from "../../../src/features/access/make-token.ts";
 import { executing, held } from "../../approvals/fixtures.ts";
 import { minute, start } from "../../approvals/make.ts";
 import { forbidden } from "../../dispatch/execute/samples.ts";
@@ -49,7 +49,7 @@ async function beforeBinding(credential = "token") {
     };
     const { clusters } = scriptedObject({ reads: [world.secret], more: { tokenFor } });
     const acting = { deps: jobDeps(store, { checkChangesAllowed: () => world.locked }), clusters } as ExecutionContext;
-    const cutShort = await makeTokenFirst(acting, request, { index, holder: held, isResumed });
+    const cutShort = await createTokenBeforeBinding(acting, request, { index, holder: held, isResumed });
     const storedUntil = await store.grantTokens.expiresAt(id);
     return { asked, storedUntil, says: cutShort && `${cutShort.kind}: ${cutShort.message}` };
   }

@@ -12,7 +12,7 @@ import { commandsAs } from "../../../src/core/verbs/command-text.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { findCredentials } from "../../../src/features/approval-service/model/credentials.ts";
 import { readApprovalBody } from "../../../src/features/approval-service/model/request-body.ts";
-import { statement } from "../../../src/features/approval-service/model/verb.ts";
+import { statementAction } from "../../../src/features/approval-service/model/verb.ts";
 import { migration } from "../../support/caller.ts";
 
 const body = (more: object) => JSON.stringify({ ...migration, ...more });
@@ -74,7 +74,7 @@ test("Guarantee (statements): The approval service detects credentials and other
 
 function viewOf(parameters: object, more: object = {}) {
   const args = { ...migration, caller: "ci", key: "k", digest: "sha256:0", parameters: JSON.stringify(parameters) };
-  const draft = statement.decide?.(null, { ...args, ...more }, {
+  const draft = statementAction.decide?.(null, { ...args, ...more }, {
     person: { account: { userId: "U1" } },
   } as CommandContext);
   assert.ok(draft !== undefined && !isRefusal(draft));

@@ -10,7 +10,7 @@ import { parse } from "../../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../../src/dispatch/parse/parsed.ts";
 import { toVerbEntry } from "../../../src/dispatch/parse/usage.ts";
 import { exampleText } from "../../../src/dispatch/parse/whole-command.ts";
-import { split } from "../../../src/features/forms/compound.ts";
+import { splitValues } from "../../../src/features/forms/compound.ts";
 import { fieldHint, fieldLabel } from "../../../src/features/forms/labels.ts";
 import { allQuestions, formQuestions } from "../../../src/features/forms/questions.ts";
 import {
@@ -83,7 +83,7 @@ test("Guarantee (slack): A value in a form stays the value of its field, and nev
       fc.pre(!(isParted && checkValues(base, given).size > 0) && !/\//.test(given.release ?? ""));
       const { typed, reason, ...rest } = withValues(base, given);
       assert.deepEqual(rest, { action, dryRun: false, share: false, cluster: null, namespace: null });
-      assert.deepEqual({ ...split(action.name, typed), ...(reason === null ? {} : { reason }) }, { ...values });
+      assert.deepEqual({ ...splitValues(action.name, typed), ...(reason === null ? {} : { reason }) }, { ...values });
     }),
     { numRuns: runs(5_000) },
   );

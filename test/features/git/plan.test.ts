@@ -1,7 +1,7 @@
 // Tests the pure parts of planning a commit: the expected live object and the followed sources.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { followedBy } from "../../../src/features/git/plan/follows.ts";
+import { followedSources } from "../../../src/features/git/plan/follows.ts";
 import { mergeValue } from "../../../src/features/git/plan/objects.ts";
 
 test("the expected object keeps defaults and injected containers, and loses what Git drops", () => {
@@ -16,7 +16,7 @@ test("the expected object keeps defaults and injected containers, and loses what
 test("the source with values comes before the chart, and a Flux tag is no branch", () => {
   const repository = { matches: (url: string) => url.startsWith("ours") };
   const revisions = (object: object, related: readonly object[] = []) =>
-    followedBy({ object, related } as never, [repository as never]).map((one) => one.revision);
+    followedSources({ object, related } as never, [repository as never]).map((one) => one.revision);
   const sources = [
     { repoURL: "ours/chart", targetRevision: "v1" },
     { repoURL: "theirs", targetRevision: "x" },

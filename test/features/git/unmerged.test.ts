@@ -6,7 +6,7 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { isBeingChecked } from "../../../src/dispatch/after-change/check.ts";
 import { commitStepParts } from "../../../src/dispatch/render/commit-steps.ts";
 import { pastChangesPort } from "../../../src/dispatch/request/past-changes.ts";
-import { createRun, type Subject } from "../../../src/features/git/run/run.ts";
+import { type CommitSubject, createRun } from "../../../src/features/git/run/run.ts";
 
 const change = { kind: "commit", delivery: "pullRequest", system: "gitea", identity: "a", repository: "acme/deploy" };
 
@@ -23,7 +23,7 @@ test("Guarantee (git): A pull request counts as a change only from its merge on"
       requests: { list: async () => [request] },
       incidents: { privateIncidentsFor: async () => new Set() },
     };
-    const past = await pastChangesPort({ store } as unknown as Subject["deps"]).list("coupons");
+    const past = await pastChangesPort({ store } as unknown as CommitSubject["deps"]).list("coupons");
     return [isBeingChecked(request), changeStartedAt(request), past.length];
   };
   assert.deepEqual(await counts("proposed", {}), [false, null, 0]);
@@ -53,7 +53,10 @@ test("Guarantee (git): A commit runs only on the server and in the repository th
   const same = { system: "gitea", identity: "a", settings: { name: "acme/deploy" } };
   const isRefused = (other: object) =>
     isRefusal(
-      createRun({ change, deps: { systems: { repositories: () => [{ ...same, ...other }] } } } as unknown as Subject),
+      createRun({
+        change,
+        deps: { systems: { repositories: () => [{ ...same, ...other }] } },
+      } as unknown as CommitSubject),
     );
   const others = [{}, { system: "gitea/other" }, { identity: "b" }, { settings: { name: "acme/other" } }];
   assert.deepEqual(others.map(isRefused), [false, true, true, true]);

@@ -5,7 +5,11 @@ import { incidents } from "../../../src/config/sections/incidents.ts";
 import { parseFiredAlert } from "../../../src/core/alerts/fired-alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
 import { type Judgement, judgeSample } from "../../../src/features/incidents/model/impact/judge.ts";
-import { metricCandidates, readMetric, troubledMetric } from "../../../src/features/incidents/model/impact/metric.ts";
+import {
+  findTroubledMetric,
+  metricCandidates,
+  readMetric,
+} from "../../../src/features/incidents/model/impact/metric.ts";
 import { impactText } from "../../../src/features/incidents/model/impact/text.ts";
 import { applyAct } from "../../../src/features/incidents/model/lifecycle.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
@@ -31,7 +35,7 @@ function plot(lines, unit = "share") {
 
 function judged(picture, { incident = opened, kind = "errors", pods = ready } = {}) {
   const candidate = metricCandidates(incident).find((one) => one.kind === kind);
-  const metric = troubledMetric(candidate, picture, incident);
+  const metric = findTroubledMetric(candidate, picture, incident);
   return judgeSample(undefined, {
     at: picture.untilMs,
     pods,

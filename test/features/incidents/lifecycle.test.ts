@@ -5,7 +5,7 @@ import { incidents } from "../../../src/config/sections/incidents.ts";
 import { parseFiredAlert } from "../../../src/core/alerts/fired-alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
 import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
-import { withWorst, worstAlert } from "../../../src/features/incidents/model/alerts.ts";
+import { withWorstAlert, worstAlert } from "../../../src/features/incidents/model/alerts.ts";
 import { escalationDue, reminderDue, responseDue } from "../../../src/features/incidents/model/due.ts";
 import { applyAct } from "../../../src/features/incidents/model/lifecycle.ts";
 import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
@@ -61,10 +61,10 @@ test("Guarantee (incidents): A severity stops relaxing rules when the incident m
 test("an alert raises a proposed severity, and neither lowers it nor overrules a person", () => {
   const rated = (severity) => worstAlert([alertOf({ alertname: "constructor", severity })], config, {});
   assert.deepEqual(
-    ["Critical", "p0", "info", "odd"].map((one) => withWorst(opened(), rated(one), 0).incident.severity),
+    ["Critical", "p0", "info", "odd"].map((one) => withWorstAlert(opened(), rated(one), 0).incident.severity),
     ["P1", "P0", "P2", "P2"],
   );
-  assert.equal(withWorst(after({ kind: "severity", severity: "P3" }), rated("P0"), 0).incident.severity, "P3");
+  assert.equal(withWorstAlert(after({ kind: "severity", severity: "P3" }), rated("P0"), 0).incident.severity, "P3");
 });
 
 test("the impact is an earlier one once the alerts have ended or the incident is mitigated", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
-import { casesContext, questionFor, readCommand } from "../../../src/cli/policy-question.ts";
+import { buildSimulatedQuestion, casesContext, readCommand } from "../../../src/cli/policy-question.ts";
 import { readGiven } from "../../../src/cli/policy-tests/given.ts";
 import { given } from "../../../src/cli/policy-tests/schema.ts";
 import { readConfig } from "../../../src/cli/settings.ts";
@@ -25,7 +25,7 @@ function decide(policy: object, healthy?: object): string {
   const one = readSetting(given, { command: "promote shop/web to production", ...(healthy && { healthy }) });
   const read = readGiven(one, [], casesContext(config));
   assert.deepEqual(read.problems, []);
-  return decidePolicy(config.policy, questionFor(config, read.given)).kind;
+  return decidePolicy(config.policy, buildSimulatedQuestion(config, read.given)).kind;
 }
 
 const allow = (when: object) => ({ name: "allowed", when, allow: true });

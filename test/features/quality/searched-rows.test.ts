@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { searchLogs } from "../../../src/commands/cluster/logs/search-logs.ts";
 import type { LogLine, LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
-import { searchIn } from "../../../src/integrations/system/log-search.ts";
+import { createCheckedLogs } from "../../../src/integrations/system/log-search.ts";
 import type { LogSystem } from "../../../src/integrations/system/log-system.ts";
 import { resultOf, rows } from "./results.ts";
 
@@ -36,7 +36,7 @@ const system: LogSystem = {
 
 async function shown(server: LogSystem, text: string, pods: string | null = null): Promise<string> {
   const sought = { text, level: null, namespace: "data", cluster: null, pods, fromMs: 0, untilMs: 60_000 };
-  const answer = await searchLogs(searchIn(server, {}), sought);
+  const answer = await searchLogs(createCheckedLogs(server, {}), sought);
   assert.ok(!isRefusal(answer), JSON.stringify(answer));
   return [...answer.lines, ...answer.patterns].map((one) => one.text).join("\n");
 }

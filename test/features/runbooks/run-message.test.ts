@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Step } from "../../../src/core/records/planned-runbook.ts";
 import type { Run } from "../../../src/core/records/run.ts";
 import { runMessage } from "../../../src/features/runbooks/model/run-message.ts";
-import { afterResult, moveTo } from "../../../src/features/runbooks/state-machine.ts";
+import { applyStepResult, moveToStep } from "../../../src/features/runbooks/state-machine.ts";
 
 const step = (name: string, role = "step") => ({ name, role, says: name, onFailure: "stop", work: {} }) as Step;
 const procedure = { steps: [step("a"), step("b"), step("c"), step("clean", "finally")], objectives: {} };
@@ -24,7 +24,8 @@ const queued = {
   failed: [],
 } as unknown as Run;
 
-const after = (run: Run, outcome: "done" | "failed"): Run => afterResult(procedure, run, { ...run.turn, outcome }, 0);
+const after = (run: Run, outcome: "done" | "failed"): Run =>
+  applyStepResult(procedure, run, { ...run.turn, outcome }, 0);
 
 function stepsOf(run: Run): string {
   const steps = runMessage(run).parts.flatMap((part) => (part.kind === "steps" ? part.steps : []));
@@ -32,7 +33,7 @@ function stepsOf(run: Run): string {
 }
 
 test("steps that are still to come wait, and after a failure they are skipped", () => {
-  const first = moveTo(procedure, queued, 0, 0);
+  const first = moveToStep(procedure, queued, 0, 0);
   const second = after(first, "done");
   const failed = after(second, "failed");
   assert.deepEqual([queued, first, second, failed, after(failed, "done")].map(stepsOf), [

@@ -10,7 +10,7 @@ import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { accountOfChannel } from "../../../src/features/watches/subscriptions/account.ts";
 import { Annotations } from "../../../src/features/watches/subscriptions/annotations.ts";
 import { declaredWatches } from "../../../src/features/watches/subscriptions/declared.ts";
-import { checkLimits, maxInChannel, maxTyped } from "../../../src/features/watches/subscriptions/limits.ts";
+import { checkLimits, maxFromCommands, maxInChannel } from "../../../src/features/watches/subscriptions/limits.ts";
 import { selectorMatches } from "../../../src/kubernetes/selectors/matches.ts";
 import { makePerson } from "../../approvals/make.ts";
 import { configText } from "../../cli/config.ts";
@@ -98,7 +98,7 @@ test("a channel that was renamed keeps its own account", async () => {
 test("the limits refuse one more watch, and no change of one", () => {
   const many = (count: number, channelOf: (index: number) => string) =>
     Array.from({ length: count }, (_, index) => ({ id: `w-${index}`, source: "command", channelId: channelOf(index) }));
-  for (const stored of [many(maxInChannel, () => "C0"), many(maxTyped, (index) => `C${index}`)]) {
+  for (const stored of [many(maxInChannel, () => "C0"), many(maxFromCommands, (index) => `C${index}`)]) {
     assert.equal(checkLimits(stored, [{ id: "new", channelId: "C0" }])?.code, "too-many-watches");
     assert.equal(checkLimits(stored, [stored[0]]), null);
     assert.equal(checkLimits(stored.slice(1), [{ id: "new", channelId: "C0" }]), null);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { dayMs, hourMs, minuteMs } from "../../../src/core/time/duration.ts";
-import { firstNotified, judgeNews } from "../../../src/features/watches/notices/needs-new-message.ts";
+import { initialNotifiedState, judgeNews } from "../../../src/features/watches/notices/needs-new-message.ts";
 import { groupImpact } from "../../../src/features/watches/topics/alerts/groups.ts";
 import { declare, open, over, startChannel } from "./channel.ts";
 
@@ -34,12 +34,12 @@ for (const [what, told, state, minutes, seen, isNews] of [
   ["an alert that returns for another node", alerts("warning", "a"), "over", 5, alerts("warning", "b"), true],
 ])
   test(`${what} is ${isNews ? "a new message" : "an edit"}`, () => {
-    const before = { state, muted: null, notified: firstNotified(told, 0) };
+    const before = { state, muted: null, notified: initialNotifiedState(told, 0) };
     assert.equal(judgeNews(before, seen, minutes * minuteMs).isNews, isNews);
   });
 
 test("an alert that outlasts its silence is news, and so is the return of what an earlier release stored", () => {
-  const before = { state: "open", muted: null, notified: firstNotified(alerts("warning", "a"), dayMs) };
+  const before = { state: "open", muted: null, notified: initialNotifiedState(alerts("warning", "a"), dayMs) };
   const silenced = judgeNews(before, alerts("warning"), dayMs + 1);
   assert.equal(silenced.isNews, false);
   assert.equal(

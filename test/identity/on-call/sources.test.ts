@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { fakePagerDuty } from "../../../demo/fakes/pagerduty/fake.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { rotation } from "../../../src/identity/on-call/rotation.ts";
+import { rotationSource } from "../../../src/identity/on-call/rotation.ts";
 import { ical } from "../../../src/integrations/ical/index.ts";
 import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
 import { firstHandover, known, onCallContract, override, weekMs } from "../../contracts/on-call.ts";
@@ -19,7 +19,7 @@ const rotationConfig = {
   overrides: [{ userId: "U0DANA", ...override }],
 };
 
-onCallContract("a rotation", async () => rotation(rotationConfig));
+onCallContract("a rotation", async () => rotationSource(rotationConfig));
 onCallContract("a calendar", async (t) => calendarOf(t, await serve(t, shiftsCalendar)));
 onCallContract("PagerDuty", async (t) => pagerDuty(t, await serveFake(t, fakePagerDuty(pagerDutyEntries()))));
 
@@ -131,7 +131,7 @@ function pagerDuty(t: TestContext, api: TlsApi) {
   return portOf(t, pagerduty, api, { settings: { name: "leads", schedule: "PI7DH85", people: known } });
 }
 
-async function unknownReason(asked: ReturnType<ReturnType<typeof rotation>["between"]>): Promise<string> {
+async function unknownReason(asked: ReturnType<ReturnType<typeof rotationSource>["between"]>): Promise<string> {
   const shifts = await asked;
   assert.ok(isRefusal(shifts), JSON.stringify(shifts));
   assert.equal(shifts.code, "schedule-unknown");

@@ -14,7 +14,7 @@ import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
-import { nextText } from "../../../src/integrations/dataos/cron.ts";
+import { formatNextTimes } from "../../../src/integrations/dataos/cron.ts";
 import { effects } from "../../../src/integrations/dataos/effects.ts";
 import { withValue } from "../../../src/integrations/dataos/resource.ts";
 import { type ResourceSettings, system } from "../../../src/integrations/dataos/system.ts";
@@ -244,10 +244,10 @@ test("the undo of a change of size, schedule or scaling cron puts back what was 
 
 test("next times are in the cron's own zone, across a change of the clocks, and end with endOn", () => {
   const berlin = { cron: "30 2 * * *", timezone: "Europe/Berlin" };
-  assert.equal(nextText(berlin, friday), "2026-03-28 02:30, 2026-03-29 03:00, 2026-03-30 02:30");
-  assert.equal(nextText({ cron: "5/10 * * * *" }, friday, 2), "2026-03-27 12:05, 2026-03-27 12:15");
-  assert.equal(nextText({ ...berlin, endOn: "2026-03-01T00:00:00Z" }, friday), "never: it has ended");
-  assert.match(nextText({ cron: "0 0 L * *" }, friday), /^unknown/);
+  assert.equal(formatNextTimes(berlin, friday), "2026-03-28 02:30, 2026-03-29 03:00, 2026-03-30 02:30");
+  assert.equal(formatNextTimes({ cron: "5/10 * * * *" }, friday, 2), "2026-03-27 12:05, 2026-03-27 12:15");
+  assert.equal(formatNextTimes({ ...berlin, endOn: "2026-03-01T00:00:00Z" }, friday), "never: it has ended");
+  assert.match(formatNextTimes({ cron: "0 0 L * *" }, friday), /^unknown/);
 });
 
 test("limits count the most pods that a manifest asks for, and a deletion", async () => {

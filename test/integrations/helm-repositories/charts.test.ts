@@ -8,9 +8,9 @@ import { partsNeedingApproval } from "../../../src/config/approved-sections.ts";
 import { chartRepositoriesFor } from "../../../src/core/ports/chart-system.ts";
 import type { ReleaseChange } from "../../../src/core/records/helm.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { affectedTargets, type StepInvoked } from "../../../src/features/runbooks/plan-step.ts";
+import { affectedTargets, type InvokedStep } from "../../../src/features/runbooks/plan-step.ts";
 import { findEntry } from "../../../src/integrations/helm-repositories/index-entry.ts";
-import { chartsFor, pinnedChart } from "../../../src/integrations/kubernetes/helm/chart-source.ts";
+import { pinnedChart, resolveCharts } from "../../../src/integrations/kubernetes/helm/chart-source.ts";
 import { openManifests } from "../../../src/integrations/yaml/manifests.ts";
 import { plainTextOf } from "../../commands/make.ts";
 import { serveFiles, tarball } from "../../support/chart-repository.ts";
@@ -42,7 +42,7 @@ async function chosen(
   { of = release as object, version = "1.0.0", cluster = "production" } = {},
 ) {
   const wanted = { assignments: [], version, approved: undefined, repositories: repositoriesOf(entries, cluster) };
-  const charts = await chartsFor({ ...of }, wanted, manifests);
+  const charts = await resolveCharts({ ...of }, wanted, manifests);
   return isRefusal(charts) ? plainTextOf(charts) : (charts.next.pin?.repository ?? "stored");
 }
 
@@ -92,7 +92,7 @@ test("Guarantee (delivery): The approval of a run covers only the archive that a
   const reach = (args: object, digest: string) => {
     const step = { invoked: { targets: {}, invocation: { args } }, ports: { clusters: new Map() } };
     const change = { kind: "release", name: "shop", chart: { ...metadata, repository: "ours", digest } };
-    return affectedTargets(step as unknown as StepInvoked, [change as ReleaseChange]);
+    return affectedTargets(step as unknown as InvokedStep, [change as ReleaseChange]);
   };
   const [version, values] = [{ version: "1.0.0" }, { set: "replicas=3" }];
   assert.notDeepEqual(await reach(version, "sha256:a"), await reach(version, "sha256:b"));

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
-import { acceptedOnly } from "../../../src/integrations/kubernetes/accepted-only.ts";
+import { createIdentityGuard } from "../../../src/integrations/kubernetes/accepted-only.ts";
 import { Api, defaultTiming, type Http } from "../../../src/integrations/kubernetes/api.ts";
 import { Identity } from "../../../src/integrations/kubernetes/identity.ts";
 import type { ApiRequest } from "../../../src/integrations/kubernetes/request.ts";
@@ -24,7 +24,7 @@ function scene() {
   const identity = new Identity(api, async (uid) =>
     uid === "accepted" ? null : refuse("cluster-replaced", "Other.", ""),
   );
-  const accepted = acceptedOnly(identity, { now: () => state.now } as Clock);
+  const accepted = createIdentityGuard(identity, { now: () => state.now } as Clock);
   const writer = api.through(accepted.wrap);
   const ask = (method: ApiRequest["method"]): ApiRequest => ({ method, path: "/api/v1/things/a", deadlineMs: 10_000 });
   const send = async (method: ApiRequest["method"]): Promise<string> => {

@@ -13,9 +13,9 @@ import {
   registrationId,
   resourceEffect,
 } from "../../../src/integrations/operators/resource-effect.ts";
-import { serverNamed } from "../../../src/integrations/operators/resources.ts";
+import { requireServer } from "../../../src/integrations/operators/resources.ts";
 import { silentForMs } from "../../../src/integrations/operators/watch.ts";
-import { heldMs, maxAttempts } from "../../../src/operator-kit/advance.ts";
+import { attemptHoldMs, maxAttempts } from "../../../src/operator-kit/advance.ts";
 import { natsApiOf } from "../../../src/operator-kit/manifest.ts";
 import type { Operator } from "../../../src/operator-kit/operator.ts";
 import { type Action, commandLifeMs, protocol } from "../../../src/operator-kit/protocol.ts";
@@ -41,7 +41,7 @@ async function stage(t: TestContext, broker: Broker) {
     const read = await readRegistry(on);
     return isRefusal(read) ? assert.fail(read.message) : read;
   };
-  const server = serverNamed(await registry(), name, "export");
+  const server = requireServer(await registry(), name, "export");
   assert.ok(!isRefusal(server));
   async function serve(own: Partial<Operator> = {}, through = broker) {
     const log = { warn: () => undefined };
@@ -166,7 +166,7 @@ export function operatorFailureTests(called: string, broker: Broker): void {
     await soon("it started", async () => runs.length === 1);
     await first.stop();
     await serve();
-    clock.jump(heldMs + 1);
+    clock.jump(attemptHoldMs + 1);
     assert.match(await end(effect("k")), /^reached/);
     assert.equal(runs.length, 1);
   });

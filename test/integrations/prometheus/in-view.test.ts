@@ -5,7 +5,7 @@ import { checkClusterLabel } from "../../../src/cli/doctor/cluster-labels.ts";
 import { narrowToCluster } from "../../../src/core/config/cluster-scope.ts";
 import { buildClusterScope, type ClusterSettings } from "../../../src/core/config/covered-clusters.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { addMatcher, matchersOn } from "../../../src/integrations/prometheus/add-matcher.ts";
+import { addMatcher, findLabelMatchers } from "../../../src/integrations/prometheus/add-matcher.ts";
 import { inView } from "../../../src/integrations/prometheus/in-view.ts";
 import { prometheus } from "../../../src/integrations/prometheus/index.ts";
 import type { Prometheus } from "../../../src/integrations/prometheus/port.ts";
@@ -24,7 +24,7 @@ test("every selector of a query gets the matcher, and nothing else changes", () 
 });
 
 test("a label in a string or a comment is no matcher", () => {
-  assert.deepEqual(matchersOn(`a{d='c="1"',my_c="2",c =~ "3"} # c="4"`, "c"), [["=~", "3"]]);
+  assert.deepEqual(findLabelMatchers(`a{d='c="1"',my_c="2",c =~ "3"} # c="4"`, "c"), [["=~", "3"]]);
 });
 
 test("Guarantee (clusters): A canary is judged only by the request metrics of its own cluster, or not at all", async (t) => {

@@ -7,7 +7,7 @@ import type { Message } from "../../../demo/slack/records.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { Reply } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { inParts } from "../../../src/integrations/slack/render/file-as-text.ts";
+import { splitIntoParts } from "../../../src/integrations/slack/render/file-as-text.ts";
 import { ANA, fakeSurface, type SlackHarness, startSlackHarness } from "../../support/slack-harness.ts";
 
 const BOT = "<@U0CSIGN01>";
@@ -226,14 +226,14 @@ function textOfCode({ blocks }: Message): string {
 describe("a text in parts", () => {
   it("is cut at lines, and where there are none, between letters", () => {
     const text = `${"a".repeat(7_000)}\n${"b".repeat(7_000)}`;
-    assert.deepEqual(inParts(text).parts, text.split("\n"));
+    assert.deepEqual(splitIntoParts(text).parts, text.split("\n"));
     const faces = "😀".repeat(9_000);
-    assert.equal(inParts(faces).parts.join(""), faces);
-    assert.ok(inParts(faces).parts.every((part) => part.isWellFormed()));
+    assert.equal(splitIntoParts(faces).parts.join(""), faces);
+    assert.ok(splitIntoParts(faces).parts.every((part) => part.isWellFormed()));
   });
 
   it("what is more than anybody reads is counted", () => {
-    const { parts, rest } = inParts("x".repeat(1_000_000));
+    const { parts, rest } = splitIntoParts("x".repeat(1_000_000));
     assert.equal(parts.length, 20);
     assert.equal(parts.join("").length + rest, 1_000_000);
   });

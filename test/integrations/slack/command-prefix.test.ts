@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { code, message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { findCommands, sentence } from "../../../src/core/verbs/command-text.ts";
-import { commandPrefix, messageAs, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
+import { commandPrefix, messageWithPrefix, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 import { fakeSurface } from "../../support/slack-harness.ts";
 
 const refusal = refuse("no-such-target", "“/ops x” is not found.", "List them: `/ops get pods -n shop`");
@@ -38,8 +38,8 @@ test("a slash command of another name, and a thread, where Slack takes no slash 
 
 test("code in a message follows too; what needs no change stays the same message", () => {
   const said = message("Type", [{ kind: "text", text: ["Type ", code("/ops unhalt"), " of /ops things"] }]);
-  assert.equal(messageAs(said, commandPrefix("ops", null)), said);
-  assert.deepEqual(messageAs(said, commandPrefix("ops", "1.2")).parts, [
+  assert.equal(messageWithPrefix(said, commandPrefix("ops", null)), said);
+  assert.deepEqual(messageWithPrefix(said, commandPrefix("ops", "1.2")).parts, [
     { kind: "text", text: ["Type ", code("!unhalt"), " of /ops things"] },
   ]);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import { decode, toDelivery } from "../../../src/integrations/slack/receive/decode.ts";
+import { decode, parseDeliveryKey } from "../../../src/integrations/slack/receive/decode.ts";
 
 const home = { enterpriseId: null, teamId: "T1", botUserId: "UBOT", botId: "BBOT", teamName: "Acme" };
 const ts = "1800000000.000100";
@@ -20,7 +20,10 @@ test("an edit by the writer is a command of its own delivery, which remembers th
   assert.ok(incoming.kind === "message");
   assert.equal(incoming.text, "status");
   assert.equal(incoming.origin.deliveryKey, `message:T1:C1:${ts}:edited:${later(60)}`);
-  assert.deepEqual(toDelivery(incoming.origin.deliveryKey), { deliveryKey: `message:T1:C1:${ts}`, isEdited: true });
+  assert.deepEqual(parseDeliveryKey(incoming.origin.deliveryKey), {
+    deliveryKey: `message:T1:C1:${ts}`,
+    isEdited: true,
+  });
   const mention = { ...before, text: "<@UBOT> status", edited: { user: "U1", ts: later(60) }, type: "app_mention" };
   const twice = decode({ type: "event_callback", team_id: "T1", event: { ...mention, channel: "C1" } }, home);
   assert.ok(twice.kind === "message" && twice.origin.deliveryKey === incoming.origin.deliveryKey);

@@ -8,7 +8,7 @@ import { mapMessage } from "../../../src/core/messages/map-message.ts";
 import { type Button, message, type Piece } from "../../../src/core/messages/message.ts";
 import { messageLines } from "../../../src/features/agents/mcp/render.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
+import { comparableText } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
 import { parsePress } from "../../../src/integrations/slack/render/controls.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
@@ -114,7 +114,7 @@ test("a post counts as the bot's own in both forms, and not with another title o
   const { blocks } = fit(withNewerPieces, messageBudget);
   const posts = makeOwnPosts(1, Date);
   posts.wrote("C1", "1", blocks, "final");
-  const isOurs = (json: string) => posts.isOurs("C1", "1", leafLetters({ blocks: JSON.parse(json) }));
+  const isOurs = (json: string) => posts.isOurs("C1", "1", comparableText({ blocks: JSON.parse(json) }));
   assert.equal(isOurs(JSON.stringify(blocks)), true);
   assert.equal(isOurs(JSON.stringify(olderBlocks(blocks, "message"))), true);
   assert.equal(isOurs(JSON.stringify(blocks).replace("undo grow", "approved")), false);

@@ -6,7 +6,7 @@ import { message } from "../../../src/core/messages/message.ts";
 import { openSlackSession, type SlackSession } from "../../../src/integrations/slack/connect.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
+import { comparableText } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 import { memoryOutbox } from "../../support/memory-outbox.ts";
 import {
@@ -101,7 +101,7 @@ test("events that Slack repeats minutes later are about the bot's own versions, 
   const clock = new HandClock();
   const posts = makeOwnPosts(2, clock);
   const isOurs = (ts: string, text: string, at: number) =>
-    posts.isOurs("C1", ts, leafLetters({ blocks: blocksOf(text) }), at);
+    posts.isOurs("C1", ts, comparableText({ blocks: blocksOf(text) }), at);
   for (let step = 0; step < 9; step += 1)
     posts.wrote("C1", "1", blocksOf(`v${step}`), step === 0 ? "posted" : "updated");
   posts.wrote("C1", "2", blocksOf("after"), "updated");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { blocksWithShortcodes } from "../../../demo/slack/shortcodes.ts";
 import { makeOwnPosts } from "../../../src/integrations/slack/own-posts.ts";
-import { leafLetters } from "../../../src/integrations/slack/receive/comparable-text.ts";
+import { comparableText } from "../../../src/integrations/slack/receive/comparable-text.ts";
 import { renderParts } from "../../../src/integrations/slack/render/blocks.ts";
 import { icons } from "../../../src/integrations/slack/render/icons.ts";
 
@@ -19,7 +19,7 @@ const blocksOf = (text: string) =>
 function isOurs(sent, returned) {
   const posts = makeOwnPosts(1, Date);
   posts.wrote("C1", "1.1", sent, "final");
-  return posts.isOurs("C1", "1.1", leafLetters({ blocks: returned }));
+  return posts.isOurs("C1", "1.1", comparableText({ blocks: returned }));
 }
 
 const emoji = [...Object.values(icons), "ℹ", "™", "©️", "‼️", "〰️", "Ⓜ️", "1️⃣", "7⃣", "#️⃣", "🇩🇪", "👍🏽", "👩‍💻"];

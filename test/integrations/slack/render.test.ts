@@ -11,7 +11,7 @@ import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.t
 import { linkUrl } from "../../../src/integrations/slack/render/link.ts";
 import { partText } from "../../../src/integrations/slack/render/move.ts";
 import { answerView, homeView } from "../../../src/integrations/slack/render/views.ts";
-import { visible } from "../../../src/integrations/slack/render/visible.ts";
+import { escapeInvisible } from "../../../src/integrations/slack/render/visible.ts";
 import { sanitizeMessage } from "../../../src/integrations/slack/sanitize.ts";
 
 const hostile = [
@@ -145,27 +145,28 @@ describe("text of others is never markup", () => {
 describe("what cannot be seen is written out", () => {
   it("Guarantee (input): Invisible characters, and those that reorder text, are shown as escapes", () => {
     assert.equal(
-      visible("a\u202Eb\u0000c\td\ne\r\u200B\u{E0041}\uFEFF"),
+      escapeInvisible("a\u202Eb\u0000c\td\ne\r\u200B\u{E0041}\uFEFF"),
       "a\\u202Eb\\u0000c\td\ne\\r\\u200B\\u{E0041}\\uFEFF",
     );
     for (let point = 0; point < 0xa0; point += 1) {
       const char = String.fromCodePoint(point);
       const plain = (point >= 0x20 && point < 0x7f) || char === "\n" || char === "\t";
-      assert.equal(visible(char) === char, plain, `U+${point.toString(16)}`);
+      assert.equal(escapeInvisible(char) === char, plain, `U+${point.toString(16)}`);
     }
     for (const [from, to] of [
       [0x200b, 0x200f],
       [0x202a, 0x202e],
       [0x2060, 0x206f],
     ] as const) {
-      for (let point = from; point <= to; point += 1) assert.match(visible(String.fromCodePoint(point)), /^\\u/);
+      for (let point = from; point <= to; point += 1)
+        assert.match(escapeInvisible(String.fromCodePoint(point)), /^\\u/);
     }
   });
 
   it("ordinary letters, emoji and our own icons stay as they are, and doing it twice changes nothing", () => {
     const text = "Grüße, 你好, שלום, ▶️ ✅ Ω";
-    assert.equal(visible(text), text);
-    assert.equal(visible(visible("\u202E")), visible("\u202E"));
+    assert.equal(escapeInvisible(text), text);
+    assert.equal(escapeInvisible(escapeInvisible("\u202E")), escapeInvisible("\u202E"));
   });
 });
 

@@ -5,7 +5,7 @@ src/integrations/kubernetes/write.ts:
   'preview: isRefusal(body)': A refusal has no managed fields, so `previewTakenOver` returns it without a call, and the last line returns the same refusal.
 src/audit/checkpointer.ts:
   'compare: note !== null && note === this.#signed?.note && keyId === `${signer.name}+${signer.id}`': It only saves work. This very note was signed for this very tree or verified against it, and a tree only grows.
-  'everyMinute: !this.#stop.signal.aborted': It only saves work. Only `close` aborts the signal, and it runs a round of its own as soon as the loop has ended.
+  'checkPeriodically: !this.#stop.signal.aborted': It only saves work. Only `close` aborts the signal, and it runs a round of its own as soon as the loop has ended.
   'sign: !this.#keyIsRecorded': It only saves a write. A recorded key that is not the signer's stops the round before it signs, so the same value would be stored again.
 src/app/restores.ts:
   'refresh: this.#restore.isRecorded !== true': It only saves a transaction, which looks again and records nothing twice.

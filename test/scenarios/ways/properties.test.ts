@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import fc from "fast-check";
 import { checkBreakGlass } from "../../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
-import { solve } from "../../../src/approvals/quorum/quorum.ts";
+import { solveNeed } from "../../../src/approvals/quorum/quorum.ts";
 import type { Decision, Policy, Question, Rule, StepQuestion } from "../../../src/core/policy/policy.ts";
 import type { IncidentFacts } from "../../../src/core/records/incident-powers.ts";
 import { makePerson, makeRequirement, makeRule, votes } from "../../approvals/make.ts";
@@ -44,7 +44,7 @@ function runsWith(decision: Decision): readonly boolean[] {
   if (decision.kind !== "approvals") return everyTurnout.map(() => decision.kind === "allow");
   const { need } = decision.requirement;
   const key = JSON.stringify(need);
-  const met = solved.get(key) ?? everyTurnout.map((voters) => solve(need, voters).met);
+  const met = solved.get(key) ?? everyTurnout.map((voters) => solveNeed(need, voters).met);
   solved.set(key, met);
   return met;
 }

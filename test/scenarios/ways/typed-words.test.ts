@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
-import { questionFor, readCommand } from "../../../src/cli/policy-question.ts";
+import { buildSimulatedQuestion, readCommand } from "../../../src/cli/policy-question.ts";
 import { readConfig } from "../../../src/cli/settings.ts";
 import { makePlace } from "../../approvals/make.ts";
 import { approve, idOf, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../../support/chat.ts";
@@ -92,7 +92,7 @@ test("policy tests decide a typed word as the bot does", () => {
     assert.ok("verb" in read);
     const places = [makePlace({ cluster: "production", name: "plain" })];
     const given = { ...read, who: { userId: dev, groups: ["engineers"] }, places, risks: [], now: 0 };
-    const decision = decidePolicy(policy, questionFor(config, given));
+    const decision = decidePolicy(policy, buildSimulatedQuestion(config, given));
     assert.equal(decision.kind === "deny" && decision.rule, rule, command);
   }
 });

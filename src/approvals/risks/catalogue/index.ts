@@ -58,6 +58,6 @@ const builtInGroups: ReadonlySet<string> = new Set([
   ),
 ]);
 
-export function isCustom({ group }: Pick<Kind, "group">): boolean {
+export function isCustomKind({ group }: Pick<Kind, "group">): boolean {
   return !builtInGroups.has(group);
 }

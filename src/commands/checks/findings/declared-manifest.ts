@@ -5,7 +5,7 @@ import { readJson } from "../../../core/json/read-json.ts";
 import { fullName, requestAnnotation } from "../../../core/kube/kube.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { comparable } from "../../../kubernetes/drifted.ts";
+import { toComparable } from "../../../kubernetes/drifted.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";
@@ -77,7 +77,7 @@ async function findManifestAppliedByBot({ ports }: ClusterCheckContext, live: Li
   // The typed manifest is erased when a request ends. The result that its approvers saw stays.
   const change = objectChanges(request.plan.changes).find((entry) => fullName(entry.object) === object);
   const after = (change?.shown ?? change)?.after;
-  return isJsonObject(after) ? { manifest: comparable(after), source: `what ${request.id} applied` } : null;
+  return isJsonObject(after) ? { manifest: toComparable(after), source: `what ${request.id} applied` } : null;
 }
 
 async function readRelease(

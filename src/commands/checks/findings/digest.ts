@@ -5,7 +5,7 @@ import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 
 export const maxRememberedFindings = 10_000;
 
-export interface Result {
+export interface CheckResult {
   readonly name: string;
   readonly verdicts: readonly Verdict[];
 }
@@ -27,7 +27,7 @@ export interface Digest {
 export const shortHash = (text: string, length = 14): string => hash("sha256", text).slice(0, length);
 
 /** A finding is known if it was first reported before `at`. */
-export function buildDigest(results: readonly Result[], previous: CheckMemory["findings"], at: number): Digest {
+export function buildDigest(results: readonly CheckResult[], previous: CheckMemory["findings"], at: number): Digest {
   const perCheck = results.map(({ name, verdicts }) => ({
     name,
     ...compareWithPrevious(verdicts, previous[name] ?? [], at),

@@ -31,7 +31,7 @@ export function describeFix(ref: Locator): SuggestedFix {
 const maxCommandLength = 700;
 
 /** Builds a manual fix. `message` has no full stop. The command is left out unless it is safe to paste. */
-export function byHand(message: string, paste: string | null): ManualFix {
+export function manualFix(message: string, paste: string | null): ManualFix {
   const isSafe =
     paste !== null &&
     paste.length <= maxCommandLength &&

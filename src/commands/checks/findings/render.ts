@@ -6,14 +6,14 @@ import { counted } from "../../../core/text/plural.ts";
 import type { SuggestedFix } from "../../../core/verbs/check.ts";
 import { type Digest, type Finding, maxRememberedFindings } from "./digest.ts";
 
-export type Shown = "new" | "known";
+export type FindingFilter = "new" | "known";
 
 interface View {
   readonly set: string;
   /** The scope as it is typed; empty for all clusters. */
   readonly place: string;
   readonly id: string;
-  readonly show: Shown;
+  readonly show: FindingFilter;
   readonly page: number;
 }
 
@@ -51,7 +51,7 @@ function renderSummary(digest: Digest, { set, place }: View): string {
   return `${title}: ${counts}${digest.unchecked.length > 0 ? " (incomplete)" : ""}`;
 }
 
-function renderRow({ message, isFailing, since, fix, byHand }: Finding, show: Shown): readonly Piece[] {
+function renderRow({ message, isFailing, since, fix, byHand }: Finding, show: FindingFilter): readonly Piece[] {
   const text = show === "new" ? [oneLine(message)] : [oneLine(message), "\nKnown since ", time(since)];
   return [
     {

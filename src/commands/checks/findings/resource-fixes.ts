@@ -5,7 +5,7 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
-import { byHand, describeFix, isSafeInCommand } from "./fixes.ts";
+import { describeFix, isSafeInCommand, manualFix } from "./fixes.ts";
 
 export interface Owner {
   readonly kind: string;
@@ -33,7 +33,7 @@ export function findOwner({ object }: Live): Owner | null {
 export function fixForNode({ ref, object }: Live, isOvercommitted: boolean): Fixes {
   if (isOvercommitted && at(object, "spec", "unschedulable") !== true)
     return { fix: { label: "Cordon", command: `cordon ${typedName(ref)}` } };
-  return { fix: describeFix(ref), byHand: byHand("Add a node, or lower what its largest pods ask for", null) };
+  return { fix: describeFix(ref), byHand: manualFix("Add a node, or lower what its largest pods ask for", null) };
 }
 
 /** An idle container uses next to nothing, and needs more to start. */
@@ -77,9 +77,9 @@ export function fixForMissingResources(pod: Live, usages: readonly ContainerUsag
     ];
     return flags.length === 0 ? [] : [setResourcesCommand(pod, name, flags.join(" "))];
   });
-  if (commands.includes(null)) return byHand("Set them in the manifest that the pod comes from", null);
+  if (commands.includes(null)) return manualFix("Set them in the manifest that the pod comes from", null);
   const paste = commands.join("\n");
-  return byHand(/=(?:CPU|SIZE)/.test(paste) ? "Set them, with your own values" : "Set them from its use now", paste);
+  return manualFix(/=(?:CPU|SIZE)/.test(paste) ? "Set them, with your own values" : "Set them from its use now", paste);
 }
 
 /** More replicas share the CPU load of a Deployment. They rarely lower the memory of each. */
@@ -90,10 +90,10 @@ export function fixForNearLimit(pod: Live, spec: Json | undefined, usage: { reso
   const paste = setResourcesCommand(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
   const owner = findOwner(pod);
   if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
-    return { fix: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
+    return { fix: describeFix(pod.ref), byHand: manualFix(`Raise the limit to ${value}`, paste) };
   return {
     fix: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentTarget(pod.ref, owner)} ${pods + 1}` },
-    byHand: byHand(`Add a replica, or raise the limit to ${value}`, paste),
+    byHand: manualFix(`Add a replica, or raise the limit to ${value}`, paste),
   };
 }
 

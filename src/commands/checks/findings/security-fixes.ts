@@ -6,26 +6,26 @@ import { typedName } from "../../../core/kube/kube.ts";
 import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import { byHand, describeFix, isSafeInCommand, patchCommand } from "./fixes.ts";
+import { describeFix, isSafeInCommand, manualFix, patchCommand } from "./fixes.ts";
 
 /** Returns the kinds of weakness that the given object has. */
-export type Weaknesses = (object: JsonObject) => readonly string[];
+export type FindWeaknesses = (object: JsonObject) => readonly string[];
 
-export function securityFix(live: Live, findWeaknesses: Weaknesses): Pick<Problem, "fix" | "byHand"> {
+export function securityFix(live: Live, findWeaknesses: FindWeaknesses): Pick<Problem, "fix" | "byHand"> {
   const { ref } = live;
   if (!ref.kind.kind.endsWith("Binding"))
     return {
       fix: describeFix(ref),
       byHand: (ref.kind.kind.endsWith("Role") ? fixForRole : fixForWorkload)(live, findWeaknesses),
     };
-  const advice = byHand("If somebody needs it, bind a narrower role first", null);
+  const advice = manualFix("If somebody needs it, bind a narrower role first", null);
   const fix = isSafeInCommand(ref.name)
     ? { label: "Delete it", command: `delete ${typedName(ref)}` }
     : describeFix(ref);
   return { fix, byHand: advice };
 }
 
-function fixForRole({ ref, object }: Live, findWeaknesses: Weaknesses): ManualFix {
+function fixForRole({ ref, object }: Live, findWeaknesses: FindWeaknesses): ManualFix {
   const emptyRole = { apiVersion: textAt(object, "apiVersion"), kind: ref.kind.kind, metadata: { name: ref.name } };
   const steps = listAt(object, "rules")
     .map((value, index) => ({ value, path: `/rules/${index}` }))
@@ -38,14 +38,14 @@ function fixForRole({ ref, object }: Live, findWeaknesses: Weaknesses): ManualFi
     ]);
   // The rules of an aggregated role are written back by Kubernetes.
   if (steps.length === 0 || object.aggregationRule !== undefined)
-    return byHand("Narrow its aggregation in its manifest", null);
-  return byHand("Remove the rules that allow it, if nothing needs them", patchCommand(ref, "json", steps));
+    return manualFix("Narrow its aggregation in its manifest", null);
+  return manualFix("Remove the rules that allow it, if nothing needs them", patchCommand(ref, "json", steps));
 }
 
 const nestUnderPath = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight((inner: Json, key) => ({ [key]: inner }), value));
 
-function fixForWorkload({ ref, object }: Live, findWeaknesses: Weaknesses): ManualFix {
+function fixForWorkload({ ref, object }: Live, findWeaknesses: FindWeaknesses): ManualFix {
   const path = [...(ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : []), "spec", "template", "spec"];
   const spec = mapAt(object, ...path);
   const weaknessesOf = (container: Json) =>
@@ -63,15 +63,15 @@ function fixForWorkload({ ref, object }: Live, findWeaknesses: Weaknesses): Manu
   ]);
   // A Rollout takes no strategic merge patch.
   if (Object.keys(patch).length > 0 && isRollout(ref))
-    return byHand("Remove that access in its manifest, if it can work without", null);
+    return manualFix("Remove that access in its manifest, if it can work without", null);
   if (Object.keys(patch).length > 0)
-    return byHand("If it can work without that access", patchCommand(ref, "strategic", nestUnderPath(path, patch)));
+    return manualFix("If it can work without that access", patchCommand(ref, "strategic", nestUnderPath(path, patch)));
   const mutableTagContainer = listAt(spec, "containers").find((container) =>
     weaknessesOf(container).includes("mutable-tag"),
   );
   const image = `${textAt(mutableTagContainer, "name")}=${textAt(mutableTagContainer, "image").replace(/:latest$/, "")}`;
   if (ref.kind.kind === "CronJob" || !/^[a-z0-9-]+=\w[\w./:-]{0,300}$/.test(image))
-    return byHand("Change that in its manifest", null);
+    return manualFix("Change that in its manifest", null);
   return { message: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
 }
 

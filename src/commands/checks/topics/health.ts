@@ -7,7 +7,7 @@ import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts"
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { runDiagnosis } from "../../cluster/diagnose.ts";
 import { formatCommand, formatTarget } from "../../diagnose/gather/command.ts";
-import { withinPolicy } from "../../diagnose/gather/within-policy.ts";
+import { restrictByPolicy } from "../../diagnose/gather/within-policy.ts";
 import { type ObjectName, objectKey } from "../../diagnose/object-names.ts";
 import type { RankedFinding } from "../../diagnose/rank.ts";
 import { shortName } from "../findings/fixes.ts";
@@ -19,7 +19,7 @@ export const health: Check = {
     const denied = ports.checks.denies("diagnose", [scope]) ?? ports.checks.denies("status", [scope]);
     if (denied !== null) return [{ unchecked: denied }];
     const { name } = cluster.info;
-    const clusters = await withinPolicy(ports, scope, person);
+    const clusters = await restrictByPolicy(ports, scope, person);
     const result = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
     if (isRefusal(result)) return [{ unchecked: result.message }];
     const overview = await cluster.loadOverview(

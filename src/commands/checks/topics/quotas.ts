@@ -5,7 +5,7 @@ import type { Check, Problem } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { fullestResource } from "../../diagnose/unaffected.ts";
-import { byHand, describeFix, patchCommand, shortName } from "../findings/fixes.ts";
+import { describeFix, manualFix, patchCommand, shortName } from "../findings/fixes.ts";
 
 const fullThreshold = 0.9;
 
@@ -30,6 +30,6 @@ function findProblem({ ref, object }: Live): Problem | null {
     message: `Quota ${shortName(ref)} is ${state}: ${name} ${amounts}`,
     how: `${name} ${state}`,
     fix: describeFix(ref),
-    byHand: byHand(`Free some, or raise it to ${raised}`, patch),
+    byHand: manualFix(`Free some, or raise it to ${raised}`, patch),
   };
 }

@@ -6,7 +6,7 @@ import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Check } from "../../../core/verbs/check.ts";
 import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import { formatTitle } from "../findings/fixes.ts";
-import { securityFix, type Weaknesses } from "../findings/security-fixes.ts";
+import { type FindWeaknesses, securityFix } from "../findings/security-fixes.ts";
 
 export const security: Check = {
   name: "security",
@@ -36,7 +36,7 @@ export const security: Check = {
         facts.map((fact) => (fact.kind === "mutable-tag" ? fact.kind : fact.says)),
         object.subjects,
       ]);
-      const findWeaknesses: Weaknesses = (part) =>
+      const findWeaknesses: FindWeaknesses = (part) =>
         ports.checks
           .risksOf(ref, part)
           .filter(isWeakness)

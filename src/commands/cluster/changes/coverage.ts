@@ -1,6 +1,6 @@
 // Explains how much of the requested period the answer of `changes` covers, and where to find the rest.
 
-import { formatCovered, onlyTheLast } from "../../../core/messages/partial-period.ts";
+import { formatCovered, formatShortfall } from "../../../core/messages/partial-period.ts";
 import { recentChangesRetentionMs, type SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Facts } from "./facts.ts";
@@ -21,7 +21,7 @@ export function coverageGaps(facts: Facts, { isForProgram }: { readonly isForPro
   const requestNotes =
     own.lookedBackTo === null
       ? []
-      : [`The bot's own requests are listed for ${onlyTheLast(until - own.lookedBackTo, periodMs)}.`];
+      : [`The bot's own requests are listed for ${formatShortfall(until - own.lookedBackTo, periodMs)}.`];
   if (from <= since) return requestNotes.length === 0 ? [] : [...requestNotes, ...auditHint];
   // A person who names no period wants the newest changes, but an empty answer would still suggest that nothing
   // happened.
@@ -42,5 +42,5 @@ function describeLimit({ since, until, seen: { gaplessSince, droppedUntil } }: F
       : from === droppedUntil
         ? "there were too many changes to keep"
         : `the bot keeps ${formatCovered(recentChangesRetentionMs)}`;
-  return `This is complete for ${onlyTheLast(until - from, until - since)}: ${why}`;
+  return `This is complete for ${formatShortfall(until - from, until - since)}: ${why}`;
 }

@@ -17,12 +17,12 @@ const needs = ["clusters", "requests", "policy", "clock"] as const;
 type NeededPorts = Pick<Ports, (typeof needs)[number]>;
 type Markers = Picture["moments"];
 
-export type Marks = (ports: NeededPorts, object: ObjectRef, person: Person) => Promise<Markers>;
+export type MarkerReader = (ports: NeededPorts, object: ObjectRef, person: Person) => Promise<Markers>;
 
 /** How long the answer waits for the markers. */
 const timeoutMs = 500;
 
-export const releaseMarks: Marks = async ({ clusters }, object) => {
+export const releaseMarks: MarkerReader = async ({ clusters }, object) => {
   if (!["Deployment", "StatefulSet", "DaemonSet", "Rollout"].includes(object.kind.kind)) return [];
   const live = await readLive(clusters, object);
   const revisions = isRefusal(live) ? live : await listRevisions(clusters, live);
@@ -33,7 +33,7 @@ export const releaseMarks: Marks = async ({ clusters }, object) => {
   }));
 };
 
-export const requestMarks: Marks = async ({ clusters, requests }, object, person) => {
+export const requestMarks: MarkerReader = async ({ clusters, requests }, object, person) => {
   const cluster = clusters.get(object.cluster);
   if (cluster === null) return [];
   const { kind, namespace, name } = object;
@@ -43,7 +43,7 @@ export const requestMarks: Marks = async ({ clusters, requests }, object, person
 };
 
 /** Wraps a read verb that has a `target` parameter. Markers are fetched only if its answer has a plot. */
-export function withMarks(verb: AnyAction, readers: readonly Marks[]): AnyAction {
+export function withMarks(verb: AnyAction, readers: readonly MarkerReader[]): AnyAction {
   return {
     ...verb,
     needs: [...new Set([...verb.needs, ...needs])],
@@ -65,7 +65,7 @@ export function withMarks(verb: AnyAction, readers: readonly Marks[]): AnyAction
  */
 async function readMarkers(
   ports: NeededPorts,
-  readers: readonly Marks[],
+  readers: readonly MarkerReader[],
   { object, person }: { readonly object: ObjectRef; readonly person: Person },
 ): Promise<Markers> {
   const target = { kind: "object", object } as const;

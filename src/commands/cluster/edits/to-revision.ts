@@ -63,7 +63,7 @@ function editsRestoringRemoved(revisions: readonly Revision[], declared: Declare
 }
 
 /** The newest revision with the pods that the owner declares. */
-export function findDeclared(revisions: readonly Revision[], declared: Declared): Revision | undefined {
+export function findDeclaredRevision(revisions: readonly Revision[], declared: Declared): Revision | undefined {
   const isRunningRuledOut = editsRestoringRemoved(revisions, declared).length > 0;
   return findMatchingRevision(isRunningRuledOut ? revisions.slice(0, -1) : revisions, declared);
 }
@@ -72,10 +72,10 @@ export function findDeclared(revisions: readonly Revision[], declared: Declared)
  * The revision that runs, if it is the one before the owner's: the owner has a release that it has not deployed yet,
  * or still has the one that the cluster was rolled back from. A revision that fails is never chosen.
  */
-export function findRunningBefore(revisions: readonly Revision[], declared: Declared): Revision | undefined {
+export function findRunningPredecessor(revisions: readonly Revision[], declared: Declared): Revision | undefined {
   const [running, previous] = [revisions.at(-1), revisions.at(-2)];
   if (running === undefined || running.problem !== undefined || running.readyPods === 0) return undefined;
-  const ownerRevision = findDeclared(revisions, declared);
+  const ownerRevision = findDeclaredRevision(revisions, declared);
   const isBefore =
     ownerRevision === undefined
       ? declared.isAhead

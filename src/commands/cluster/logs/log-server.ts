@@ -5,11 +5,11 @@ import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { LogServer, SystemInstance, Systems } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
-import { type ServerQuery, serverFor } from "./server-for.ts";
+import { chooseServer, type ServerQuery } from "./server-for.ts";
 
 /** Returns the named server, else the cluster's, else the only one. */
-export function logServerFor(systems: Pick<Systems, "logs">, query: ServerQuery): LogServer | Refusal {
-  return serverFor(systems.logs(), query, { title: "log system", known: "victorialogs, loki or elasticsearch" });
+export function chooseLogServer(systems: Pick<Systems, "logs">, query: ServerQuery): LogServer | Refusal {
+  return chooseServer(systems.logs(), query, { title: "log system", known: "victorialogs, loki or elasticsearch" });
 }
 
 /** Returns the clusters whose data the server may hold. */

@@ -12,7 +12,7 @@ interface Range {
 const minRetentionMs = 6 * hourMs;
 
 /** Returns the first tenth of the period, in whole minutes, or null if it is certainly retained. */
-export function firstTenth({ fromMs, untilMs }: Range): Range | null {
+export function retentionProbeRange({ fromMs, untilMs }: Range): Range | null {
   if (untilMs - fromMs <= minRetentionMs + minuteMs) return null;
   return { fromMs, untilMs: fromMs + Math.ceil((untilMs - fromMs) / 10 / minuteMs) * minuteMs };
 }

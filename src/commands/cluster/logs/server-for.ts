@@ -15,7 +15,7 @@ interface SystemType {
 }
 
 /** Returns the named server, else the cluster's, else the only one. */
-export function serverFor<Server extends SystemInstance & { readonly system: string }>(
+export function chooseServer<Server extends SystemInstance & { readonly system: string }>(
   servers: readonly Server[],
   { cluster, named }: ServerQuery,
   { title, known }: SystemType,

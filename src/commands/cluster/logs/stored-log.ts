@@ -3,13 +3,13 @@
 import { trackWait } from "../../../core/async/waiting.ts";
 import { narrowToCluster } from "../../../core/config/cluster-scope.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { leftOut } from "../../../core/messages/without-rows.ts";
+import { omissionNote } from "../../../core/messages/without-rows.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { readPodPattern } from "../../../kubernetes/live/with-rollouts.ts";
-import { checkLogAccess, logServerFor, serverClusters } from "./log-server.ts";
+import { checkLogAccess, chooseLogServer, serverClusters } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
 
 export interface StoredLog {
@@ -41,7 +41,7 @@ export async function readStoredLog(
   { object, since = defaultSinceMs, max, person, requestedAt }: StoredLogQuery,
 ): Promise<StoredLog | null> {
   const { cluster, namespace } = object;
-  const server = logServerFor(systems, { cluster });
+  const server = chooseLogServer(systems, { cluster });
   if (namespace === null || isRefusal(server)) return null;
   const view = narrowToCluster(server.clusterScope, cluster);
   if (serverClusters(view, clusters).some((name) => name !== cluster)) return null;
@@ -70,7 +70,7 @@ export async function readStoredLog(
     text: podLines
       .toReversed()
       .map(({ text }) => text)
-      .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
+      .filter((text, at, all) => text !== omissionNote || all[at - 1] !== omissionNote)
       .join("\n"),
     more: lines.length >= max,
   };

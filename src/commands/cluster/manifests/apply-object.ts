@@ -49,7 +49,7 @@ export interface ApplyOptions {
 }
 
 /** Resolves a document's kind, namespace and name on that cluster. */
-export async function locate(
+export async function locateDocument(
   cluster: Cluster,
   document: ManifestDocument,
   namespace: string | null,
@@ -84,7 +84,7 @@ export async function prepareDocument(
   document: ManifestDocument,
   options: ApplyOptions,
 ): Promise<PreparedDocument | ConflictingDocument | Refusal> {
-  const place = await locate(cluster, document, options.namespace);
+  const place = await locateDocument(cluster, document, options.namespace);
   if (isRefusal(place)) return place;
   if (!place.kind.verbs.includes("patch")) {
     return refuse(

@@ -3,7 +3,7 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { locate } from "./apply-object.ts";
+import { locateDocument } from "./apply-object.ts";
 
 export interface Stages {
   readonly now: readonly ManifestDocument[];
@@ -27,7 +27,7 @@ export async function splitStages(
   const later: ManifestDocument[] = [];
   for (const document of documents) {
     const kind = `${apiGroup(textAt(document.content, "apiVersion"))}/${textAt(document.content, "kind")}`;
-    const place = await locate(cluster, document, namespace);
+    const place = await locateDocument(cluster, document, namespace);
     if (isRefusal(place)) {
       if (place.code !== "no-such-kind" || !newKinds.has(kind)) return place;
       later.push(document);

@@ -5,7 +5,7 @@ import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { visible } from "../../../core/text/visible.ts";
 
 /** Returns one sentence for the document, or none. */
-export function formatReadAs({ content, readAs = [] }: ManifestDocument): readonly string[] {
+export function yamlCoercionNotes({ content, readAs = [] }: ManifestDocument): readonly string[] {
   if (readAs.length === 0) return [];
   const name = `${textAt(content, "kind")} ${textAt(content, "metadata", "name")}`;
   // The values of secret fields are not shown: a password such as 0123456 is also read as another number.

@@ -5,7 +5,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Roles } from "../../../kubernetes/who-can.ts";
 
-export interface ReadRbac {
+export interface RbacObjects {
   readonly bindings: readonly KubeObject[];
   readonly roles: Roles;
   /** Kinds that the requester may not list there. */
@@ -19,7 +19,7 @@ const pageSize = 500;
 export async function readRbac(
   cluster: Cluster,
   { namespace, isWide }: { readonly namespace: string | null; readonly isWide: boolean },
-): Promise<ReadRbac | Refusal> {
+): Promise<RbacObjects | Refusal> {
   const neededKinds = isWide ? kinds.slice(0, 2) : kinds;
   const lists = await Promise.all(neededKinds.map((kind) => listAll(cluster, kind, namespace)));
   const unread: string[] = [];

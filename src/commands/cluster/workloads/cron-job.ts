@@ -1,6 +1,6 @@
 // Builds the plans of `pause` and `resume` for a CronJob.
 
-import { boundTo, draft, formatObjectInProse, patchChange } from "../../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchChange, withBoundFields } from "../../../changes/drafts/change.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -43,7 +43,7 @@ export function resumeCronJob(live: Live, commandContext: CommandContext): Draft
     draft({
       ...commonDraftFields(live),
       title: `Resume the CronJob ${formatObjectInProse(live.ref)}`,
-      changes: [boundTo(patchChange(live, { spec: { suspend: false } }), "spec.jobTemplate", "spec.schedule")],
+      changes: [withBoundFields(patchChange(live, { spec: { suspend: false } }), "spec.jobTemplate", "spec.schedule")],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       notes: ["If it missed a start while it was paused, Kubernetes may start that Job at once."],
     })

@@ -73,9 +73,12 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   return page;
 }
 
-async function ownershipTestWithRollouts(cluster: Cluster, object: ObjectRef): Promise<ReturnType<typeof ownedBy>> {
+async function ownershipTestWithRollouts(
+  cluster: Cluster,
+  object: ObjectRef,
+): Promise<ReturnType<typeof ownershipTest>> {
   const owners = [object, ...(await rolloutsRunning(cluster, object)).map(({ ref }) => ref)];
-  const tests = owners.flatMap((owner) => ownedBy(owner) ?? []);
+  const tests = owners.flatMap((owner) => ownershipTest(owner) ?? []);
   return tests.length === 0 ? null : (involved) => tests.some((isOwned) => isOwned(involved));
 }
 
@@ -191,7 +194,7 @@ const owned: Readonly<Record<string, Readonly<Record<string, string>>>> = {
  * Returns a test for whether an event's `involvedObject` is the object or something that it owns; null for kinds that own
  * nothing. It compares names, because events outlive their pods, and a deleted pod has no owner references to read.
  */
-export function ownedBy({ kind, name, uid }: ObjectRef): ((involved: Json | undefined) => boolean) | null {
+export function ownershipTest({ kind, name, uid }: ObjectRef): ((involved: Json | undefined) => boolean) | null {
   const kinds = Object.hasOwn(owned, kind.kind) ? owned[kind.kind] : undefined;
   if (kinds === undefined) return null;
   const endings = new Map(Object.entries(kinds).map(([ownedKind, ending]) => [ownedKind, new RegExp(`^${ending}$`)]));

@@ -7,7 +7,7 @@ import {
   message,
   type Part,
   type Piece,
-  type PodsSeen,
+  type PodStatus,
   type Text,
   time,
 } from "../../../core/messages/message.ts";
@@ -77,7 +77,7 @@ function renderUncached(statuses: readonly ClusterStatus[], isForProgram: boolea
 const transientReasons = ["Pending", "ContainerCreating", "PodInitializing", "NotReady", "Terminating"];
 const slowStartMs = 3 * 60_000;
 
-function observedPods([status]: readonly ClusterStatus[]): PodsSeen | undefined {
+function observedPods([status]: readonly ClusterStatus[]): PodStatus | undefined {
   if (status?.scope.kind !== "workload" || status.overview?.live !== true || status.overview.isPartial)
     return undefined;
   const [row] = status.overview.workloads;

@@ -22,14 +22,18 @@ export function rowsToCheck({ workloads, rolloutNamespaces }: Overview, scope: O
   );
 }
 
-export interface WithRollouts {
+export interface OverviewWithRollouts {
   readonly overview: Overview;
   readonly notes: readonly string[];
   /** The uids of the Rollouts that were added to a row. */
   readonly counted: ReadonlySet<string>;
 }
 
-export async function withRollouts(cluster: Cluster, overview: Overview, scope: OverviewScope): Promise<WithRollouts> {
+export async function withRollouts(
+  cluster: Cluster,
+  overview: Overview,
+  scope: OverviewScope,
+): Promise<OverviewWithRollouts> {
   const byNamespace = Map.groupBy(rowsToCheck(overview, scope), ({ object }) => object.namespace);
   const rolloutsByRow = new Map<WorkloadRow, readonly Live[]>();
   const notes = await mapConcurrently([...byNamespace], 4, async ([namespace, rows]) => {

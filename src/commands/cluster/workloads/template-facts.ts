@@ -5,7 +5,7 @@ import { toObservations, type Workload } from "../../../kubernetes/live/neighbou
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
 /** A pause replaces no pod and is in no manifest, so the risks about disruption budgets and kubectl are left out. */
-export function factsOfPause(live: Workload): Pick<Draft, "risks" | "observations" | "notes"> {
+export function pauseFacts(live: Workload): Pick<Draft, "risks" | "observations" | "notes"> {
   const facts = templateFacts(live);
   return { ...facts, risks: facts.risks.filter(({ kind }) => kind !== "pdb-blocks" && kind !== "kubectl-owns") };
 }

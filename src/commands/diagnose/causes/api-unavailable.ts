@@ -1,14 +1,14 @@
 // Finds aggregated APIs, such as metrics.k8s.io, that do not answer.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import type { Cause } from "../cause.ts";
-import type { Evidence, Next } from "../finding.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { resultPreface } from "../rank.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { scaleTarget } from "./autoscaler.ts";
-import { servicePorts } from "./service-ports.ts";
+import { servicePortCauses } from "./service-ports.ts";
 import { serviceSelectsNothing } from "./service-selects-nothing.ts";
 
 export const apiUnavailable: Cause = {
@@ -20,13 +20,13 @@ export const apiUnavailable: Cause = {
   fix: "Mend the pods behind its service. If its server was removed for good, delete the APIService.",
   find: (snapshot) =>
     snapshot.all("APIService").flatMap((api) => {
-      const available = conditionIn(api, "Available");
+      const available = readCondition(api, "Available");
       if (available?.isFalse !== true) return [];
       const group = textAt(api, "spec", "group");
       const service = backingService(api);
       const harmed = affectedObjects(snapshot, group);
       const isLeftOver = available.reason === "ServiceNotFound" || harmed.some(({ kind }) => kind === "Namespace");
-      const next: readonly Next[] =
+      const next: readonly NextStep[] =
         service === null
           ? []
           : [
@@ -50,7 +50,7 @@ export const apiUnavailable: Cause = {
     }),
 };
 
-const removalStep = (api: KubeObject): Next => ({
+const removalStep = (api: KubeObject): NextStep => ({
   kind: "edit",
   message: "Only if its server was removed for good, remove the API too. Whatever still uses it stays broken:",
   paste: `kubectl delete apiservice ${nameOf(api).name}`,
@@ -72,7 +72,7 @@ function effectEvidence({ target }: Snapshot, harmed: readonly ObjectName[]): re
 
 /** A service that does not reach its workload has a cause of its own, which this one must not hide. */
 function hasOwnCause(snapshot: Snapshot, service: ObjectName): boolean {
-  const causes = [serviceSelectsNothing, ...servicePorts];
+  const causes = [serviceSelectsNothing, ...servicePortCauses];
   return causes.some(({ find }) => find(snapshot).some(({ object }) => objectKey(object) === objectKey(service)));
 }
 
@@ -85,12 +85,12 @@ function backingService(api: KubeObject): ObjectName | null {
 function affectedObjects(snapshot: Snapshot, group: string): readonly ObjectName[] {
   const scaleTargets = snapshot
     .all("HorizontalPodAutoscaler")
-    .filter((autoscaler) => conditionIn(autoscaler, "ScalingActive")?.message.includes(group) === true)
+    .filter((autoscaler) => readCondition(autoscaler, "ScalingActive")?.message.includes(group) === true)
     .map(scaleTarget);
   const terminating = snapshot
     .all("Namespace")
     .filter(
-      (namespace) => conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true,
+      (namespace) => readCondition(namespace, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true,
     )
     .map(nameOf);
   return [...scaleTargets, ...terminating];

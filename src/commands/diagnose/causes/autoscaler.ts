@@ -3,7 +3,7 @@ import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import { namespaceWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
@@ -25,7 +25,7 @@ const missingRequestPattern = /missing (?:pod-level )?request for (\S+) in (?:co
 
 /** Returns the condition that says why the autoscaler can't compute the replica count; null if it can, or need not. */
 function metricsFailure(snapshot: Snapshot, autoscaler: KubeObject) {
-  const scalingActive = conditionIn(autoscaler, "ScalingActive");
+  const scalingActive = readCondition(autoscaler, "ScalingActive");
   if (scalingActive?.isFalse !== true || scalingActive.reason === "ScalingDisabled") return null;
   return scalingActive.since !== null && snapshot.at - scalingActive.since < settlingMs ? null : scalingActive;
 }
@@ -101,7 +101,7 @@ const atMaximum: Cause = {
   fix: "Raise maxReplicas, or find out why the load is higher than usual.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const scalingLimited = conditionIn(autoscaler, "ScalingLimited");
+      const scalingLimited = readCondition(autoscaler, "ScalingLimited");
       const load = autoscalerLoad(autoscaler);
       if (scalingLimited?.isTrue !== true || scalingLimited.reason !== "TooManyReplicas" || load === null) return [];
       const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
@@ -133,7 +133,7 @@ const targetMissing: Cause = {
   fix: "Correct its scaleTargetRef, or delete it.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const ableToScale = conditionIn(autoscaler, "AbleToScale");
+      const ableToScale = readCondition(autoscaler, "AbleToScale");
       if (ableToScale?.isFalse !== true || !isLeftOver(snapshot, autoscaler, ableToScale.message)) return [];
       const { kind, name } = scaleTarget(autoscaler);
       return [
@@ -182,7 +182,7 @@ const cannotScale: Cause = {
   fix: "Correct its scaleTargetRef.",
   find: (snapshot) =>
     snapshot.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const ableToScale = conditionIn(autoscaler, "AbleToScale");
+      const ableToScale = readCondition(autoscaler, "AbleToScale");
       // A conflict with another write clears on the next attempt.
       if (
         ableToScale?.isFalse !== true ||

@@ -10,7 +10,7 @@ interface BarrierFacts {
   readonly taint: string;
 }
 
-export interface Barrier {
+export interface SchedulingBarrier {
   readonly slug: string;
   /** null matches any obstacle that no other barrier names. */
   readonly obstacle: Obstacle | null;
@@ -22,7 +22,7 @@ export interface Barrier {
   readonly edit: (resource: string) => string;
 }
 
-const resourceBarrier = (slug: string, resource: string, name: string): Barrier => ({
+const resourceBarrier = (slug: string, resource: string, name: string): SchedulingBarrier => ({
   slug,
   resource,
   obstacle: "room",
@@ -34,7 +34,7 @@ const resourceBarrier = (slug: string, resource: string, name: string): Barrier 
 });
 
 /** The first barrier that matches is used. */
-export const barriers: readonly Barrier[] = [
+export const schedulingBarriers: readonly SchedulingBarrier[] = [
   resourceBarrier("not-enough-cpu", "cpu", "CPU"),
   resourceBarrier("not-enough-memory", "memory", "memory"),
   {

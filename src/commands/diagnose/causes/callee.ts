@@ -2,11 +2,11 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { podsBehind, serviceEndpoints, workloadsBehind } from "../backends.ts";
+import { serviceEndpoints, servicePods, serviceWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
-import { isUnserved } from "../network/unserved.ts";
+import { hasNoBackend } from "../network/unserved.ts";
 import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { scaleUpSteps } from "./risks.ts";
@@ -17,10 +17,10 @@ interface CallObstacle {
   readonly message: string;
   /** The weight for each state of the caller. 0 means no finding. */
   readonly weights: Readonly<Record<Call["harm"], number>>;
-  readonly next: readonly Next[];
+  readonly next: readonly NextStep[];
 }
 
-const editStep = (message: string): readonly Next[] => [{ kind: "edit", message }];
+const editStep = (message: string): readonly NextStep[] => [{ kind: "edit", message }];
 
 function missingCallee(snapshot: Snapshot, call: Call): CallObstacle | null {
   const { service, isQualified, harm, workload } = call;
@@ -59,7 +59,7 @@ function findObstacle(snapshot: Snapshot, call: Call): CallObstacle | null {
         `Correct the port in ${nameOf(workload).name}, or add ${port} to the service ${nameOf(callee).name}.`,
       ),
     };
-  const backends = podsBehind(snapshot, callee).length > 0 ? [] : workloadsBehind(snapshot, callee);
+  const backends = servicePods(snapshot, callee).length > 0 ? [] : serviceWorkloads(snapshot, callee);
   const [scaledDown] = backends.every((backend) => at(backend, "spec", "replicas") === 0) ? backends : [];
   if (scaledDown !== undefined && serviceEndpoints(snapshot, callee)?.length === 0)
     return {
@@ -68,7 +68,7 @@ function findObstacle(snapshot: Snapshot, call: Call): CallObstacle | null {
       weights: { proven: 90, likely: 80, none: 0 },
       next: scaleUpSteps(snapshot, scaledDown),
     };
-  if (isUnserved(snapshot, callee))
+  if (hasNoBackend(snapshot, callee))
     return {
       object: callee,
       message: "but nothing is behind that service",

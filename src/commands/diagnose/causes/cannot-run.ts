@@ -4,11 +4,11 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith, eventsOfContainer, type Trouble } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containerText } from "../../../kubernetes/health/containers.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { parseMissingSetting } from "./missing-settings.ts";
@@ -26,7 +26,10 @@ const execErrors =
 
 /** Strips the chain of programs that passed the error on. */
 const innermostError = (text: string): string =>
-  brief(text.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""), 160);
+  redactAndShorten(
+    text.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""),
+    160,
+  );
 
 const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause }) => {
   const log = snapshot.log(pod, name).split("\n");
@@ -56,7 +59,7 @@ const commandSymptom: SymptomMatcher = (snapshot, pod, { end, name, waitsBecause
     : /permission denied|cannot execute/i.test(reported) || (end?.exitCode === 126 && !execErrors.test(reported))
       ? `${command} may not be executed`
       : `its image has no ${command === "its command" ? "such command" : `command ${command}`}`;
-  return { reported: brief(reported, 500) || `Exit code ${end?.exitCode}.`, what };
+  return { reported: redactAndShorten(reported, 500) || `Exit code ${end?.exitCode}.`, what };
 };
 
 const hookSymptom: SymptomMatcher = (snapshot, pod, container) => {
@@ -82,7 +85,7 @@ const quotedSymptom: SymptomMatcher = (_, __, { waits, waitsBecause, lastEnd }) 
   const [reason, message] = usesLastEnd ? [lastEnd.reason, lastEnd.message] : [waits, waitsBecause];
   return {
     reported: usesLastEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
-    what: `${reason}${message === "" ? "" : `: ${brief(message, 200)}`}`,
+    what: `${reason}${message === "" ? "" : `: ${redactAndShorten(message, 200)}`}`,
   };
 };
 
@@ -97,11 +100,11 @@ const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatche
       const key = `${container.name} ${found.what.split(/[:"]/)[0]}`;
       return { ...found, key, container, since: problemSince(snapshot, pod, ["BackOff", "Failed"]) };
     }).map((group) => {
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const { container, reported, what } = group.sign;
       const verb = trouble === "other" ? "run" : "start";
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${containerText(container)} of ${formatPodCount(snapshot, group)} can't ${verb}: ${what}`,
         evidence: [
           { message: reported, weight: trouble === "other" ? 75 : 90 },
@@ -116,7 +119,7 @@ const defineCause = (cause: Omit<Cause, "find">, trouble: Trouble, symptomMatche
     }),
 });
 
-export const cannotRun: readonly Cause[] = [
+export const cannotRunCauses: readonly Cause[] = [
   defineCause(
     {
       slug: "hook-fails",

@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { reachedBy } from "../backends.ts";
+import { ingressAndWorkloads } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
 import type { Finding } from "../finding.ts";
@@ -44,7 +44,7 @@ const buildFinding = (
   weight: number,
 ) => ({
   object: secret,
-  harmed: reachedBy(snapshot, ingress, servicesOfHosts(ingress, hosts)),
+  harmed: ingressAndWorkloads(snapshot, ingress, servicesOfHosts(ingress, hosts)),
   message,
   evidence: [{ message: evidence, weight }],
 });

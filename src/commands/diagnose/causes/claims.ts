@@ -2,17 +2,17 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
-import { namedIn } from "../pod-groups.ts";
+import { nameInSameNamespace } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { settlingMs } from "../unscheduled.ts";
-import { candidatesFor, describeMisfit } from "../volume-fit.ts";
+import { schedulingGraceMs } from "../unscheduled.ts";
+import { candidateVolumes, describeMisfit } from "../volume-fit.ts";
 
 /** Most providers create a volume in less time. */
 const provisioningMs = 2 * minuteMs;
@@ -32,7 +32,7 @@ const podClaimNames = (pod: KubeObject): readonly string[] =>
 const unreadyClaimUsers = (snapshot: Snapshot, claim: ObjectName): readonly ObjectName[] =>
   snapshot
     .all("Pod")
-    .filter((pod) => isWanted(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)
+    .filter((pod) => isActivePod(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)
     .filter((pod) => podClaimNames(pod).includes(claim.name))
     .map(nameOf);
 
@@ -68,7 +68,7 @@ function findUnboundReason(snapshot: Snapshot, claim: KubeObject): UnboundReason
       .map(snapshot.get)
       .filter((pod) => pod !== undefined);
     const [holder] = users.filter((pod) => textAt(pod, "spec", "nodeName") !== "").map(nameOf);
-    const isNeeded = users.some((pod) => isWanted(pod) && textAt(pod, "spec", "nodeName") === "");
+    const isNeeded = users.some((pod) => isActivePod(pod) && textAt(pod, "spec", "nodeName") === "");
     if (!isNeeded && snapshot.at - deletedAt <= deletionGraceMs) return null;
     const finalizers = listAt(claim, "metadata", "finalizers").join(", ");
     const reported =
@@ -112,7 +112,7 @@ function checkVolumeFit(
 ): UnboundReason | null | undefined {
   const [name, volumeName] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
   const storageClass: ObjectName = { kind: "StorageClass", namespace: "", name: className(claim) };
-  const volumes = candidatesFor(snapshot, claim);
+  const volumes = candidateVolumes(snapshot, claim);
   const isStatic =
     name === "" ||
     volumeName !== "" ||
@@ -120,7 +120,7 @@ function checkVolumeFit(
     (snapshot.isAbsent(storageClass) && volumes.length > 0);
   if (!isStatic) return undefined;
   const waitsForPod = snapshot.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === "";
-  const isYoung = snapshot.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= settlingMs;
+  const isYoung = snapshot.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= schedulingGraceMs;
   if (isYoung || (waitsForPod && unreadyClaimUsers(snapshot, nameOf(claim)).length === 0)) return null;
   const misfits = volumes.map((volume) => [nameOf(volume).name, describeMisfit(volume, claim)]);
   if (misfits.some(([, why]) => why === "")) return null;
@@ -138,7 +138,7 @@ const claimCause = (
   why: UnboundReason["why"],
   docs: Pick<Cause, "slug" | "means" | "fix">,
   describe: (claim: KubeObject) => string,
-  next: (claim: KubeObject) => readonly Next[],
+  next: (claim: KubeObject) => readonly NextStep[],
 ): Cause => ({
   ...docs,
   layer: "storage",
@@ -163,7 +163,7 @@ const claimCause = (
 
 const claimName = (claim: KubeObject): string => textAt(claim, "metadata", "name");
 const className = (claim: KubeObject): string => textAt(claim, "spec", "storageClassName");
-const eventsStep = (claim: KubeObject): readonly Next[] => [
+const eventsStep = (claim: KubeObject): readonly NextStep[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(claim) },
 ];
 
@@ -176,7 +176,7 @@ const claimMissing: Cause = {
   find: (snapshot) => {
     const named = snapshot
       .all("Pod")
-      .flatMap((pod) => podClaimNames(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
+      .flatMap((pod) => podClaimNames(pod).map((name) => nameInSameNamespace(pod, "PersistentVolumeClaim", name)));
     return [...new Map(named.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()].flatMap(
       (object) => {
         const harmed = unreadyClaimUsers(snapshot, object);
@@ -202,7 +202,7 @@ const claimMissing: Cause = {
   },
 };
 
-export const claims: readonly Cause[] = [
+export const claimCauses: readonly Cause[] = [
   claimMissing,
   claimCause(
     "class",

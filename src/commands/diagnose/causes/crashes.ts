@@ -4,13 +4,13 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { type Container, containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import type { Evidence, Next } from "../finding.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { findExitReason, lastLogLine, logPreface } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
-import { endingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
-import { runAgain } from "../run-again.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
+import { containerFailingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
+import { rerunSteps } from "../run-again.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 export const crashes: Cause = {
@@ -22,12 +22,12 @@ export const crashes: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "crash")).map((group) => {
       const { container, why, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const containerSuffix = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
       const subject =
         release === null ? capitalize(containerText(container)) : `Release ${release.revision}${containerSuffix}`;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${subject} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
         evidence: [
           ...crashEvidence(container, formatPodCount(snapshot, group), why),
@@ -38,7 +38,7 @@ export const crashes: Cause = {
         next: [
           ...rollbackSteps(release, group.workload),
           logStep(pod, container),
-          ...runAgain(snapshot, group.workload, pod),
+          ...rerunSteps(snapshot, group.workload, pod),
         ],
       };
     }),
@@ -53,10 +53,10 @@ export const exitsCleanly: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod, "clean-exit")).map((group) => {
       const { container, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const lastLine = lastLogLine(snapshot.log(pod, container.name));
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${capitalize(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
         evidence: [
           {
@@ -80,12 +80,12 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject, trouble: "crash" | "cl
   if (container === undefined) return null;
   const message = container.end?.message ?? "";
   const why = findExitReason(snapshot.log(pod, container.name)) || findExitReason(message) || lastLogLine(message);
-  const since = endingSince(snapshot, pod, container, ["BackOff"]);
+  const since = containerFailingSince(snapshot, pod, container, ["BackOff"]);
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why, pod };
 }
 
 /** Returns the step that shows this container's log. By default it is the log of the run that ended. */
-export function logStep(pod: KubeObject, { name, restarts, state }: Container, wantsEndedRun = true): Next {
+export function logStep(pod: KubeObject, { name, restarts, state }: Container, wantsEndedRun = true): NextStep {
   const flags = [
     ...(containersOf(pod).length > 1 ? [`--container ${name}`] : []),
     ...(wantsEndedRun && restarts > 0 && state !== "terminated" ? ["--previous"] : []),

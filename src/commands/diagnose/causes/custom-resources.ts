@@ -3,15 +3,15 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { analysisLines, rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { conditionIn, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { isTrue, readCondition } from "../../../kubernetes/health/conditions.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { type FailingResource, failingResources, ownedBy, servedWith } from "../custom/harm.ts";
-import { gatewayGroup, steeredBy } from "../custom/references.ts";
+import { affectedDownstream, type FailingResource, failingResources, ownedWorkloadsAndPods } from "../custom/harm.ts";
+import { controlledWorkloads, gatewayGroup } from "../custom/references.ts";
 import { isArgoRollout } from "../custom.ts";
-import type { Evidence, Next } from "../finding.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { deliveryCauses } from "./delivery.ts";
@@ -28,7 +28,7 @@ const degraded: Cause = {
       // After `retry` or a new template the phase is left over until the controller reacts.
       if (phase !== "Degraded" || !isSeen) return [];
       const on = nameOf(rollout);
-      const since = momentAt(rollout, "status", "abortedAt") ?? conditionIn(rollout, "Progressing")?.since ?? null;
+      const since = momentAt(rollout, "status", "abortedAt") ?? readCondition(rollout, "Progressing")?.since ?? null;
       return [
         {
           object: on,
@@ -45,7 +45,7 @@ const degraded: Cause = {
     }),
 };
 
-function recoverySteps(snapshot: Snapshot, rollout: KubeObject): readonly Next[] {
+function recoverySteps(snapshot: Snapshot, rollout: KubeObject): readonly NextStep[] {
   const [{ isAborted, isStable }, on] = [rolloutState(rollout), nameOf(rollout)];
   const hash = textAt(rollout, "status", "stableRS");
   if (isStable || hash === "") return [];
@@ -66,7 +66,7 @@ type Role = "steers" | "routes" | "other";
 
 function resourceRole(object: KubeObject): Role {
   if (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`)) return "routes";
-  return steeredBy(object).length > 0 ? "steers" : "other";
+  return controlledWorkloads(object).length > 0 ? "steers" : "other";
 }
 
 /** An operator often keeps the error itself out of the status, and writes it in an event. */
@@ -78,7 +78,7 @@ function warningEvidence(
   if (event === undefined || lastSeen(event) < (failures[0]?.since ?? 0) - minuteMs) return [];
   const message = textAt(event, "message").trim();
   if (failures.some(({ reported }) => reported.includes(message))) return [];
-  return [{ message: `Its last warning: ${brief(message, 300)}`, weight: 0 }];
+  return [{ message: `Its last warning: ${redactAndShorten(message, 300)}`, weight: 0 }];
 }
 
 const createFinder =
@@ -94,7 +94,7 @@ const createFinder =
       .filter(({ object }) => !reportedKeys.has(objectKey(nameOf(object))))
       .map(({ object, failures, isLasting }) => {
         const [on, [first]] = [nameOf(object), failures];
-        const [controlled] = steeredBy(object);
+        const [controlled] = controlledWorkloads(object);
         const summary =
           first?.what === "Ready is False" ? `is not ready${isLasting ? "" : " yet"}` : `fails: ${first?.what}`;
         // A resource that is still Ready may be serving its last good state.
@@ -102,12 +102,12 @@ const createFinder =
         return {
           object: on,
           since: earliest(failures.map(({ since }) => since)),
-          harmed: [on, ...ownedBy(snapshot, object), ...servedWith(snapshot, object)],
+          harmed: [on, ...ownedWorkloadsAndPods(snapshot, object), ...affectedDownstream(snapshot, object)],
           message: `${on.kind} ${on.name}${controlled === undefined ? "" : `, which controls ${controlled.name},`} ${summary}`,
           evidence: failures
             .slice(0, 3)
             .map(({ what: problem, reported }, index) => ({
-              message: brief(
+              message: redactAndShorten(
                 index === 0 && reported !== ""
                   ? reported
                   : `Its status says: ${problem}${reported === "" ? "" : `: ${reported}`}`,

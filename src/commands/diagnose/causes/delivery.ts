@@ -2,10 +2,10 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import type { Cause } from "../cause.ts";
 import { dependenciesOf } from "../custom/references.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -15,7 +15,7 @@ const graceMs = 5 * minuteMs;
 const targetSecret = (object: KubeObject, name: string): ObjectName => ({ ...nameOf(object), kind: "Secret", name });
 
 function findLastingNotReady(snapshot: Snapshot, object: KubeObject) {
-  const ready = conditionIn(object, "Ready");
+  const ready = readCondition(object, "Ready");
   return ready?.isFalse !== true || (ready.since !== null && snapshot.at - ready.since < graceMs) ? null : ready;
 }
 
@@ -26,7 +26,7 @@ const findMissingIssuer = (snapshot: Snapshot, object: KubeObject, kinds: RegExp
 const formatReason = (missing: ObjectName | undefined): string =>
   missing === undefined ? "" : `: the ${missing.kind} ${missing.name} does not exist`;
 
-const creationSteps = (missing: ObjectName | undefined, field: string): readonly Next[] =>
+const creationSteps = (missing: ObjectName | undefined, field: string): readonly NextStep[] =>
   missing === undefined
     ? []
     : [{ kind: "edit", message: `Create the ${missing.kind} ${missing.name}, or name another in ${field}.` }];
@@ -45,7 +45,7 @@ const notIssued: Cause = {
       // Nobody notices while the old certificate is valid.
       if (ready === null || (current !== undefined && current.notAfter > snapshot.at)) return [];
       const hosts = listAt(certificate, "spec", "dnsNames").slice(0, 3);
-      const issuing = conditionIn(certificate, "Issuing");
+      const issuing = readCondition(certificate, "Issuing");
       const reported = issuing?.reason === "Failed" ? issuing.message : ready.message;
       const { namespace, name } = nameOf(certificate);
       const subject = hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ");

@@ -1,8 +1,8 @@
 // Finds PodDisruptionBudgets that block a drain, allow no eviction or select no pods.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
@@ -47,7 +47,7 @@ const drainBlocked: Cause = {
         return [
           {
             object: nameOf(budget),
-            since: conditionIn(budget, "DisruptionAllowed")?.since ?? null,
+            since: readCondition(budget, "DisruptionAllowed")?.since ?? null,
             // The pods run. The problem is that the node can't be drained.
             harmed: [nameOf(node)],
             message: `${name} can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
@@ -77,7 +77,7 @@ export function blockingBudgets(budgets: readonly KubeObject[], pod: KubeObject)
 
 /** A drain leaves the pods of DaemonSets and those that the kubelet runs by itself. */
 const isEvictedByDrain = (pod: KubeObject): boolean =>
-  isWanted(pod) && !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
+  isActivePod(pod) && !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
 
 const tooStrict: Cause = {
   slug: "budget-allows-nothing",
@@ -120,7 +120,7 @@ const selectsNothing: Cause = {
         .map((kind) => snapshot.get({ ...nameOf(budget), kind }))
         .find((workload) => workload !== undefined);
       const selectsNoPods =
-        conditionIn(budget, "DisruptionAllowed") !== null && numberAt(budget, 0, "status", "expectedPods") === 0;
+        readCondition(budget, "DisruptionAllowed") !== null && numberAt(budget, 0, "status", "expectedPods") === 0;
       if (!selectsNoPods || intended === undefined || numberAt(intended, 1, "spec", "replicas") === 0) return [];
       if (selectorMatches(at(budget, "spec", "selector"), templateLabels(intended))) return [];
       return [

@@ -3,7 +3,7 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { changedAt } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import { failedLookupLines } from "../log-lines.ts";
 import { nameOf } from "../object-names.ts";
@@ -13,7 +13,7 @@ import type { Snapshot } from "../snapshot.ts";
 /** CoreDNS keeps the label of its predecessor, kube-dns. */
 const dnsLabel = { "k8s-app": "kube-dns" } as const;
 const hasDnsLabel = (pod: KubeObject): boolean =>
-  nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
+  nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isActivePod(pod);
 
 export const dnsPodsOf = memoizeWeak((snapshot: Snapshot) => snapshot.all("Pod").filter(hasDnsLabel));
 

@@ -2,7 +2,7 @@
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { hasFailed } from "../../../kubernetes/spark/state.ts";
 import type { Cause } from "../cause.ts";
@@ -10,14 +10,14 @@ import { failingResources } from "../custom/harm.ts";
 import { failuresOf } from "../custom/status.ts";
 import { isArgoRollout } from "../custom.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { isHarmlessLeftover, isLongOver } from "../past-failures.ts";
+import { isHarmlessLeftover, isOutdatedFailure } from "../past-failures.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { isRelevantRun } from "../spark/runs.ts";
 
 const oldFailedJobs = (snapshot: Snapshot): readonly KubeObject[] =>
   snapshot
     .all("Job")
-    .filter((job) => isTrue(job, "Failed") && isLongOver(snapshot, job, changedAt(job, "Failed") ?? 0));
+    .filter((job) => isTrue(job, "Failed") && isOutdatedFailure(snapshot, job, changedAt(job, "Failed") ?? 0));
 
 const createdAt = (job: KubeObject): number => momentAt(job, "metadata", "creationTimestamp") ?? 0;
 
@@ -63,7 +63,9 @@ function leftoverRuns(snapshot: Snapshot): readonly KubeObject[] {
     ...oldFailedJobs(snapshot).filter(
       (job) => snapshot.controller(job)?.kind !== "CronJob" || at(snapshot.controller(job), "spec", "suspend") === true,
     ),
-    ...snapshot.all("Pod").filter((pod) => isFailedBarePod(pod) && isWanted(pod) && isHarmlessLeftover(snapshot, pod)),
+    ...snapshot
+      .all("Pod")
+      .filter((pod) => isFailedBarePod(pod) && isActivePod(pod) && isHarmlessLeftover(snapshot, pod)),
     ...snapshot.all("SparkApplication").filter((app) => hasFailed(app) && !isRelevantRun(snapshot, app)),
     ...snapshot.custom.filter(
       (resource) => !isArgoRollout(resource) && failuresOf(resource).length > 0 && !current.has(resource),
@@ -94,4 +96,4 @@ const failedEarlier: Cause = {
     }),
 };
 
-export const earlierFailures: readonly Cause[] = [lastRunFailed, failedEarlier];
+export const earlierFailureCauses: readonly Cause[] = [lastRunFailed, failedEarlier];

@@ -2,13 +2,13 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs, hourMs, minuteMs } from "../../../core/time/duration.ts";
-import { conditionIn, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { isTrue, readCondition } from "../../../kubernetes/health/conditions.ts";
 import { failedAt, isOverOwnLimit } from "../../../kubernetes/health/pod-past.ts";
 import { areRepeated } from "../../../kubernetes/health/repetition.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
-import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
+import { groupPodsBySymptom, lacksReadyPods, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 interface PodFailure {
@@ -24,7 +24,7 @@ const repeatWindowMs = hourMs;
 
 function findPodFailure(snapshot: Snapshot, pod: KubeObject): PodFailure | null {
   if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
-  const disruption = isTrue(pod, "DisruptionTarget") ? conditionIn(pod, "DisruptionTarget") : null;
+  const disruption = isTrue(pod, "DisruptionTarget") ? readCondition(pod, "DisruptionTarget") : null;
   const reason = textAt(pod, "status", "reason") || (disruption?.reason ?? "");
   const since = failedAt(pod, snapshot.events(nameOf(pod)), reason);
   const reported = textAt(pod, "status", "message").trim() || disruption?.message || reason;
@@ -35,7 +35,7 @@ function findPodFailure(snapshot: Snapshot, pod: KubeObject): PodFailure | null 
  * Nothing replaces a bare pod, so it always matters. Other failures matter if they are recent and the workload lacks
  * pods, or if they repeat, because the replacements will then fail too.
  */
-function isRelevant(snapshot: Snapshot, { workload, pods, sign }: Group<PodFailure>): boolean {
+function isRelevant(snapshot: Snapshot, { workload, pods, sign }: PodGroup<PodFailure>): boolean {
   const ages = pods.map((pod) => snapshot.at - (findPodFailure(snapshot, pod)?.since ?? 0));
   const age = Math.min(...ages);
   const kind = textAt(workload, "kind");
@@ -60,7 +60,7 @@ const isRefused = ({ reason, reported }: PodFailure): boolean =>
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly matches: (failure: PodFailure) => boolean;
   readonly describe: (failure: PodFailure, node: string) => string;
-  readonly next?: (group: Group<PodFailure>) => readonly Next[];
+  readonly next?: (group: PodGroup<PodFailure>) => readonly NextStep[];
 };
 
 const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause => ({
@@ -77,7 +77,7 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
         const { pods, sign, workload } = group;
         const node = textAt(pods[0], "spec", "nodeName") || "its node";
         return {
-          ...onWorkload(group),
+          ...workloadFindingFields(group),
           ...(isShutdown(sign) && { mayBeRoutine: true }),
           message: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${describe(sign, node)}`,
           evidence: [{ message: sign.reported, weight: 85 }],
@@ -89,7 +89,7 @@ const defineCause = ({ matches, describe, next, ...docs }: FailureCause): Cause 
 /** Matches `The node was low on resource: memory. Threshold quantity: …`. */
 const lowOnResource = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
 
-export const failedPods: readonly Cause[] = [
+export const failedPodCauses: readonly Cause[] = [
   defineCause({
     slug: "disk-limit-exceeded",
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",

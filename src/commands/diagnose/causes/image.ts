@@ -4,12 +4,12 @@ import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
-import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
-import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
+import { groupPodsBySymptom, nameInSameNamespace, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -63,7 +63,7 @@ function classifyPullError(text: string, image: string): PullError | null {
  * registry.
  */
 const pullSettings =
-  (image: string, why: PullFailure): DependsOn =>
+  (image: string, why: PullFailure): TemplateFieldPicker =>
   ({ spec }) => {
     const imageSource = (name: string): string =>
       ["unreachable", "limited"].includes(why) ? imageRegistry(name) : name;
@@ -98,14 +98,14 @@ const imageCause = ({ why, describe, ...docs }: ImageCause): Cause => ({
       return symptom?.why === why ? symptom : null;
     }).map((group) => {
       const { image, said, secret, container } = group.sign;
-      const release = releaseBehind(snapshot, group, pullSettings(image, why));
+      const release = findBlamedRelease(snapshot, group, pullSettings(image, why));
       const isOneOfSeveral = containersOf(group.pods[0] ?? group.workload).length > 1;
       const name = secret?.object.name ?? "";
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         ...(secret === null ? {} : { object: secret.object }),
         ...(["unreachable", "limited"].includes(why) && { origin: `registry ${imageRegistry(image)}` }),
-        message: describe(why === "invalid" ? brief(image, 160) : repositoryAndTag(image), name, said),
+        message: describe(why === "invalid" ? redactAndShorten(image, 160) : repositoryAndTag(image), name, said),
         evidence: [
           { message: said || `Its pods wait for the image ${image}.`, weight: 85 },
           ...(secret?.evidence ?? []),
@@ -179,7 +179,7 @@ export const imageCauses: readonly Cause[] = [
     fix: "Correct what the container runtime names.",
     describe: (image, _, reported) => {
       const why = reported.split(": ").findLast((part) => !/^(not found|unknown)$|^Back-off/.test(part)) ?? "";
-      return `The image ${image} can't be fetched${why === "" ? "" : `: ${brief(why, 160)}`}`;
+      return `The image ${image} can't be fetched${why === "" ? "" : `: ${redactAndShorten(why, 160)}`}`;
     },
   }),
 ];
@@ -195,7 +195,7 @@ interface MissingSecret {
 /** Returns null if the pod names no pull secret or one of them exists: the registry then refuses for another reason. */
 function missingPullSecret(snapshot: Snapshot, pod: KubeObject): MissingSecret | null {
   const pullSecrets = listAt(pod, "spec", "imagePullSecrets").map((reference) =>
-    namedIn(pod, "Secret", textAt(reference, "name")),
+    nameInSameNamespace(pod, "Secret", textAt(reference, "name")),
   );
   const eventMessages = snapshot.events(nameOf(pod)).map((event) => textAt(event, "message"));
   const warning = eventMessages.find((text) => pullSecretWarningPattern.test(text)) ?? "";

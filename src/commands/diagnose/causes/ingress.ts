@@ -6,8 +6,8 @@ import { nearest } from "../../../core/text/nearest.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { firstSeen, lastSeen, timesSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { inSameNamespace, reachedBy } from "../backends.ts";
-import { brief } from "../brief.ts";
+import { ingressAndWorkloads, inSameNamespace } from "../backends.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { albActionServices, ingressServiceNames, type Snapshot } from "../snapshot.ts";
@@ -38,7 +38,9 @@ const missingService: Cause = {
 
 /** Returns workloads with a similar name that no ingress routes to. Others are unrelated. */
 function guessIntendedWorkloads(snapshot: Snapshot, service: ObjectName): readonly ObjectName[] {
-  const reached = new Set(snapshot.all("Ingress").flatMap((ingress) => reachedBy(snapshot, ingress).map(objectKey)));
+  const reached = new Set(
+    snapshot.all("Ingress").flatMap((ingress) => ingressAndWorkloads(snapshot, ingress).map(objectKey)),
+  );
   return ["Deployment", "StatefulSet"]
     .flatMap(snapshot.all)
     .map(nameOf)
@@ -66,7 +68,7 @@ const missingPort: Cause = {
           {
             object: nameOf(ingress),
             since: null,
-            harmed: reachedBy(snapshot, ingress, [service]),
+            harmed: ingressAndWorkloads(snapshot, ingress, [service]),
             message: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${available.join(", ")}`,
             evidence: [{ message: `The service ${service} has no port ${port}.`, weight: 90 }],
             next: [{ kind: "edit" as const, message: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
@@ -108,7 +110,7 @@ const unknownClass: Cause = {
         {
           object: nameOf(ingress),
           since: null,
-          harmed: reachedBy(snapshot, ingress),
+          harmed: ingressAndWorkloads(snapshot, ingress),
           message: `Nobody serves the ingress ${nameOf(ingress).name}: its class ${name} does not exist`,
           evidence: [{ message: `The IngressClass ${name} was looked for.`, weight: 90 }],
           next: [{ kind: "edit", message: "To see which there are:", paste: "kubectl get ingressclass" }],
@@ -140,7 +142,7 @@ const claimedTwice: Cause = {
         {
           object: nameOf(ingress),
           since: momentAt(ingress, "metadata", "creationTimestamp"),
-          harmed: reachedBy(snapshot, ingress, [textAt(claim.backend, "service", "name")]),
+          harmed: ingressAndWorkloads(snapshot, ingress, [textAt(claim.backend, "service", "name")]),
           message: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
           evidence: [
             {
@@ -211,9 +213,9 @@ const rejected: Cause = {
         {
           object: on,
           since: firstSeen(warning),
-          harmed: reachedBy(snapshot, ingress),
+          harmed: ingressAndWorkloads(snapshot, ingress),
           message: `The controller of the ingress ${on.name} can't apply it: ${textAt(warning, "reason")}`,
-          evidence: [{ message: brief(textAt(warning, "message"), 300), weight: hasAddress ? 55 : 70 }],
+          evidence: [{ message: redactAndShorten(textAt(warning, "message"), 300), weight: hasAddress ? 55 : 70 }],
           next: [{ kind: "run", label: "Events", verb: "events", on }],
         },
       ];

@@ -3,12 +3,12 @@ import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { type Container, containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
+import { type Container, containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { firstSeen, lastSeen, timesSeen } from "../../../kubernetes/health/events.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A pod's spec does not mark its helper containers, so they are recognised by name and image. */
@@ -22,7 +22,7 @@ const sidecarGraceMs = 2 * minuteMs;
 const otherGraceMs = 10 * minuteMs;
 
 function findSidecarHoldingJob(snapshot: Snapshot, pod: KubeObject) {
-  if (!isWanted(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
+  if (!isActivePod(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
   const containers = containersOf(pod).filter(({ isInit }) => !isInit);
   const main = containers.find((container) => !looksLikeSidecar(container)) ?? containers[0];
   const running = containers.filter(({ state }) => state === "running");
@@ -48,7 +48,7 @@ const sidecarHolds: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findSidecarHoldingJob(snapshot, pod)).map((group) => {
       const { names, main, isSure, job = group.workload } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the Job ${nameOf(job).name} can't end: container ${main.name} has ended, but ${names} keeps running`,
         evidence: [
           {
@@ -137,4 +137,4 @@ const pileUp: Cause = {
     }),
 };
 
-export const unfinishedJobs: readonly Cause[] = [sidecarHolds, replaced, pileUp];
+export const unfinishedJobCauses: readonly Cause[] = [sidecarHolds, replaced, pileUp];

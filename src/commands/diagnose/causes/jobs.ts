@@ -8,8 +8,8 @@ import { firstSeen, lastSeen, timesSeen } from "../../../kubernetes/health/event
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { isLongOver } from "../past-failures.ts";
-import { runAgain } from "../run-again.ts";
+import { isOutdatedFailure } from "../past-failures.ts";
+import { rerunSteps } from "../run-again.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 const alreadyActiveReason = "JobAlreadyActive";
@@ -28,7 +28,7 @@ const jobFails: Cause = {
       const since = momentAt(failed, "lastTransitionTime") ?? 0;
       const topOwner = nameOf(snapshot.workload(job));
       const harmed = objectKey(topOwner) === objectKey(nameOf(job)) ? [topOwner] : [nameOf(job), topOwner];
-      if (textAt(failed, "status") !== "True" || isLongOver(snapshot, job, since)) return [];
+      if (textAt(failed, "status") !== "True" || isOutdatedFailure(snapshot, job, since)) return [];
       const pod = snapshot.all("Pod").find((candidate) => snapshot.controller(candidate) === job);
       const next = { kind: "run" as const, verb: pod === undefined ? "events" : "logs", on: nameOf(pod ?? job) };
       return [
@@ -40,7 +40,7 @@ const jobFails: Cause = {
           evidence: [{ message: `${textAt(failed, "message") || textAt(failed, "reason")}.`, weight: 80 }],
           next: [
             { ...next, label: pod === undefined ? "Events" : "Log" },
-            ...runAgain(snapshot, snapshot.workload(job), pod),
+            ...rerunSteps(snapshot, snapshot.workload(job), pod),
           ],
         },
       ];
@@ -148,7 +148,7 @@ const suspended: Cause = {
   },
 };
 
-export const jobs: readonly Cause[] = [
+export const jobCauses: readonly Cause[] = [
   jobFails,
   suspended,
   cronCause({

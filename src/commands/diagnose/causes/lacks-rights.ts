@@ -1,13 +1,13 @@
 // Finds programs that exit because their service account lacks an RBAC right.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod, isFailing } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { findExitReason } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Source: k8s.io/apiserver pkg/endpoints/handlers/responsewriters/errors.go */
@@ -37,7 +37,7 @@ function parseMissingRight(log: string): Right | null {
 }
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  const failing = isWanted(pod)
+  const failing = isActivePod(pod)
     ? containersOf(pod).filter((container) => !container.isReady || isFailing(container, snapshot.at))
     : [];
   const right = failing.map(({ name }) => parseMissingRight(snapshot.log(pod, name))).find((parsed) => parsed !== null);
@@ -56,10 +56,10 @@ export const lacksRights: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { account, verb, resource, namespace } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const where = namespace === "" ? "in the whole cluster" : `in ${namespace}`;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${formatPodCount(snapshot, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
         evidence: [
           { message: "The API server refuses it in the last lines of the log.", weight: 85 },
@@ -79,7 +79,7 @@ function suggestedVerbs({ verb, resource }: Right): { readonly verbs: readonly s
   return { verbs: [verb], why: "" };
 }
 
-function grantStep(right: Right): Next {
+function grantStep(right: Right): NextStep {
   const { account, verb, resource, namespace } = right;
   const { verbs, why } = suggestedVerbs(right);
   const name = `${account.split(":")[1]}-${verb}-${resource.split(/[./]/)[0]}`;

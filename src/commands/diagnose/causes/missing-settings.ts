@@ -2,12 +2,18 @@
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
+import {
+  formatPodCount,
+  groupPodsBySymptom,
+  nameInSameNamespace,
+  problemSince,
+  workloadFindingFields,
+} from "../pod-groups.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
-import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
+import { findBlamedRelease, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The kubelet's messages, from k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
@@ -53,7 +59,7 @@ export const isBeforeFirstStart = (pod: KubeObject): boolean =>
 
 /** Tests whether a template names the object, and also the key if only a key is missing. */
 const usesSetting =
-  ({ name, entry }: MissingSetting): DependsOn =>
+  ({ name, entry }: MissingSetting): TemplateFieldPicker =>
   ({ spec }) => {
     const containers = listContainers(spec, "init-first");
     const sources = [
@@ -72,7 +78,7 @@ const usesSetting =
 const parseKind = (word = ""): MissingSetting["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
+  if (!isActivePod(pod)) return null;
   const waits = containersOf(pod).filter(({ waits }) =>
     ["CreateContainerConfigError", "ContainerCreating", "PodInitializing"].includes(waits),
   );
@@ -85,7 +91,7 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
     const lacking = parseMissingSetting(reported, pod);
     if (lacking === null) continue;
     // The setting may have been created since the event, and then the kubelet's next attempt succeeds.
-    const existing = snapshot.get(namedIn(pod, lacking.kind, lacking.name));
+    const existing = snapshot.get(nameInSameNamespace(pod, lacking.kind, lacking.name));
     if (existing !== undefined && (lacking.entry === "" || hasEntry(existing, lacking.entry))) continue;
     const since = problemSince(snapshot, pod, ["Failed", "FailedMount"]);
     return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said: reported, lacking };
@@ -109,12 +115,12 @@ const settingsCause = (
       return symptom !== null && matches(symptom.lacking) ? symptom : null;
     }).map((group) => {
       const { lacking, said } = group.sign;
-      const object = namedIn(group.workload, lacking.kind, lacking.name);
+      const object = nameInSameNamespace(group.workload, lacking.kind, lacking.name);
       const existing = snapshot.get(object);
-      const release = releaseBehind(snapshot, group, usesSetting(lacking));
+      const release = findBlamedRelease(snapshot, group, usesSetting(lacking));
       const title = `${lacking.kind} ${lacking.name}`;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         object,
         message:
           lacking.entry === ""
@@ -147,7 +153,7 @@ const settingsCause = (
     }),
 });
 
-export const missingSettings: readonly Cause[] = [
+export const missingSettingCauses: readonly Cause[] = [
   settingsCause(
     {
       slug: "missing-configmap",

@@ -1,10 +1,10 @@
 // Finds namespaces that are stuck in deletion.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import type { Evidence, Next } from "../finding.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 
 /** Deleting a namespace's content takes a while. */
@@ -31,7 +31,7 @@ export const namespaceHangs: Cause = {
       if (since === null || snapshot.at - since < deletionGraceMs) return [];
       const { name } = nameOf(namespace);
       const messages = conditionTypes.flatMap((type) => {
-        const condition = conditionIn(namespace, type);
+        const condition = readCondition(namespace, type);
         return condition?.isTrue === true ? [condition.message] : [];
       });
       const evidence = messages.map((message, index): Evidence => ({ message, weight: index === 0 ? 90 : 5 }));
@@ -59,10 +59,10 @@ const describeRemaining = (namespace: KubeObject): string => {
 /** Parses a message such as “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
 const parseRemainingResources = (namespace: KubeObject) =>
   [
-    ...(conditionIn(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),
+    ...(readCondition(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),
   ].map(([, resource = "", count = ""]) => ({ resource, count }));
 
-const nextSteps = (namespace: KubeObject, name: string): readonly Next[] => {
+const nextSteps = (namespace: KubeObject, name: string): readonly NextStep[] => {
   const remaining = parseRemainingResources(namespace).map(({ resource }) => resource);
   return remaining.length === 0
     ? []

@@ -1,27 +1,27 @@
 // Finds network policies that cut a workload off: from its callers, from what it calls, or from DNS.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
-import { findEntrances, podsBehind, targetPort } from "../backends.ts";
-import { brief } from "../brief.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
+import { findIngressesAndRoutes, servicePods, targetPort } from "../backends.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { failedLookupLines } from "../log-lines.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import {
-  allows,
   allowsAnyPeer,
+  allowsTraffic,
   type Direction,
-  isNew,
+  isNewPolicy,
   likeliestPolicy,
   matchesOutsidePeer,
   matchesPod,
   type PeerTest,
-  policiesOn,
+  policiesSelecting,
   policyChangedAt,
 } from "../network/policies.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { dnsPodsOf } from "./dns-down.ts";
@@ -29,7 +29,7 @@ import { dnsPodsOf } from "./dns-down.ts";
 const formatPolicyNames = (policies: readonly KubeObject[]): string =>
   policies.map((policy) => nameOf(policy).name).join(", ");
 
-const describeStep = (policy: KubeObject): Next => ({
+const describeStep = (policy: KubeObject): NextStep => ({
   kind: "edit",
   message: "To see its rules:",
   paste: `kubectl describe networkpolicy ${nameOf(policy).name} --namespace ${nameOf(policy).namespace}`,
@@ -40,18 +40,18 @@ const isIngressController = (pod: KubeObject): boolean =>
 
 /** Finds whether new policies block a service's ports for all callers, or for those that come through its ingress. */
 function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
-  const pod = podsBehind(snapshot, service).find(isReady);
+  const pod = servicePods(snapshot, service).find(isReady);
   // A headless service only provides DNS names.
   if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return null;
-  const policies = policiesOn(snapshot, pod, "Ingress");
+  const policies = policiesSelecting(snapshot, pod, "Ingress");
   const policy = likeliestPolicy(policies, "Ingress");
   const ports = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
-  if (policy === undefined || !policies.some((candidate) => isNew(candidate, snapshot.at)) || ports.length === 0)
+  if (policy === undefined || !policies.some((candidate) => isNewPolicy(candidate, snapshot.at)) || ports.length === 0)
     return null;
   const blockage = { pod, policy, policies, ports };
-  if (!ports.some((port) => allows(policies, "Ingress", port, allowsAnyPeer)))
+  if (!ports.some((port) => allowsTraffic(policies, "Ingress", port, allowsAnyPeer)))
     return { ...blockage, entrance: undefined };
-  const [entrance] = findEntrances(snapshot, service);
+  const [entrance] = findIngressesAndRoutes(snapshot, service);
   const peers = [
     matchesOutsidePeer(snapshot),
     ...snapshot
@@ -59,7 +59,7 @@ function findBlockedCallers(snapshot: Snapshot, service: KubeObject) {
       .filter(isIngressController)
       .map((controller) => matchesPod(snapshot, controller)),
   ];
-  const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
+  const isOpen = ports.some((port) => peers.some((peer) => allowsTraffic(policies, "Ingress", port, peer)));
   return entrance === undefined || isOpen ? null : { ...blockage, entrance };
 }
 
@@ -98,7 +98,7 @@ const blocksAll: Cause = {
 
 /** Finds the policies, of the caller or of the callee, that block the call to every pod of the service. */
 function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
-  const backends = callee === undefined ? [] : podsBehind(snapshot, callee).slice(0, 10);
+  const backends = callee === undefined ? [] : servicePods(snapshot, callee).slice(0, 10);
   const [first] = backends;
   const servicePorts = listAt(callee, "spec", "ports");
   const calledPorts = servicePorts.filter((entry) => at(entry, "port") === port);
@@ -107,10 +107,10 @@ function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
     (calledPorts.length > 0 ? calledPorts : servicePorts).map((entry) => targetPort(target, entry));
   const isBlocked = (direction: Direction, target: KubeObject): boolean => {
     const [selectedPod, peer] = direction === "Egress" ? [pod, target] : [target, pod];
-    const policies = policiesOn(snapshot, selectedPod, direction);
+    const policies = policiesSelecting(snapshot, selectedPod, direction);
     return (
       policies.length > 0 &&
-      !portsOf(target).some((entry) => allows(policies, direction, entry, matchesPod(snapshot, peer)))
+      !portsOf(target).some((entry) => allowsTraffic(policies, direction, entry, matchesPod(snapshot, peer)))
     );
   };
   const direction = (["Egress", "Ingress"] as const).find((candidate) =>
@@ -118,7 +118,7 @@ function findBlockingPolicies(snapshot: Snapshot, { callee, pod, port }: Call) {
   );
   if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
     return null;
-  const policies = policiesOn(snapshot, direction === "Egress" ? pod : first, direction);
+  const policies = policiesSelecting(snapshot, direction === "Egress" ? pod : first, direction);
   return { direction, policies, target: first, port: portsOf(first)[0] };
 }
 
@@ -138,7 +138,7 @@ const blocksCall: Cause = {
       const { callee, harm, workload, pods } = call;
       if (blockage === null || policy === undefined || callee === undefined) return [];
       const { direction, policies, target, port } = blockage;
-      const isRecent = policies.some((candidate) => isNew(candidate, snapshot.at)) || isNewCaller(snapshot, call);
+      const isRecent = policies.some((candidate) => isNewPolicy(candidate, snapshot.at)) || isNewCaller(snapshot, call);
       const weight = { proven: 90, likely: isRecent ? 85 : 60, none: isRecent ? 65 : 0 }[harm];
       if (
         weight === 0 ||
@@ -191,24 +191,29 @@ const blocksDns: Cause = {
   fix: "Allow port 53, UDP and TCP, to kube-system.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const policies = isWanted(pod) ? policiesOn(snapshot, pod, "Egress") : [];
+      const policies = isActivePod(pod) ? policiesSelecting(snapshot, pod, "Egress") : [];
       const policy = likeliestPolicy(policies, "Egress");
-      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, dnsPeerTest(snapshot))))
+      if (
+        policy === undefined ||
+        dnsPorts.some((port) => allowsTraffic(policies, "Egress", port, dnsPeerTest(snapshot)))
+      )
         return null;
       const failedLookup = failedLookupLines(snapshot, pod).at(-1);
-      const isRecent = policies.some((candidate) => isNew(candidate, snapshot.at));
+      const isRecent = policies.some((candidate) => isNewPolicy(candidate, snapshot.at));
       const call = callsOf(snapshot).find(
         ({ pods, harm, callee }) => pods.includes(pod) && callee !== undefined && (harm !== "none" || isRecent),
       );
       const sign =
-        failedLookup === undefined ? call && formatCall(call) : `The log says: ${brief(failedLookup.trim(), 200)}`;
+        failedLookup === undefined
+          ? call && formatCall(call)
+          : `The log says: ${redactAndShorten(failedLookup.trim(), 200)}`;
       if (sign === undefined) return null;
-      const hasPort = dnsPorts.some((port) => allows(policies, "Egress", port, allowsAnyPeer));
+      const hasPort = dnsPorts.some((port) => allowsTraffic(policies, "Egress", port, allowsAnyPeer));
       return { key: nameOf(policy).name, since: problemSince(snapshot, pod, ["BackOff"]), sign, policy, hasPort };
     }).map((group) => {
       const { policy, sign, hasPort } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         object: nameOf(policy),
         message: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(snapshot, group)} from resolving names`,
         evidence: [

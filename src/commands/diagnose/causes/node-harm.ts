@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { isUnhealthyNodeTaint, selectsNode, untoleratedTaints } from "../node-rules.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
@@ -18,7 +18,7 @@ const toleranceMs = 2 * minuteMs;
  * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stopsPods`, also
  * returns pods that became unready with it. A pod that failed earlier has a cause of its own.
  */
-export function harmedBy(
+export function podsAffectedByNode(
   snapshot: Snapshot,
   node: KubeObject,
   since: number | null,
@@ -46,7 +46,7 @@ export function harmedBy(
       if (!stopsPods) return false;
       const deletedAt = momentAt(pod, "metadata", "deletionTimestamp");
       return deletedAt === null
-        ? isWanted(pod) && !isTrue(pod, "Ready") && isAfterOnset(readyChangedAt)
+        ? isActivePod(pod) && !isTrue(pod, "Ready") && isAfterOnset(readyChangedAt)
         : snapshot.at > deletedAt;
     })
     .map(nameOf);

@@ -6,16 +6,16 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { earliest, momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { isCordoned } from "../node-rules.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { harmedBy } from "./node-harm.ts";
+import { podsAffectedByNode } from "./node-harm.ts";
 
 type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly type: string;
   readonly describe: (node: string, status: string) => string;
-  readonly next: (node: KubeObject) => readonly Next[];
+  readonly next: (node: KubeObject) => readonly NextStep[];
 };
 
 /** A condition that flaps briefly is no problem. */
@@ -51,7 +51,7 @@ const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => 
       const isUnhealthy = type === "Ready" ? ["False", "Unknown"].includes(status) : status === "True";
       const since = isUnhealthy ? momentAt(condition, "lastTransitionTime") : null;
       if (!isUnhealthy || snapshot.at - (since ?? 0) < minDurationMs) return [];
-      const harmed = harmedBy(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
+      const harmed = podsAffectedByNode(snapshot, node, since, ["Ready", "NetworkUnavailable"].includes(type));
       if (isJoiningOrLeaving(snapshot, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
       return [
@@ -78,7 +78,7 @@ const conditionCause = ({ type, describe, next, ...docs }: NodeCause): Cause => 
     }),
 });
 
-const describe = (node: KubeObject): readonly Next[] => [
+const describe = (node: KubeObject): readonly NextStep[] => [
   { kind: "run", label: "Details", verb: "describe", on: nameOf(node) },
 ];
 
@@ -102,7 +102,7 @@ const kubeletSilent: Cause = {
         {
           object: nameOf(node),
           since,
-          harmed: [nameOf(node), ...harmedBy(snapshot, node, since, true)],
+          harmed: [nameOf(node), ...podsAffectedByNode(snapshot, node, since, true)],
           message: `the kubelet of ${name} stopped reporting`,
           evidence: [{ message: `It last renewed its lease at ${new Date(since).toISOString()}.`, weight: 80 }],
           next: describe(node),
@@ -133,7 +133,7 @@ const reportsProblem: Cause = {
       const problems = listAt(node, "status", "conditions").filter(isProblem);
       const since = earliest(problems.map((problem) => momentAt(problem, "lastTransitionTime")));
       if (problems.length === 0 || snapshot.at - (since ?? 0) < minDurationMs) return [];
-      const harmed = harmedBy(snapshot, node, since, true);
+      const harmed = podsAffectedByNode(snapshot, node, since, true);
       if (isJoiningOrLeaving(snapshot, node) && harmed.length === 0) return [];
       const object = nameOf(node);
       const states = problems.map((problem) => `${textAt(problem, "type")}=${textAt(problem, "status")}`);
@@ -151,7 +151,7 @@ const reportsProblem: Cause = {
     }),
 };
 
-export const nodes: readonly Cause[] = [
+export const nodeCauses: readonly Cause[] = [
   conditionCause({
     slug: "node-not-ready",
     type: "Ready",

@@ -4,14 +4,14 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt } from "../../../kubernetes/health/conditions.ts";
 import { isKilledAtStart } from "../../../kubernetes/health/container-trouble.ts";
-import { containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { firstSeen } from "../../../kubernetes/health/events.ts";
 import { pullUnderWay } from "../../../kubernetes/health/starting.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
@@ -39,7 +39,7 @@ interface Hang {
 
 function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
   const waits = containersOf(pod).some(({ waits }) => ["ContainerCreating", "PodInitializing"].includes(waits));
-  if (!isWanted(pod) || !waits || !isBeforeFirstStart(pod) || textAt(pod, "spec", "nodeName") === "") return null;
+  if (!isActivePod(pod) || !waits || !isBeforeFirstStart(pod) || textAt(pod, "spec", "nodeName") === "") return null;
   // A mount timeout is less informative than the failure before it.
   const events = snapshot
     .events(nameOf(pod))
@@ -70,7 +70,7 @@ function findHang(snapshot: Snapshot, pod: KubeObject): Hang | null {
 }
 
 /** True if an event of the pod is one that these causes, or those of missing settings, report. */
-export const hasOwnCause = (snapshot: Snapshot, pod: KubeObject): boolean =>
+export const hasVolumeOrSandboxEvent = (snapshot: Snapshot, pod: KubeObject): boolean =>
   isBeforeFirstStart(pod) &&
   pullUnderWay(snapshot, pod) === undefined &&
   snapshot.events(nameOf(pod)).some((event) => Object.hasOwn(hangKindByReason, textAt(event, "reason")));
@@ -81,7 +81,7 @@ const isGenericMountTimeout = (event: KubeObject): boolean =>
 const defineCause = (
   key: string,
   details: Pick<Cause, "slug" | "means" | "fix"> & { readonly describe: (hang: Hang) => string },
-  next: (snapshot: Snapshot, group: Group<Hang>) => readonly Next[],
+  next: (snapshot: Snapshot, group: PodGroup<Hang>) => readonly NextStep[],
 ): Cause => ({
   slug: details.slug,
   means: details.means,
@@ -93,7 +93,7 @@ const defineCause = (
       const found = findHang(snapshot, pod);
       return found?.key === key ? found : null;
     }).map((group) => ({
-      ...onWorkload(group),
+      ...workloadFindingFields(group),
       message: `${formatPodCount(snapshot, group)} can't start: ${details.describe(group.sign)}`,
       evidence: [{ message: group.sign.reported, weight: 85 }, ...oneNodeEvidence(snapshot, group)],
       next: next(snapshot, group),
@@ -102,12 +102,12 @@ const defineCause = (
 
 const volumeText = ({ volume }: Hang): string => (volume === "" ? "a volume" : `the volume ${volume}`);
 
-const eventsStep = (_: Snapshot, { pods, workload }: Group<Hang>): readonly Next[] => [
+const eventsStep = (_: Snapshot, { pods, workload }: PodGroup<Hang>): readonly NextStep[] => [
   { kind: "run", label: "Events", verb: "events", on: nameOf(pods[0] ?? workload) },
 ];
 
 /** Returns next steps for the pod that still holds the volume, if the event names it. A ready pod is left alone. */
-function holderSteps(snapshot: Snapshot, { sign, workload }: Group<Hang>): readonly Next[] {
+function holderSteps(snapshot: Snapshot, { sign, workload }: PodGroup<Hang>): readonly NextStep[] {
   const named = /used by pod\(s\) (\S+(?:, \S+)*)/.exec(sign.reported)?.[1]?.split(", ") ?? [];
   const namespace = textAt(workload, "metadata", "namespace");
   const pods = named.map((name) => snapshot.get({ kind: "Pod", namespace, name })).filter((pod) => pod !== undefined);
@@ -115,9 +115,11 @@ function holderSteps(snapshot: Snapshot, { sign, workload }: Group<Hang>): reado
     return [
       { kind: "edit", message: "Set strategy.type to Recreate: the old pod keeps the volume that the new one needs." },
     ];
-  const unreadyHolders = pods.filter((pod) => isWanted(pod) && !isReady(pod)).map(nameOf);
+  const unreadyHolders = pods.filter((pod) => isActivePod(pod) && !isReady(pod)).map(nameOf);
   return [
-    ...unreadyHolders.slice(0, 2).map((on): Next => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
+    ...unreadyHolders
+      .slice(0, 2)
+      .map((on): NextStep => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
     {
       kind: "edit",
       message: "End the pod that has the volume. If its node is gone for good, delete the node's VolumeAttachment.",
@@ -125,7 +127,7 @@ function holderSteps(snapshot: Snapshot, { sign, workload }: Group<Hang>): reado
   ];
 }
 
-export const notCreated: readonly Cause[] = [
+export const notCreatedCauses: readonly Cause[] = [
   defineCause(
     "elsewhere",
     {
@@ -169,7 +171,7 @@ export const notCreated: readonly Cause[] = [
             ? "the memory limit is too low even for the sandbox, as with the unit m instead of Mi"
             : /network|cni/i.test(reported)
               ? `the network plugin fails on node ${node}`
-              : `the container runtime of node ${node} can't create the sandbox: ${brief(reported.replace(/^.*desc = /s, ""), 160)}`,
+              : `the container runtime of node ${node} can't create the sandbox: ${redactAndShorten(reported.replace(/^.*desc = /s, ""), 160)}`,
     },
     eventsStep,
   ),

@@ -2,12 +2,12 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { findCondition } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { settlingMs } from "../unscheduled.ts";
+import { schedulingGraceMs } from "../unscheduled.ts";
 
 const gated: Cause = {
   slug: "scheduling-gated",
@@ -25,7 +25,7 @@ const gated: Cause = {
     }).map((group) => {
       const gates = group.sign.gates.join(", ");
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${formatPodCount(snapshot, group)} can't get a node: the scheduling gate ${gates} is closed`,
         evidence: [{ message: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
         next: [{ kind: "edit", message: `See why the controller that set ${gates} does not remove it.` }],
@@ -48,7 +48,7 @@ const noScheduler: Cause = {
     }).map((group) => {
       const { name } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${formatPodCount(snapshot, group)} can't get a node: the scheduler ${name} does not answer`,
         evidence: [{ message: "The status has no word of a scheduler.", weight: 80 }],
         next: [
@@ -68,8 +68,8 @@ const noScheduler: Cause = {
 function pendingSince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = momentAt(pod, "metadata", "creationTimestamp");
   const isPending =
-    isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
-  return isPending && since !== null && snapshot.at - since > settlingMs ? since : null;
+    isActivePod(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
+  return isPending && since !== null && snapshot.at - since > schedulingGraceMs ? since : null;
 }
 
-export const notScheduled: readonly Cause[] = [gated, noScheduler];
+export const notScheduledCauses: readonly Cause[] = [gated, noScheduler];

@@ -5,7 +5,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { formatMinutesToDays } from "../../../core/time/format-age.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containerWith, eventsOfContainer, findTrouble } from "../../../kubernetes/health/container-trouble.ts";
-import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, containerText, isActivePod } from "../../../kubernetes/health/containers.ts";
 import {
   isStarting,
   podStartTime,
@@ -13,17 +13,17 @@ import {
   slowStartMs,
   startingMs,
 } from "../../../kubernetes/health/starting.ts";
-import { isAwaited } from "../awaited-jobs.ts";
-import { brief } from "../brief.ts";
+import { isAwaitedByPod } from "../awaited-jobs.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { lastLogLine, logPreface } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, lacksReadyPods, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
-import { hasOwnCause } from "./not-created.ts";
+import { hasVolumeOrSandboxEvent } from "./not-created.ts";
 
 /** Migrations and downloads often take some minutes. */
 const initGraceMs = 5 * minuteMs;
@@ -45,14 +45,14 @@ const initHangs: Cause = {
       const lacksPods = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
       if (snapshot.at - (since ?? 0) <= (lacksPods ? startingMs : initGraceMs)) return null;
       // The failed Job that it waits for is the cause.
-      if (snapshot.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
+      if (snapshot.all("Job").some((job) => isTrue(job, "Failed") && isAwaitedByPod(job, pod))) return null;
       return { key: container.name, since, container, pod };
     }).map((group) => {
       const { container, pod, since } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const lastLine = lastLogLine(snapshot.log(pod, container.name));
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${formatPodCount(snapshot, group)} can't start: ${containerText(container)} does not end`,
         evidence: [
           {
@@ -83,9 +83,9 @@ const startupFails: Cause = {
       return { key: container.name, since: container.runsSince, container, said: reported, pod };
     }).map((group) => {
       const { container, said, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the startup probe of ${formatPodCount(snapshot, group)} fails in ${containerText(container)}`,
         evidence: [{ message: said ?? "It runs, and has not started.", weight: 75 }, ...(release?.evidence ?? [])],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
@@ -99,13 +99,13 @@ const harmlessReasons =
 
 function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   const node = textAt(pod, "spec", "nodeName");
-  if (!isWanted(pod) || node === "" || isTrue(pod, "Ready") || isStarting(snapshot, pod)) return null;
+  if (!isActivePod(pod) || node === "" || isTrue(pod, "Ready") || isStarting(snapshot, pod)) return null;
   // Containers that only wait for an earlier init container are skipped.
   const troubled = containersOf(pod).filter((entry) => findTrouble(snapshot, pod, entry) !== "none");
   const [container] = troubled;
   if (container === undefined || troubled.some((entry) => findTrouble(snapshot, pod, entry) !== "creating"))
     return null;
-  if (hasOwnCause(snapshot, pod)) return null;
+  if (hasVolumeOrSandboxEvent(snapshot, pod)) return null;
   const since = changedAt(pod, "Ready") ?? podStartTime(pod);
   const warning = snapshot
     .events(nameOf(pod))
@@ -115,10 +115,11 @@ function findNotCreated(snapshot: Snapshot, pod: KubeObject) {
   if (warning !== undefined && pull === undefined && container.lastEnd === null)
     return symptom(
       textAt(warning, "reason"),
-      `${textAt(warning, "reason")}: ${brief(textAt(warning, "message"), 200)}`,
+      `${textAt(warning, "reason")}: ${redactAndShorten(textAt(warning, "message"), 200)}`,
     );
   if (snapshot.at - (since ?? 0) <= slowStartMs) return null;
-  if (pull !== undefined) return symptom("pull", `the pull does not end: ${brief(textAt(pull, "message"), 200)}`);
+  if (pull !== undefined)
+    return symptom("pull", `the pull does not end: ${redactAndShorten(textAt(pull, "message"), 200)}`);
   if (container.state === "unreported") return symptom("silent", `the kubelet of ${node} reports no container`);
   return symptom("waits", `${containerText(container)} stays in ${container.waits || container.state}`);
 }
@@ -133,7 +134,7 @@ const notCreated: Cause = {
     groupPodsBySymptom(snapshot, (pod) => findNotCreated(snapshot, pod)).map((group) => {
       const { what, pod, node, key } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${formatPodCount(snapshot, group)} can't start: ${what}`,
         evidence: [
           { message: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },
@@ -144,4 +145,4 @@ const notCreated: Cause = {
     }),
 };
 
-export const notStarted: readonly Cause[] = [initHangs, startupFails, notCreated];
+export const notStartedCauses: readonly Cause[] = [initHangs, startupFails, notCreated];

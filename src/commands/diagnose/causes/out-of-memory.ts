@@ -5,11 +5,11 @@ import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import { parseBytes } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
-import { workloadSymptoms } from "../health.ts";
+import { podSymptoms } from "../health.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
-import { endingSince, readyNowEvidence } from "../restarts.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
+import { containerFailingSince, readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { capitalize } from "./crashes.ts";
 import { pendingResize } from "./pod-risks.ts";
@@ -23,7 +23,7 @@ export const outOfMemory: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { container, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const limit = textAt(container.resources, "limits", "memory");
       const specLimit = textAt(container.spec, "resources", "limits", "memory");
       const podLimit = textAt(pod, "spec", "resources", "limits", "memory");
@@ -42,7 +42,7 @@ export const outOfMemory: Cause = {
       const flag =
         heap !== null && effectiveLimit !== "" && heap.bytes >= parseBytes(effectiveLimit) ? heap.flag : null;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${capitalize(containerText(container))} runs out of memory: it needs more than ${available}`,
         evidence: [
           { message: `OOMKilled in the status of ${formatPodCount(snapshot, group)}.`, weight: 90 },
@@ -76,15 +76,13 @@ export const outOfMemory: Cause = {
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   // A single kill is not a problem by itself, but it counts if other pods of the workload were killed too.
-  const killed = workloadSymptoms(snapshot, pod).find(
-    ({ kind, level }) => kind === "out-of-memory" && level !== "noted",
-  );
+  const killed = podSymptoms(snapshot, pod).find(({ kind, level }) => kind === "out-of-memory" && level !== "noted");
   const container =
     containerWith(snapshot, pod, "out-of-memory") ?? containersOf(pod).find(({ name }) => name === killed?.container);
   if (container === undefined) return null;
   return {
     key: container.name,
-    since: endingSince(snapshot, pod, container, ["BackOff", "OOMKilling"]),
+    since: containerFailingSince(snapshot, pod, container, ["BackOff", "OOMKilling"]),
     container,
     pod,
   };

@@ -2,18 +2,18 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { hourMs } from "../../../core/time/duration.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
 import {
   type Container,
   containersOf,
   containerText,
+  isActivePod,
   isLost,
-  isWanted,
 } from "../../../kubernetes/health/containers.ts";
 import { startingMs } from "../../../kubernetes/health/starting.ts";
 import type { Cause } from "../cause.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import { readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
@@ -34,7 +34,7 @@ const restarted: Cause = {
   fix: "Read the log of the run that ended.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const container = isWanted(pod)
+      const container = isActivePod(pod)
         ? containersOf(pod).find((entry) => hasRestarted(snapshot, pod, entry))
         : undefined;
       if (container === undefined) return null;
@@ -44,7 +44,7 @@ const restarted: Cause = {
     }).map((group) => {
       const { container, how, pod } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${containerText(container)} of ${formatPodCount(snapshot, group)} ${how} within the last hour`,
         evidence: readyNowEvidence(snapshot, container).map((entry) => ({ ...entry, weight: 55 })),
         next: [logStep(pod, container)],
@@ -55,7 +55,7 @@ const restarted: Cause = {
 /** Returns an unfinished in-place resize, with the kubelet's message to append to a sentence. */
 export function pendingResize(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
   const pending = ["PodResizePending", "PodResizeInProgress"]
-    .map((type) => conditionIn(pod, type))
+    .map((type) => readCondition(pod, type))
     .find((condition) => condition?.isTrue === true);
   // Kubernetes before 1.33 has a field instead of the conditions.
   const legacyStatus = textAt(pod, "status", "resize");
@@ -73,15 +73,15 @@ const resizeWaits: Cause = {
   fix: "Make room on its node, or replace the pod by one with the new resources.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const resize = isWanted(pod) ? pendingResize(pod) : null;
+      const resize = isActivePod(pod) ? pendingResize(pod) : null;
       if (resize === null || snapshot.at - (resize.since ?? 0) <= startingMs) return null;
       return { ...resize, key: "", node: textAt(pod, "spec", "nodeName") };
     }).map((group) => ({
-      ...onWorkload(group),
+      ...workloadFindingFields(group),
       message: `node ${group.sign.node} does not apply the resize of ${formatPodCount(snapshot, group)}${group.sign.why}`,
       evidence: [{ message: "The pod still runs with its old resources.", weight: 60 }],
       next: [{ kind: "edit", message: "Make room on the node, or replace the pod by one with the new resources." }],
     })),
 };
 
-export const podRisks: readonly Cause[] = [restarted, resizeWaits];
+export const podRiskCauses: readonly Cause[] = [restarted, resizeWaits];

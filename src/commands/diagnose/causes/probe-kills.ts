@@ -2,12 +2,12 @@
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
-import { containerWith, eventsOfContainer, probeThatKills } from "../../../kubernetes/health/container-trouble.ts";
+import { containerWith, eventsOfContainer, killingProbe } from "../../../kubernetes/health/container-trouble.ts";
 import { containerText } from "../../../kubernetes/health/containers.ts";
-import { patienceMs } from "../../../kubernetes/health/starting.ts";
+import { probeGraceMs } from "../../../kubernetes/health/starting.ts";
 import type { Cause } from "../cause.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
@@ -21,14 +21,14 @@ export const probeKills: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
       const { kind, said, container, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
-      const startBudgetMs = patienceMs(at(container.spec, `${kind}Probe`));
+      const release = findBlamedRelease(snapshot, group);
+      const startBudgetMs = probeGraceMs(at(container.spec, `${kind}Probe`));
       const limitsStartupTime =
         startBudgetMs > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
       const advice = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
       const slowStartHint = `The probe gives the program about ${formatDuration(startBudgetMs)} to start. If it needs longer, ${advice}.`;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `Kubernetes restarts ${formatPodCount(snapshot, group)}: the ${kind} probe fails in ${containerText(container)}`,
         evidence: [
           { message: said || `The kubelet ended it for its ${kind} probe.`, weight: 85 },
@@ -48,7 +48,7 @@ export const probeKills: Cause = {
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
   const container = containerWith(snapshot, pod, "probe-kill");
   if (container === undefined) return null;
-  const kind = probeThatKills(snapshot, pod, container);
+  const kind = killingProbe(snapshot, pod, container);
   const reported = eventsOfContainer(snapshot, pod, container, "Unhealthy")
     .map((event) => textAt(event, "message"))
     .find((text) => text.toLowerCase().startsWith(`${kind} probe`));

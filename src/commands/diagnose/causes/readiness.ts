@@ -4,15 +4,15 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containerWith, eventsOfContainer } from "../../../kubernetes/health/container-trouble.ts";
-import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, containerText, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { workloadSymptoms } from "../health.ts";
+import { podSymptoms } from "../health.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, problemSince, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
@@ -24,7 +24,7 @@ const recentMs = 10 * minuteMs;
 /** Returns since when a running pod has been unready, or null if it is ready or still starting. */
 function unreadySince(snapshot: Snapshot, pod: KubeObject): number | null {
   const since = changedAt(pod, "Ready");
-  if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
+  if (!isActivePod(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
     return null;
   const startedAt = momentAt(pod, "status", "startTime") ?? since;
   return since - startedAt > startingMs || !isStarting(snapshot, pod) ? since : null;
@@ -32,7 +32,7 @@ function unreadySince(snapshot: Snapshot, pod: KubeObject): number | null {
 
 /** Tests whether the pod lost its readiness several times recently. `readiness-flaps` reports such pods. */
 const isFlapping = (snapshot: Snapshot, pod: KubeObject): boolean =>
-  workloadSymptoms(snapshot, pod).some(({ kind, level }) => kind === "flapping" && level === "failing");
+  podSymptoms(snapshot, pod).some(({ kind, level }) => kind === "flapping" && level === "failing");
 
 const probeFailures = (snapshot: Snapshot, pod: KubeObject): readonly string[] =>
   snapshot
@@ -58,10 +58,10 @@ const probeFails: Cause = {
       return isProbed ? { key: container.name, since, said: reported, container, pod } : null;
     }).map((group) => {
       const { said, container, pod } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       const containerSuffix = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the readiness probe of ${formatPodCount(snapshot, group)} fails${containerSuffix}${probeFailureReason(said ?? "")}`,
         evidence: [
           said === undefined
@@ -91,7 +91,7 @@ const wrongPort: Cause = {
   fix: "Correct the probe's port, or the port that the program listens on.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
+      if (!isActivePod(pod) || isTrue(pod, "Ready")) return null;
       const said = probeFailures(snapshot, pod).find((text) =>
         /connection refused|port \S+ not found|strconv\.Atoi/.test(text),
       );
@@ -108,9 +108,9 @@ const wrongPort: Cause = {
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
     }).map((group) => {
       const { kind, asks, has, said, container } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the ${kind} probe of ${formatPodCount(snapshot, group)} asks port ${asks}, but the container has ${has}`,
         evidence: [{ message: said, weight: 85 }, ...(release?.evidence ?? [])],
         next: [
@@ -159,7 +159,7 @@ const gateUnmet: Cause = {
     }).map((group) => {
       const { gate, said } = group.sign;
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the readiness gate ${gate} holds ${formatPodCount(snapshot, group)} back`,
         evidence: [{ message: said || `All containers are ready, and the condition ${gate} is not True.`, weight: 90 }],
         next: [{ kind: "edit", message: `See why the controller that sets ${gate} does not.` }],
@@ -167,4 +167,4 @@ const gateUnmet: Cause = {
     }),
 };
 
-export const readiness: readonly Cause[] = [gateUnmet, wrongPort, probeFails];
+export const readinessCauses: readonly Cause[] = [gateUnmet, wrongPort, probeFails];

@@ -33,7 +33,7 @@ const securitySettings: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
-export function securityContext(text: string): string {
+export function securityContextYaml(text: string): string {
   const lines = securitySettings.filter(([pattern]) => pattern.test(text)).map(([, line]) => `  ${line}`);
   return lines.length === 0 ? "" : ["securityContext:", ...lines].join("\n");
 }

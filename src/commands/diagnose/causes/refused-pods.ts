@@ -1,20 +1,20 @@
 // Finds pods that the API server refuses to create, and classifies the refusal by its message.
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated, type UncreatedPods } from "../creation.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
-import { type DependsOn, pickTemplateFields, rollbackSteps } from "../release.ts";
-import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
+import { pickTemplateFields, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
+import { quotaPatchCommand, quotaText, securityContextYaml } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
 interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly pattern: RegExp;
-  readonly dependsOn?: DependsOn;
+  readonly dependsOn?: TemplateFieldPicker;
   readonly describe: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
   readonly object?: (match: RegExpExecArray) => Pick<ObjectName, "kind" | "name">;
-  readonly next: (match: RegExpExecArray, uncreated: UncreatedPods) => readonly Next[];
+  readonly next: (match: RegExpExecArray, uncreated: UncreatedPods) => readonly NextStep[];
 }
 
 const resourceFields = pickTemplateFields(["resources", "priorityClassName"], ["resources"]);
@@ -81,7 +81,7 @@ const refusalCauses: readonly RefusalCause[] = [
     fix: "Give the pods the settings that it names, or the namespace another level.",
     describe: ([, level = ""]) => `the namespace's pod security level “${level}” forbids them`,
     next: ([, , detail = ""]) => {
-      const paste = securityContext(detail);
+      const paste = securityContextYaml(detail);
       return paste === "" ? [] : [{ kind: "edit", message: "Give each container:", paste }];
     },
   },
@@ -126,7 +126,7 @@ const defineCause = ({ pattern, describe, object, next, dependsOn, ...docs }: Re
     }),
 });
 
-const classFieldsFor = (text: string): DependsOn | undefined =>
+const classFieldsFor = (text: string): TemplateFieldPicker | undefined =>
   /PriorityClass|RuntimeClass/.test(text) ? pickTemplateFields(["priorityClassName", "runtimeClassName"]) : undefined;
 
 const otherRefusal: Cause = {
@@ -155,6 +155,6 @@ const otherRefusal: Cause = {
       })),
 };
 
-export const refusedPods: readonly Cause[] = [...refusalCauses.map(defineCause), otherRefusal];
+export const refusedPodCauses: readonly Cause[] = [...refusalCauses.map(defineCause), otherRefusal];
 
-const firstLine = (text: string): string => brief(text.trim().split("\n")[0] ?? "", 160);
+const firstLine = (text: string): string => redactAndShorten(text.trim().split("\n")[0] ?? "", 160);

@@ -8,13 +8,13 @@ import { readinessFailures } from "../../../kubernetes/health/probe-history.ts";
 import type { Symptom } from "../../../kubernetes/health/symptom.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
-import { servingWorkloads, workloadHealth, workloadPod, workloadSymptoms } from "../health.ts";
+import { podSymptoms, servingWorkloads, workloadHealth, workloadPod } from "../health.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, rollbackSteps } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { logStep } from "./crashes.ts";
-import { failedPods } from "./failed-pods.ts";
+import { failedPodCauses } from "./failed-pods.ts";
 
 const flaps: Cause = {
   slug: "readiness-flaps",
@@ -27,9 +27,9 @@ const flaps: Cause = {
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findFlapping(snapshot, pod)).map((group) => {
       const { pod, container, said } = group.sign;
-      const release = releaseBehind(snapshot, group);
+      const release = findBlamedRelease(snapshot, group);
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `the readiness of ${formatPodCount(snapshot, group)} fails again and again`,
         evidence: [
           { message: "A pod gets no requests while it is not ready, even if it is ready now.", weight: 70 },
@@ -42,7 +42,7 @@ const flaps: Cause = {
 };
 
 function findFlapping(snapshot: Snapshot, pod: KubeObject) {
-  const symptoms = workloadSymptoms(snapshot, pod);
+  const symptoms = podSymptoms(snapshot, pod);
   const symptom = symptoms.find(({ kind, level }) => kind === "flapping" && level !== "noted");
   if (symptom === undefined) return null;
   const running = containersOf(pod).filter(({ state }) => state === "running");
@@ -68,7 +68,7 @@ const evictedAgain: Cause = {
     const reportedKeys =
       affectedWorkloads.length === 0
         ? []
-        : failedPods.flatMap(({ find }) => find(snapshot)).map(({ object }) => objectKey(object));
+        : failedPodCauses.flatMap(({ find }) => find(snapshot)).map(({ object }) => objectKey(object));
     return affectedWorkloads
       .filter((workload) => !reportedKeys.includes(objectKey(nameOf(workload))))
       .map((workload) => {
@@ -90,4 +90,4 @@ const evictedAgain: Cause = {
   },
 };
 
-export const repeated: readonly Cause[] = [flaps, evictedAgain];
+export const repeatedFailureCauses: readonly Cause[] = [flaps, evictedAgain];

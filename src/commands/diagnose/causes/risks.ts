@@ -2,10 +2,10 @@
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { namespaceWorkloads, podsBehind } from "../backends.ts";
+import { namespaceWorkloads, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { steeredBy } from "../custom/references.ts";
-import type { Next } from "../finding.ts";
+import { controlledWorkloads } from "../custom/references.ts";
+import type { NextStep } from "../finding.ts";
 import { isCordoned } from "../node-rules.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { ingressServiceNames, type Snapshot, selects, templateLabels } from "../snapshot.ts";
@@ -49,7 +49,7 @@ const singleReplica: Cause = {
       ingressServiceNames(ingress)
         .map((name) => snapshot.get({ ...nameOf(ingress), kind: "Service", name }))
         .filter((service) => service !== undefined)
-        .flatMap((service) => podsBehind(snapshot, service).map(snapshot.workload)),
+        .flatMap((service) => servicePods(snapshot, service).map(snapshot.workload)),
     );
     return [...new Set(exposedWorkloads)]
       .filter((workload) => workload.kind === "Deployment" && numberAt(workload, 1, "spec", "replicas") === 1)
@@ -147,14 +147,14 @@ const findReplicaController = (snapshot: Snapshot, workload: KubeObject): KubeOb
       snapshot.controller(workload) === resource ||
       // A VerticalPodAutoscaler sets no replicas.
       (resource.kind !== "VerticalPodAutoscaler" &&
-        steeredBy(resource).some((controlled) => objectKey(controlled) === objectKey(nameOf(workload)))),
+        controlledWorkloads(resource).some((controlled) => objectKey(controlled) === objectKey(nameOf(workload)))),
   );
 
 const formatController = (controller: KubeObject | undefined): string =>
   controller === undefined ? "" : ` under ${nameOf(controller).kind} ${nameOf(controller).name}`;
 
 /** Whatever controls the replicas would revert a manual change. */
-export function scaleUpSteps(snapshot: Snapshot, workload: KubeObject): readonly Next[] {
+export function scaleUpSteps(snapshot: Snapshot, workload: KubeObject): readonly NextStep[] {
   const controller = findReplicaController(snapshot, workload);
   return controller === undefined
     ? [{ kind: "run", label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }]
@@ -170,4 +170,4 @@ function isTargeted({ target, get }: Snapshot, workload: KubeObject): boolean {
   );
 }
 
-export const risks: readonly Cause[] = [nearlyFull, singleReplica, mutableTag, cordoned, scaledToZero];
+export const riskCauses: readonly Cause[] = [nearlyFull, singleReplica, mutableTag, cordoned, scaledToZero];

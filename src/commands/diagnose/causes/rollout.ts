@@ -2,7 +2,7 @@
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { conditionIn } from "../../../kubernetes/health/conditions.ts";
+import { readCondition } from "../../../kubernetes/health/conditions.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
@@ -11,7 +11,7 @@ import { nodeRequirementsText } from "../scheduling-details.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A paused or late rollout reports that in its Progressing condition (k8s.io/kubernetes pkg/controller/deployment). */
-const progressCondition = (workload: KubeObject) => conditionIn(workload, "Progressing");
+const progressCondition = (workload: KubeObject) => readCondition(workload, "Progressing");
 
 const late: Cause = {
   slug: "rollout-late",

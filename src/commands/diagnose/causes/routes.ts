@@ -2,9 +2,9 @@
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selectors/matches.ts";
-import { podsBehind } from "../backends.ts";
+import { servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { servedWith } from "../custom/harm.ts";
+import { affectedDownstream } from "../custom/harm.ts";
 import { dependenciesOf, isRoute, routeBackendRefs, serviceOfHost } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
@@ -23,7 +23,7 @@ function checkSubset(snapshot: Snapshot, service: ObjectName, name: string): str
     .find((entry) => textAt(entry, "name") === name);
   if (subset === undefined) return "no DestinationRule defines";
   const found = snapshot.get(service);
-  const pods = found === undefined || !snapshot.isListed("Pod", service.namespace) ? [] : podsBehind(snapshot, found);
+  const pods = found === undefined || !snapshot.isListed("Pod", service.namespace) ? [] : servicePods(snapshot, found);
   const isEmpty =
     pods.length > 0 && !pods.some((pod) => selectorMatches({ matchLabels: mapAt(subset, "labels") }, labelsOf(pod)));
   return isEmpty ? "has no pods" : null;
@@ -60,7 +60,7 @@ export const routeTargetMissing: Cause = {
         {
           object: on,
           since: null,
-          harmed: [on, ...servedWith(snapshot, route)],
+          harmed: [on, ...affectedDownstream(snapshot, route)],
           message: `${on.kind} ${on.name} ${missing}`,
           evidence: [{ message: "What the route names was looked for.", weight: 90, isInSummary: true }],
           next: [{ kind: "run", label: "Describe", verb: "describe", on }],

@@ -3,7 +3,7 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { podsBehind, portProtocol, portsIn, targetPort } from "../backends.ts";
+import { containerPorts, portProtocol, servicePods, targetPort } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { isRoute, routeBackendRefs } from "../custom/references.ts";
 import { callsOf } from "../network/calls.ts";
@@ -47,7 +47,7 @@ const serviceFindingFields = (snapshot: Snapshot, service: KubeObject, pod: Kube
 
 const servicesWithPods = (snapshot: Snapshot) =>
   snapshot.all("Service").flatMap((service) => {
-    const pods = podsBehind(snapshot, service);
+    const pods = servicePods(snapshot, service);
     const pod = pods.find(isReady) ?? pods[0];
     return pod === undefined ? [] : [{ service, pods, pod, name: nameOf(service).name }];
   });
@@ -61,7 +61,7 @@ const missingPort: Cause = {
   fix: "Name the container's port so, or give the service the right one.",
   find: (snapshot) =>
     servicesWithPods(snapshot).flatMap(({ service, pods, pod, name }) => {
-      const names = new Set(pods.flatMap(portsIn).map((port) => textAt(port, "name")));
+      const names = new Set(pods.flatMap(containerPorts).map((port) => textAt(port, "name")));
       const [wrong] = unmatchedPorts(snapshot, service, (port) => ![...names, ""].includes(textAt(port, "targetPort")));
       if (wrong === undefined) return [];
       const portNames = [...names].filter((portName) => portName !== "");
@@ -82,7 +82,7 @@ const missingPort: Cause = {
 };
 
 const declaredPorts = (pod: KubeObject): readonly number[] =>
-  portsIn(pod).map((port) => numberAt(port, 0, "containerPort"));
+  containerPorts(pod).map((port) => numberAt(port, 0, "containerPort"));
 
 /** A port need not be declared. A probe, an argument or a variable that names it also shows that the program listens on it. */
 const mayListen = (pod: KubeObject, port: number): boolean =>
@@ -179,7 +179,7 @@ const otherProtocol: Cause = {
     servicesWithPods(snapshot).flatMap(({ service, pod, name }) => {
       const targets = listAt(service, "spec", "ports").map((port) => targetPort(pod, port));
       const protocolsOf = (number: number) =>
-        portsIn(pod)
+        containerPorts(pod)
           .filter((entry) => at(entry, "containerPort") === number)
           .map(portProtocol);
       // A service may offer both protocols where the container declares one.
@@ -238,4 +238,10 @@ const selectsTooMuch: Cause = {
     }),
 };
 
-export const servicePorts: readonly Cause[] = [missingPort, otherPort, unconfirmedPort, otherProtocol, selectsTooMuch];
+export const servicePortCauses: readonly Cause[] = [
+  missingPort,
+  otherPort,
+  unconfirmedPort,
+  otherProtocol,
+  selectsTooMuch,
+];

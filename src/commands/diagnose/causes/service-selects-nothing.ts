@@ -2,7 +2,7 @@
 import { mapAt, numberAt } from "../../../core/json/json.ts";
 import { endpointsChangedAt, namespaceWorkloads, serviceEndpoints } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { guessIntendedWorkload } from "../network/unserved.ts";
 import { nameOf } from "../object-names.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
@@ -35,7 +35,7 @@ export const serviceSelectsNothing: Cause = {
         spec: { selector: Object.fromEntries(differing.map(([key]) => [key, labels[key] ?? null])) },
       });
       const { namespace, name } = nameOf(service);
-      const rollbackSteps: readonly Next[] =
+      const rollbackSteps: readonly NextStep[] =
         before === null
           ? []
           : [

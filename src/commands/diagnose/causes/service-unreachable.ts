@@ -3,9 +3,9 @@ import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { firstSeen } from "../../../kubernetes/health/events.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { findEntrances, hasReadyEndpoint, podsBehind } from "../backends.ts";
+import { findIngressesAndRoutes, hasReadyEndpoint, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { aliasedService, isUnserved } from "../network/unserved.ts";
+import { aliasedService, hasNoBackend } from "../network/unserved.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 
@@ -20,7 +20,7 @@ const noneReady: Cause = {
   fix: "Look at the pods.",
   find: (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
-      const pods = podsBehind(snapshot, service);
+      const pods = servicePods(snapshot, service);
       const isPastStartup = pods.some(
         (pod) => (momentAt(pod, "status", "startTime") ?? snapshot.at) < snapshot.at - startingMs,
       );
@@ -58,7 +58,7 @@ const noBalancer: Cause = {
         .events(nameOf(service))
         .filter(({ reason }) => reason === "SyncLoadBalancerFailed");
       if (event === undefined) return [];
-      const [pod] = podsBehind(snapshot, service);
+      const [pod] = servicePods(snapshot, service);
       const reported = textAt(event, "message").replace(
         /^Error syncing load balancer: (?:failed to ensure load balancer: )?/,
         "",
@@ -82,9 +82,9 @@ const unservedServiceFinder =
   (isNeeded: boolean): Cause["find"] =>
   (snapshot) =>
     snapshot.all("Service").flatMap((service) => {
-      if (!isUnserved(snapshot, service)) return [];
+      if (!hasNoBackend(snapshot, service)) return [];
       const on = nameOf(service);
-      const [entrance] = findEntrances(snapshot, service);
+      const [entrance] = findIngressesAndRoutes(snapshot, service);
       const selector = Object.entries(mapAt(service, "spec", "selector")).map(([key, value]) => `${key}=${value}`);
       const isTarget = snapshot.target !== null && objectKey(snapshot.target) === objectKey(on);
       if ((entrance !== undefined || isTarget) !== isNeeded) return [];
@@ -127,4 +127,4 @@ const unusedService: Cause = {
   find: unservedServiceFinder(false),
 };
 
-export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, withoutEndpoints, unusedService];
+export const unreachableServiceCauses: readonly Cause[] = [noBalancer, noneReady, withoutEndpoints, unusedService];

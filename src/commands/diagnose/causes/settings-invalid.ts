@@ -2,13 +2,19 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { findTrouble } from "../../../kubernetes/health/container-trouble.ts";
-import { type Container, containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
+import { type Container, containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
 import type { ObjectName } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
+import {
+  formatPodCount,
+  groupPodsBySymptom,
+  nameInSameNamespace,
+  problemSince,
+  workloadFindingFields,
+} from "../pod-groups.ts";
 import { recentChangeEvidence } from "../recent-change.ts";
-import { releaseBehind } from "../release.ts";
+import { findBlamedRelease } from "../release.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** Matches parser errors. A file that is only named next to a connection error is not the cause. */
@@ -24,13 +30,13 @@ export const settingsInvalid: Cause = {
   fix: "Correct the file in the ConfigMap or Secret, then restart the workload.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod))
-      .filter((group) => releaseBehind(snapshot, group) === null)
+      .filter((group) => findBlamedRelease(snapshot, group) === null)
       .map((group) => {
         const { object, file, why } = group.sign;
         const settings = snapshot.get(object);
         const title = `${object.kind} ${object.name}`;
         return {
-          ...onWorkload(group),
+          ...workloadFindingFields(group),
           object,
           // The path is cut from the reason, because the message already names the file.
           message: `${formatPodCount(snapshot, group)} can't read ${file} of the ${title}: ${why.replace(/^\/\S+:\s+/, "")}`,
@@ -44,7 +50,7 @@ export const settingsInvalid: Cause = {
 };
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
+  if (!isActivePod(pod)) return null;
   for (const container of containersOf(pod)) {
     if (findTrouble(snapshot, pod, container) !== "crash") continue;
     const why = findExitReason(snapshot.log(pod, container.name));
@@ -71,7 +77,8 @@ function findNamedFile(
       .map((word) => word.replace(/(?::\d+)*[:.;]*$/, ""))
       .find((word) => path !== "" && (word === path || word.startsWith(`${path}/`)));
     if (file === undefined || (configMap === "" && secret === "")) continue;
-    const object = configMap === "" ? namedIn(pod, "Secret", secret) : namedIn(pod, "ConfigMap", configMap);
+    const object =
+      configMap === "" ? nameInSameNamespace(pod, "Secret", secret) : nameInSameNamespace(pod, "ConfigMap", configMap);
     return { object, file: file.split("/").at(-1) ?? file };
   }
   return null;

@@ -1,7 +1,7 @@
 // Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, containerText, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { isPlaceholder, isStarting, podStartTime } from "../../../kubernetes/health/starting.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
@@ -30,7 +30,7 @@ export const shortOfPods: Cause = {
     ["Deployment", "StatefulSet", "DaemonSet"].flatMap((kind) =>
       snapshot.all(kind).flatMap((workload) => {
         const state = workloadState(workload);
-        const unready = snapshot.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
+        const unready = snapshot.pods(workload).filter((pod) => isActivePod(pod) && !isReady(pod));
         if (state.desired === 0 || state.ready >= state.desired) return [];
         const overduePod = unready.find((pod) => !isStarting(snapshot, pod) && !isPlaceholder(pod));
         // A new or replacement pod is starting while the others serve.

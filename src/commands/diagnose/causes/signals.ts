@@ -1,6 +1,6 @@
 // Turns alerts and request metrics from outside systems into findings. They show a problem, not its cause.
 import type { Cause } from "../cause.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { type ObjectName, objectKey } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -26,7 +26,7 @@ const signalCause = (kind: keyof typeof weights, docs: Pick<Cause, "slug" | "mea
       }),
 });
 
-const silenceStep = (on: ObjectName, matchers: string): Next => ({
+const silenceStep = (on: ObjectName, matchers: string): NextStep => ({
   kind: "run",
   label: "Silence for 1h",
   verb: "silence",

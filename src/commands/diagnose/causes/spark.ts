@@ -5,10 +5,10 @@ import { textAt } from "../../../core/json/json.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { isSuspended } from "../../../kubernetes/spark/application.ts";
 import { scheduleName } from "../../../kubernetes/spark/state.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { namedIn } from "../pod-groups.ts";
+import { nameInSameNamespace } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findSparkProblem } from "../spark/find-problem.ts";
 import { isRelevantRun } from "../spark/runs.ts";
@@ -27,7 +27,8 @@ const sparkCause = (docs: Omit<Cause, "find">): Cause => ({
     sparkProblems(snapshot)
       .filter(({ slug }) => slug === docs.slug)
       .map(({ app, pods, message, evidence, next }) => {
-        const schedule = scheduleName(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleName(app))];
+        const schedule =
+          scheduleName(app) === "" ? [] : [nameInSameNamespace(app, "ScheduledSparkApplication", scheduleName(app))];
         const since =
           momentAt(app, "status", "terminationTime") ?? momentAt(app, "status", "lastSubmissionAttemptTime");
         return {
@@ -79,7 +80,7 @@ const invalidSchedule: Cause = {
         harmed: [nameOf(schedule)],
         since: null,
         message: "The Spark Operator refuses the schedule",
-        evidence: [{ message: brief(textAt(schedule, "status", "reason"), 300), weight: 90 }],
+        evidence: [{ message: redactAndShorten(textAt(schedule, "status", "reason"), 300), weight: 90 }],
         next: [
           {
             kind: "edit",

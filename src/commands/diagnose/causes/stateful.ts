@@ -3,10 +3,10 @@ import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { isStarting } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { failedLookupLines } from "../log-lines.ts";
 import { nameOf } from "../object-names.ts";
@@ -20,7 +20,7 @@ const podOrdinal = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod
 /** Returns the pod that all others wait for, or undefined if there is none. */
 function findBlockingPod(snapshot: Snapshot, statefulSet: KubeObject): KubeObject | undefined {
   if (!isOrdered(statefulSet)) return undefined;
-  const broken = snapshot.pods(statefulSet).filter((pod) => isWanted(pod) && !isReady(pod));
+  const broken = snapshot.pods(statefulSet).filter((pod) => isActivePod(pod) && !isReady(pod));
   return broken.filter((pod) => !isStarting(snapshot, pod)).toSorted((a, b) => podOrdinal(a) - podOrdinal(b))[0];
 }
 
@@ -89,7 +89,7 @@ const firstBlocks: Cause = {
     snapshot.all("StatefulSet").flatMap((statefulSet) => {
       const pod = findBlockingPod(snapshot, statefulSet);
       const wanted = numberAt(statefulSet, 1, "spec", "replicas");
-      const missing = wanted - snapshot.pods(statefulSet).filter(isWanted).length;
+      const missing = wanted - snapshot.pods(statefulSet).filter(isActivePod).length;
       if (pod === undefined || missing <= 0) return [];
       return [
         {
@@ -114,7 +114,7 @@ const missingService: Cause = {
     snapshot.all("StatefulSet").flatMap((statefulSet) => {
       const name = textAt(statefulSet, "spec", "serviceName");
       const service = { ...nameOf(statefulSet), kind: "Service", name };
-      const broken = snapshot.pods(statefulSet).filter((pod) => isWanted(pod) && !isReady(pod));
+      const broken = snapshot.pods(statefulSet).filter((pod) => isActivePod(pod) && !isReady(pod));
       // Many StatefulSets run well without the service: it matters only if pods look each other up.
       if (name === "" || !snapshot.isAbsent(service) || broken.length === 0) return [];
       const failedLookup = broken
@@ -128,7 +128,9 @@ const missingService: Cause = {
           message: `Its pods can't find each other: the service ${name} does not exist`,
           evidence: [
             { message: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
-            ...(failedLookup === undefined ? [] : [{ message: brief(failedLookup.trim(), 300), weight: 45 }]),
+            ...(failedLookup === undefined
+              ? []
+              : [{ message: redactAndShorten(failedLookup.trim(), 300), weight: 45 }]),
           ],
           next: [{ kind: "edit", message: "Create it:", paste: headlessServiceYaml(statefulSet, name) }],
         },

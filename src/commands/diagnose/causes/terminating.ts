@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The deletion timestamp is the end of the grace period. The kubelet needs a little more time after it. */
@@ -37,7 +37,7 @@ export const terminating: Cause = {
       // A Deployment starts the replacement at once. A StatefulSet starts it only when the pod is gone.
       const blocksReplacement = textAt(group.workload, "kind") === "StatefulSet";
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         message: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${hasFinalizers ? `held by the finalizer ${finalizers.join(", ")}` : kubeletProblem}`,
         evidence: [
           { message: "The grace period is over, and the pod is still there.", weight: hasFinalizers ? 70 : 55 },

@@ -4,11 +4,11 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { SignalResult } from "../../../core/ports/signals.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod, isFailing } from "../../../kubernetes/health/containers.ts";
 import { lastSeen } from "../../../kubernetes/health/events.ts";
 import { parseQuantity } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
-import type { Finding, Next } from "../finding.ts";
+import type { Finding, NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
 
@@ -41,7 +41,7 @@ function throttlingFindings(snapshot: Snapshot): readonly Omit<Finding, "cause">
     const objectName = signal.kind === "throttling" ? (signal.on ?? snapshot.target) : null;
     const object = objectName === null ? undefined : snapshot.get(objectName);
     if (object === undefined) return [];
-    const pods = (object.kind === "Pod" ? [object] : snapshot.pods(object)).filter(isWanted);
+    const pods = (object.kind === "Pod" ? [object] : snapshot.pods(object)).filter(isActivePod);
     const timingOutPods = pods.filter((pod) => missesProbes(snapshot, pod, signal));
     const slowSignal = snapshot.signals.find((other) => other.isSlow === true && beganTogether(other, signal));
     const on = nameOf(object);
@@ -83,7 +83,7 @@ function missesProbes(snapshot: Snapshot, pod: KubeObject, { container: name }: 
   });
 }
 
-function raiseLimitStep(workload: KubeObject, pods: readonly KubeObject[], container: string): Next {
+function raiseLimitStep(workload: KubeObject, pods: readonly KubeObject[], container: string): NextStep {
   const { kind, namespace, name } = nameOf(workload);
   const resources = pods.flatMap(containersOf).find((entry) => entry.name === container)?.resources;
   const limit = parseQuantity(textAt(resources, "limits", "cpu"));

@@ -3,14 +3,14 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { isPlaceholder, isStarting, podStartTime } from "../../../kubernetes/health/starting.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { appLabel } from "../../../kubernetes/spark/application.ts";
 import type { Cause } from "../cause.ts";
 import { isDeletionHeld } from "../custom/status.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** These kinds have their own causes for too few pods, or their pods are not meant to become ready. */
@@ -45,7 +45,7 @@ const podNotReady: Cause = {
   fix: "Read the pod's events and its log.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
-      const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
+      const isUnready = isActivePod(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
       const isLasting = snapshot.at - (changedAt(pod, "Ready") ?? podStartTime(pod) ?? 0) > maxWaitMs;
       return isUnready &&
         isLasting &&
@@ -55,7 +55,7 @@ const podNotReady: Cause = {
         ? { key: "", since: null }
         : null;
     }).map((group) => ({
-      ...onWorkload(group),
+      ...workloadFindingFields(group),
       message: `${formatPodCount(snapshot, group)} did not become or stay ready`,
       evidence: [
         { message: `Its phase is ${textAt(group.pods[0], "status", "phase")}, and it is not ready.`, weight: 35 },
@@ -92,4 +92,4 @@ const deletionHangs: Cause = {
       }),
 };
 
-export const unexplained: readonly Cause[] = [podNotReady, deletionHangs];
+export const unexplainedCauses: readonly Cause[] = [podNotReady, deletionHangs];

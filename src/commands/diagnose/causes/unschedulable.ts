@@ -3,20 +3,20 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { autoscalerEvent, eventReporter, ordersNode } from "../../../kubernetes/health/starting.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import type { Evidence, Next } from "../finding.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { isUnhealthyNodeTaint, selectsNode, taintText, untoleratedTaints } from "../node-rules.ts";
 import { nameOf } from "../object-names.ts";
-import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import { type DependsOn, isReady, pickTemplateFields, releaseBehind, rollbackSteps } from "../release.ts";
+import { formatPodCount, groupPodsBySymptom, type PodGroup, workloadFindingFields } from "../pod-groups.ts";
+import { findBlamedRelease, isReady, pickTemplateFields, rollbackSteps, type TemplateFieldPicker } from "../release.ts";
 import type { Obstacle } from "../scheduler-message.ts";
-import { couldTake, obstacleDetail, pinnedNodeName, requestEvidence } from "../scheduling-details.ts";
+import { couldHostPod, obstacleDetail, pinnedNodeName, requestEvidence } from "../scheduling-details.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { cordonedFor, findUnscheduled, shortResource, type UnscheduledPod } from "../unscheduled.ts";
-import { type Barrier, barriers } from "./barriers.ts";
+import { findUnscheduled, insufficientResource, suitableCordonedNodes, type UnscheduledPod } from "../unscheduled.ts";
+import { type SchedulingBarrier, schedulingBarriers } from "./barriers.ts";
 
-export const unschedulable: readonly Cause[] = barriers.map((barrier) => ({
+export const unschedulableCauses: readonly Cause[] = schedulingBarriers.map((barrier) => ({
   slug: barrier.slug,
   layer: "pod",
   means: barrier.means,
@@ -25,20 +25,20 @@ export const unschedulable: readonly Cause[] = barriers.map((barrier) => ({
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => {
       const found = findUnscheduled(snapshot, pod);
-      return found !== null && barriers.find((candidate) => matchesBarrier(candidate, found)) === barrier
+      return found !== null && schedulingBarriers.find((candidate) => matchesBarrier(candidate, found)) === barrier
         ? found
         : null;
     }).map((group) => buildFinding(snapshot, barrier, group)),
 }));
 
-const matchesBarrier = ({ obstacle, resource }: Barrier, found: UnscheduledPod): boolean =>
+const matchesBarrier = ({ obstacle, resource }: SchedulingBarrier, found: UnscheduledPod): boolean =>
   (obstacle === null || obstacle === found.obstacle) &&
-  (resource === undefined || resource === shortResource(found.exclusion));
+  (resource === undefined || resource === insufficientResource(found.exclusion));
 
 const placementFields = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
 
 /** Returns the template fields that a release must have changed to be the reason for an obstacle. */
-function fieldsForObstacle(obstacle: Obstacle): DependsOn | undefined {
+function fieldsForObstacle(obstacle: Obstacle): TemplateFieldPicker | undefined {
   if (obstacle === "other") return undefined;
   if (obstacle === "room")
     return pickTemplateFields([...placementFields, "resources", "priorityClassName"], ["resources"]);
@@ -54,7 +54,7 @@ function fieldsForObstacle(obstacle: Obstacle): DependsOn | undefined {
 function autoscalerEvidence(
   snapshot: Snapshot,
   pod: KubeObject,
-): { evidence: readonly Evidence[]; next: readonly Next[] } {
+): { evidence: readonly Evidence[]; next: readonly NextStep[] } {
   const event = autoscalerEvent(snapshot, pod);
   if (event === undefined) return { evidence: [], next: [] };
   const reporter = eventReporter(event) || "The node autoscaler";
@@ -62,13 +62,13 @@ function autoscalerEvidence(
     ? `${reporter} has ordered a node, and it has not come. See the cloud's quotas and capacity, and its log.`
     : `${reporter} adds no node. Lift the limit that it names, or change the pods to fit its node groups.`;
   return {
-    evidence: [{ message: `${reporter} says: ${brief(textAt(event, "message"), 400)}`, weight: 5 }],
+    evidence: [{ message: `${reporter} says: ${redactAndShorten(textAt(event, "message"), 400)}`, weight: 5 }],
     next: [{ kind: "edit", message }],
   };
 }
 
 /** A rolling update starts a new pod before it stops an old one, and the old one may be the obstacle. */
-function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: Group<UnscheduledPod>): readonly Next[] {
+function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: PodGroup<UnscheduledPod>): readonly NextStep[] {
   if (workload.kind !== "Deployment" || !["port", "neighbours", "room"].includes(sign.obstacle)) return [];
   const sets = new Set(pods.map(snapshot.controller));
   const oldReadyPods = snapshot.pods(workload).filter((pod) => isReady(pod) && !sets.has(snapshot.controller(pod)));
@@ -82,31 +82,34 @@ function surgeSteps(snapshot: Snapshot, { workload, pods, sign }: Group<Unschedu
       ];
 }
 
-function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<UnscheduledPod>) {
+function buildFinding(snapshot: Snapshot, barrier: SchedulingBarrier, group: PodGroup<UnscheduledPod>) {
   const { reported, exclusion, nodes, obstacle } = group.sign;
   const pod = group.pods[0] ?? group.workload;
-  const release = releaseBehind(snapshot, group, fieldsForObstacle(obstacle));
+  const release = findBlamedRelease(snapshot, group, fieldsForObstacle(obstacle));
   const [detail, autoscaler] = [obstacleDetail(snapshot, pod, group.sign), autoscalerEvidence(snapshot, pod)];
   const pinned = group.pods.map(pinnedNodeName).filter((name) => name !== "");
-  const cordoned = cordonedFor(snapshot, pod);
+  const cordoned = suitableCordonedNodes(snapshot, pod);
   const taints = blockingTaints(snapshot, pod);
   const names = cordoned.map((node) => textAt(node, "metadata", "name"));
   const reason = barrier.describe({
     where: pinned.length > 0 ? [...new Set(pinned)].slice(0, 3).join(", ") : formatExcluded(exclusion.nodes, nodes),
-    resource: shortResource(exclusion),
+    resource: insufficientResource(exclusion),
     cordoned: names.length === 0 ? "" : `${names.slice(0, 3).join(", ")} ${names.length === 1 ? "is" : "are"} cordoned`,
     taint: taints.map(taintText).slice(0, 2).join(", "),
   });
-  const worthUncordoning = cordoned.filter((node) => couldTake(snapshot, pod, node, shortResource(exclusion)));
-  const uncordon = worthUncordoning.slice(0, 2).map((node): Next => {
+  const worthUncordoning = cordoned.filter((node) =>
+    couldHostPod(snapshot, pod, node, insufficientResource(exclusion)),
+  );
+  const uncordon = worthUncordoning.slice(0, 2).map((node): NextStep => {
     const on = nameOf(node);
     return { kind: "run", label: `Uncordon ${on.name}`, verb: "uncordon", on };
   });
-  const requests = shortResource(exclusion) === "" ? [] : requestEvidence(snapshot, pod, shortResource(exclusion));
+  const requests =
+    insufficientResource(exclusion) === "" ? [] : requestEvidence(snapshot, pod, insufficientResource(exclusion));
   return {
-    ...onWorkload(group),
+    ...workloadFindingFields(group),
     ...(release === null && ["room", "cordon"].includes(obstacle) && { origin: `nodes ${group.sign.key.trim()}` }),
-    message: `${formatPodCount(snapshot, group)} can't get a node: ${reason}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
+    message: `${formatPodCount(snapshot, group)} can't get a node: ${reason}${detail === "" ? "" : ` (${redactAndShorten(detail, 240)})`}`,
     evidence: [
       { message: reported, weight: barrier.weight },
       ...autoscaler.evidence,
@@ -123,7 +126,7 @@ function buildFinding(snapshot: Snapshot, barrier: Barrier, group: Group<Unsched
       ...surgeSteps(snapshot, group),
       {
         kind: "edit" as const,
-        message: barrier.edit(shortResource(exclusion)),
+        message: barrier.edit(insufficientResource(exclusion)),
         ...tolerationSnippet(obstacle, taints),
       },
     ],

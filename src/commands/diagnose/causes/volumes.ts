@@ -3,12 +3,12 @@ import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
-import { containersOf, isFailing, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod, isFailing } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { brief } from "../brief.ts";
+import { redactAndShorten } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../object-names.ts";
-import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
+import { groupPodsBySymptom, nameInSameNamespace, problemSince, workloadFindingFields } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 const diskFullPattern = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
@@ -25,7 +25,7 @@ function findWrittenClaim(pod: KubeObject, container: Json, line: string): strin
 }
 
 function findSymptom(snapshot: Snapshot, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
+  if (!isActivePod(pod)) return null;
   for (const container of containersOf(pod).filter((entry) => isFailing(entry, snapshot.at))) {
     const line = snapshot
       .log(pod, container.name)
@@ -33,7 +33,12 @@ function findSymptom(snapshot: Snapshot, pod: KubeObject) {
       .findLast((text) => diskFullPattern.test(text));
     const claim = line === undefined ? "" : findWrittenClaim(pod, container.spec, line);
     if (line !== undefined && claim !== "")
-      return { key: claim, since: problemSince(snapshot, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
+      return {
+        key: claim,
+        since: problemSince(snapshot, pod, ["BackOff"]),
+        claim,
+        said: redactAndShorten(line.trim(), 300),
+      };
   }
   return null;
 }
@@ -46,10 +51,10 @@ const volumeFull: Cause = {
   fix: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
   find: (snapshot) =>
     groupPodsBySymptom(snapshot, (pod) => findSymptom(snapshot, pod)).map((group) => {
-      const object = namedIn(group.workload, "PersistentVolumeClaim", group.sign.claim);
+      const object = nameInSameNamespace(group.workload, "PersistentVolumeClaim", group.sign.claim);
       const size = textAt(snapshot.get(object), "spec", "resources", "requests", "storage");
       return {
-        ...onWorkload(group),
+        ...workloadFindingFields(group),
         object,
         message: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
         evidence: [{ message: `The log says: ${group.sign.said}`, weight: 90 }],
@@ -115,4 +120,4 @@ const isUsedBy = (pod: KubeObject, claim: KubeObject): boolean =>
     (entry) => at(entry, "persistentVolumeClaim", "claimName") === nameOf(claim).name,
   );
 
-export const volumes: readonly Cause[] = [volumeFull, resizeStuck];
+export const volumeCauses: readonly Cause[] = [volumeFull, resizeStuck];

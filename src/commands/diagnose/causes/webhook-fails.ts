@@ -3,17 +3,17 @@ import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { earliest } from "../../../kubernetes/health/times.ts";
-import { hasReadyEndpoint, podsBehind, serviceEndpoints } from "../backends.ts";
+import { hasReadyEndpoint, serviceEndpoints, servicePods } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { findUncreated } from "../creation.ts";
-import { isName } from "../custom/references.ts";
-import type { Evidence, Next } from "../finding.ts";
+import { isValidObjectName } from "../custom/references.ts";
+import type { Evidence, NextStep } from "../finding.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { isReady } from "../release.ts";
 import { type Snapshot, selects } from "../snapshot.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission/plugin/webhook/errors, pkg/util/proxy. */
-export const failedWebhook = /failed calling webhook "([^"]+)":?\s*(.*)/s;
+export const webhookFailurePattern = /failed calling webhook "([^"]+)":?\s*(.*)/s;
 const serviceUrlPattern = /https:\/\/([^./]+)\.([^./]+)\.svc[:/]/;
 
 const failureReasons: readonly (readonly [RegExp, string])[] = [
@@ -32,7 +32,7 @@ const webhookFails: Cause = {
   fix: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
   find: (snapshot) => {
     const failures = findUncreated(snapshot).flatMap((uncreated) => {
-      const match = failedWebhook.exec(uncreated.reported);
+      const match = webhookFailurePattern.exec(uncreated.reported);
       return match === null ? [] : [{ ...uncreated, name: match[1] ?? "", why: match[2] ?? "" }];
     });
     return [...Map.groupBy(failures, ({ name }) => name)].flatMap(([name, group]) => {
@@ -71,7 +71,7 @@ export const requiredWebhooks = (configuration: KubeObject): readonly { name: st
       textAt(webhook, "clientConfig", "service", field),
     );
     const isRequired = textAt(webhook, "failurePolicy") !== "Ignore" && listAt(webhook, "rules").length > 0;
-    return isRequired && isName(name) && isName(namespace)
+    return isRequired && isValidObjectName(name) && isValidObjectName(namespace)
       ? [{ name: textAt(webhook, "name"), service: { kind: "Service", namespace, name } }]
       : [];
   });
@@ -83,7 +83,9 @@ const webhookWithoutServer: Cause = {
   shownBy: "The webhook's failurePolicy, its service and the pods behind that.",
   fix: "Start its server, or delete the configuration if it is left over.",
   find: (snapshot) => {
-    const reportedNames = new Set(findUncreated(snapshot).map(({ reported }) => failedWebhook.exec(reported)?.[1]));
+    const reportedNames = new Set(
+      findUncreated(snapshot).map(({ reported }) => webhookFailurePattern.exec(reported)?.[1]),
+    );
     return webhookKinds.flatMap(snapshot.all).flatMap((configuration) =>
       requiredWebhooks(configuration)
         .filter(({ name, service }) => !reportedNames.has(name) && isDown(snapshot, service))
@@ -104,8 +106,8 @@ function isDown(snapshot: Snapshot, serviceName: ObjectName): boolean {
   const service = snapshot.get(serviceName);
   if (service === undefined) return snapshot.isAbsent(serviceName);
   const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
-  const isRead = serviceEndpoints(snapshot, service) !== null || podsBehind(snapshot, service).length > 0;
-  return hasSelector && isRead && !hasReadyEndpoint(snapshot, service) && !podsBehind(snapshot, service).some(isReady);
+  const isRead = serviceEndpoints(snapshot, service) !== null || servicePods(snapshot, service).length > 0;
+  return hasSelector && isRead && !hasReadyEndpoint(snapshot, service) && !servicePods(snapshot, service).some(isReady);
 }
 
 export const webhookCauses: readonly Cause[] = [webhookFails, webhookWithoutServer];
@@ -132,9 +134,9 @@ function backendEvidence(snapshot: Snapshot, serviceName: ObjectName): readonly 
 }
 
 /** Suggests `failurePolicy: Ignore`, as a last resort until the webhook works again. */
-function ignoreFailureSteps(snapshot: Snapshot, name: string): readonly Next[] {
+function ignoreFailureSteps(snapshot: Snapshot, name: string): readonly NextStep[] {
   return webhookKinds.flatMap(snapshot.all).flatMap((configuration: KubeObject) =>
-    listAt(configuration, "webhooks").flatMap((webhook, index): readonly Next[] => {
+    listAt(configuration, "webhooks").flatMap((webhook, index): readonly NextStep[] => {
       if (textAt(webhook, "name") !== name) return [];
       const { kind, name: configName } = nameOf(configuration);
       const patch = JSON.stringify([{ op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" }]);

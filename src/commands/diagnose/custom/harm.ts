@@ -4,12 +4,12 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { workloadsBehind } from "../backends.ts";
+import { serviceWorkloads } from "../backends.ts";
 import { isArgoRollout } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { podDependencies } from "../pod-dependencies.ts";
 import { ingressServiceNames, type Snapshot } from "../snapshot.ts";
-import { dependenciesOf, deployingApps, isRoute, servedBy } from "./references.ts";
+import { dependenciesOf, deployingApps, isRoute, servedObjects } from "./references.ts";
 import { type Failure, failuresOf } from "./status.ts";
 
 /** Operators need some minutes to create or change what they manage, and try again after an error. */
@@ -56,7 +56,7 @@ const seriesKey = (object: KubeObject): string =>
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"];
 
 /** Returns the workloads that the resource owns or deploys, and the pods that it owns directly. */
-export function ownedBy(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
+export function ownedWorkloadsAndPods(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const on = nameOf(object);
   const matches = (app: ObjectName): boolean =>
     app.kind === on.kind && app.name === on.name && ["", on.namespace].includes(app.namespace);
@@ -76,15 +76,15 @@ export function ownedBy(snapshot: Snapshot, object: KubeObject): readonly Object
  * Returns the objects that the resource serves, down to the workloads, so that their diagnoses show it. Pods are left out,
  * because they have other causes.
  */
-export function servedWith(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
+export function affectedDownstream(snapshot: Snapshot, object: KubeObject): readonly ObjectName[] {
   const routes = snapshot.custom.filter(
     (route) =>
       isRoute(route) && dependenciesOf(route).some((dependency) => objectKey(dependency) === objectKey(nameOf(object))),
   );
-  const served = [...routes.map(nameOf), ...[object, ...routes].flatMap(servedBy)];
+  const served = [...routes.map(nameOf), ...[object, ...routes].flatMap(servedObjects)];
   const objectsBehind = (objectName: ObjectName): readonly KubeObject[] => {
     const service = objectName.kind === "Service" ? snapshot.get(objectName) : undefined;
-    if (service !== undefined) return workloadsBehind(snapshot, service);
+    if (service !== undefined) return serviceWorkloads(snapshot, service);
     if (objectName.kind !== "Secret") return [];
     const matches = (name: ObjectName): boolean => objectKey(name) === objectKey(objectName);
     const ingresses = snapshot

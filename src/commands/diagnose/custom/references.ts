@@ -13,7 +13,7 @@ export const isRoute = (object: KubeObject): boolean =>
   (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route"));
 
 /** Validates a name, because the object's author chooses it and it becomes part of a request's path. */
-export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
+export const isValidObjectName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
 
 function resolveReference(
   referrer: KubeObject,
@@ -26,11 +26,13 @@ function resolveReference(
       ? ""
       : textAt(reference, "namespace") || nameOf(referrer).namespace;
   const name = textAt(reference, "name");
-  return kind !== "" && isName(name) && (namespace === "" || isName(namespace)) ? [{ kind, namespace, name }] : [];
+  return kind !== "" && isValidObjectName(name) && (namespace === "" || isValidObjectName(namespace))
+    ? [{ kind, namespace, name }]
+    : [];
 }
 
 /** Returns the workloads that the resource scales, resizes or releases. */
-export const steeredBy = (object: KubeObject): readonly ObjectName[] => [
+export const controlledWorkloads = (object: KubeObject): readonly ObjectName[] => [
   ...resolveReference(object, at(object, "spec", "scaleTargetRef"), "Deployment"),
   ...["targetRef", "workloadRef"].flatMap((field) => resolveReference(object, at(object, "spec", field), "")),
   ...listAt(object, "spec", "targetRefs").flatMap((reference) => resolveReference(object, reference, "")),
@@ -76,7 +78,7 @@ export function routeBackendRefs(route: KubeObject): readonly BackendRef[] {
 }
 
 /** Returns the objects that its failure affects, other than those that it owns. */
-export function servedBy(object: KubeObject): readonly ObjectName[] {
+export function servedObjects(object: KubeObject): readonly ObjectName[] {
   if (isRoute(object)) return routeBackendRefs(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
   const secretRef = (name: string) => resolveReference(object, { name }, "Secret");
   if (object.kind === "Certificate") return secretRef(textAt(object, "spec", "secretName"));
@@ -85,7 +87,7 @@ export function servedBy(object: KubeObject): readonly ObjectName[] {
   if (object.kind === "SealedSecret") return secretRef(nameOf(object).name);
   if (object.kind === "Application")
     return listAt(object, "status", "resources").flatMap((reference) => resolveReference(object, reference, ""));
-  return steeredBy(object);
+  return controlledWorkloads(object);
 }
 
 /** The kind that a reference means if it names none. */
@@ -130,5 +132,5 @@ export function deployingApps(object: KubeObject): readonly ObjectName[] {
     fluxApp("Kustomization", "kustomize"),
     fluxApp("HelmRelease", "helm"),
     { kind: "Application", namespace: app.at(-2) ?? "", name: app.at(-1) ?? "" },
-  ].filter(({ namespace, name }) => isName(name) && (namespace === "" || isName(namespace)));
+  ].filter(({ namespace, name }) => isValidObjectName(name) && (namespace === "" || isValidObjectName(namespace)));
 }

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { findCondition, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { isAwaited, waitingInit } from "../awaited-jobs.ts";
+import { findRunningInitContainer, isAwaitedByPod } from "../awaited-jobs.ts";
 import { nameOf } from "../object-names.ts";
 import type { Gathering } from "./gathering.ts";
 import { gatherPodFacts } from "./pod-details.ts";
@@ -48,12 +48,12 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
 
 /** Pods that wait in an init container may be waiting for a Job that failed. */
 async function gatherAwaitedJobs(gathering: Gathering, now: number): Promise<void> {
-  const pods = gathering.all("Pod").filter((pod) => waitingInit(pod) !== undefined);
+  const pods = gathering.all("Pod").filter((pod) => findRunningInitContainer(pod) !== undefined);
   const namespaces = gathering.atMost(maxItems, "namespaces with waiting pods", [
     ...new Set(pods.map((pod) => nameOf(pod).namespace)),
   ]);
   const jobs = (await Promise.all(namespaces.map((namespace) => gathering.list({ kind: "Job", namespace })))).flat();
-  const failed = jobs.filter((job) => isTrue(job, "Failed") && pods.some((pod) => isAwaited(job, pod)));
+  const failed = jobs.filter((job) => isTrue(job, "Failed") && pods.some((pod) => isAwaitedByPod(job, pod)));
   await Promise.all(
     gathering.atMost(maxItems, "awaited Jobs", failed).map(async (job) => {
       const { namespace, name } = nameOf(job);

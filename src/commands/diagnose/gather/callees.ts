@@ -2,9 +2,9 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
-import { isWanted } from "../../../kubernetes/health/containers.ts";
+import { isActivePod } from "../../../kubernetes/health/containers.ts";
 import { type Address, failedCallLines, podAddresses, type Sources } from "../network/addresses.ts";
-import { isNew, policiesOn } from "../network/policies.ts";
+import { isNewPolicy, policiesSelecting } from "../network/policies.ts";
 import { aliasedService } from "../network/unserved.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { podDependencies } from "../pod-dependencies.ts";
@@ -21,7 +21,7 @@ const maxDepth = 3;
 export async function gatherCallees(gathering: Gathering, target: ObjectName | null, now: number): Promise<void> {
   const followed = new Set<string>();
   for (let depth = 0; depth < maxDepth; depth++) {
-    const podGroups = Map.groupBy(gathering.all("Pod").filter(isWanted), podGroupKey);
+    const podGroups = Map.groupBy(gathering.all("Pod").filter(isActivePod), podGroupKey);
     const callers = [...podGroups].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
     for (const key of podGroups.keys()) followed.add(key);
     // For a node, and beyond the first step, only failing callers are followed.
@@ -43,7 +43,7 @@ const podGroupKey = (pod: KubeObject): string =>
 async function gatherSettings(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
   const namespacesWithNewPolicy = gathering
     .all("NetworkPolicy")
-    .filter((policy) => isNew(policy, now))
+    .filter((policy) => isNewPolicy(policy, now))
     .map((policy) => nameOf(policy).namespace);
   const configMaps = callers
     .flatMap(podDependencies)
@@ -132,9 +132,11 @@ async function gatherPeers(gathering: Gathering, target: ObjectName | null, now:
   const policies = gathering.all("NetworkPolicy");
   if (policies.length === 0) return;
   const pods = gathering.all("Pod");
-  const isSuspect = (pod: KubeObject) => (policy: KubeObject) => isNew(policy, now) || !isTrue(pod, "Ready");
+  const isSuspect = (pod: KubeObject) => (policy: KubeObject) => isNewPolicy(policy, now) || !isTrue(pod, "Ready");
   const [ingressPolicies = [], egressPolicies = []] = (["Ingress", "Egress"] as const).map((direction) => [
-    ...new Set(pods.flatMap((pod) => policiesOn({ all: () => policies }, pod, direction).filter(isSuspect(pod)))),
+    ...new Set(
+      pods.flatMap((pod) => policiesSelecting({ all: () => policies }, pod, direction).filter(isSuspect(pod))),
+    ),
   ]);
   const usesNamespaceSelector = [...ingressPolicies, ...egressPolicies].some((policy) =>
     JSON.stringify(policy.spec).includes('"namespaceSelector"'),
@@ -142,7 +144,7 @@ async function gatherPeers(gathering: Gathering, target: ObjectName | null, now:
   const namespace = target?.namespace ?? "";
   // The target's callers are not known yet.
   const kinds =
-    namespace !== "" && ingressPolicies.some((policy) => isNew(policy, now))
+    namespace !== "" && ingressPolicies.some((policy) => isNewPolicy(policy, now))
       ? (["Pod", "ReplicaSet", "Deployment"] as const)
       : [];
   await Promise.all([

@@ -11,7 +11,7 @@ import type { FactSource } from "./fact-source.ts";
 const timeoutMs = 1_000;
 
 /** Returns nothing if the answer is late, because a diagnosis works without it. */
-export async function usedChanges(
+export async function readSettingChanges(
   cluster: FactSource,
   clock: Clock,
   { objects }: Pick<ClusterFacts, "objects">,

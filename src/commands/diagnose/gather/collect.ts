@@ -11,9 +11,9 @@ import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import { type Live, refuseGone } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
-import { isJudgeable } from "../custom.ts";
+import { hasInformativeStatus } from "../custom.ts";
 import type { Facts } from "../facts.ts";
-import type { FactSource, Outline } from "./fact-source.ts";
+import type { FactSource, TimelessOverview } from "./fact-source.ts";
 import { gatherFurtherFacts } from "./further-facts.ts";
 import { Gathering, isFactKind, toFactKind } from "./gathering.ts";
 import { gatherScope } from "./namespace-or-cluster.ts";
@@ -28,7 +28,7 @@ const scopeTimeoutMs = 5_000;
 /** The facts without signals from external systems and without recent changes. */
 export type ClusterFacts = Omit<Facts, "signals" | "changes">;
 
-export function collect(cluster: FactSource, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
+export function collectFacts(cluster: FactSource, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
   switch (target.kind) {
     case "object":
       return collectForObject(cluster, clock, target.object);
@@ -87,7 +87,7 @@ async function findSubject(
 async function readIfDiagnosable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
   if (live === null || isRefusal(live)) return live ?? refuseGone(object);
-  if (isFactKind(toFactKind(object.kind)) || isJudgeable(live, now)) return live;
+  if (isFactKind(toFactKind(object.kind)) || hasInformativeStatus(live, now)) return live;
   return refuse(
     "wrong-kind",
     `diagnose can't judge ${fullName(object)}. Its status tells neither that it works nor that it fails, or it is stopped on purpose.`,
@@ -126,7 +126,11 @@ async function collectForScope(
 }
 
 /** Waits for the overview, because the caches are warm only some seconds after a start. */
-async function awaitOverview(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<Outline | Refusal> {
+async function awaitOverview(
+  cluster: FactSource,
+  clock: Clock,
+  scope: OverviewScope,
+): Promise<TimelessOverview | Refusal> {
   for (const until = clock.now() + scopeTimeoutMs; ; await clock.wait(100)) {
     const outline = await cluster.loadOverview(scope);
     if (outline !== null) return outline;

@@ -1,5 +1,5 @@
 // Formats the commands that a diagnosis offers, with fully qualified targets.
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import type { ObjectName } from "../object-names.ts";
 
 export function formatTarget({ kind, namespace, name }: ObjectName, cluster: string): string {
@@ -8,7 +8,7 @@ export function formatTarget({ kind, namespace, name }: ObjectName, cluster: str
   return `${cluster}:${namespace === "" ? "" : `${namespace}/`}${kind.toLowerCase()}/${name}`;
 }
 
-export function formatCommand({ verb, on, words, flags }: Extract<Next, { kind: "run" }>, cluster: string): string {
+export function formatCommand({ verb, on, words, flags }: Extract<NextStep, { kind: "run" }>, cluster: string): string {
   const target = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
   return `${verb} ${target}${flags === undefined ? "" : ` ${flags}`}`;
 }

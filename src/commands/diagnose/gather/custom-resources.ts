@@ -4,7 +4,14 @@ import { type Kind, type KubeObject, labelsOf } from "../../../core/kube/kube.ts
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import { workloadState } from "../../../kubernetes/health/workload-status.ts";
 import { sparkGroup } from "../../../kubernetes/spark/application.ts";
-import { dependenciesOf, deployingApps, gatewayGroup, isName, isRoute, servedBy } from "../custom/references.ts";
+import {
+  dependenciesOf,
+  deployingApps,
+  gatewayGroup,
+  isRoute,
+  isValidObjectName,
+  servedObjects,
+} from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
@@ -104,7 +111,7 @@ async function readResourcesWithWarnings(gathering: Gathering, kinds: readonly K
       ({ kind, group }) => kind === involved.kind && field("apiVersion").startsWith(`${group}/`),
     );
     // An event's author chooses the object that it names.
-    const isTrusted = involved.namespace === nameOf(event).namespace && isName(involved.name);
+    const isTrusted = involved.namespace === nameOf(event).namespace && isValidObjectName(involved.name);
     return isTrusted && served !== undefined ? [{ ...involved, served }] : [];
   });
   await readAll(gathering, "custom resources with warnings", references);
@@ -156,7 +163,7 @@ async function readDependencies(gathering: Gathering, kinds: readonly Kind[]): P
       return served === undefined ? [] : [{ ...dependency, served }];
     }),
   );
-  const backends = dependents.filter(isRoute).flatMap(servedBy);
+  const backends = dependents.filter(isRoute).flatMap(servedObjects);
   await Promise.all([
     readAll(gathering, "custom resources that others rely on", references),
     // These cost no request.

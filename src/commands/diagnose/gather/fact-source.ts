@@ -5,16 +5,23 @@ import type { Refusal } from "../../../core/refusal.ts";
 type Reads = "kinds" | "kindOfManifest" | "namespaces" | "changes" | "certificateIn" | "shared";
 
 export interface FactSource extends Pick<Cluster, "info" | "hide" | Reads> {
-  loadOverview(scope: OverviewScope): Promise<Outline | Refusal | null>;
+  loadOverview(scope: OverviewScope): Promise<TimelessOverview | Refusal | null>;
 }
 
 /** An overview without its times, which differ between calls. */
-export interface Outline extends Pick<Overview, "live" | "isPartial" | "workloads" | "pasts"> {
+export interface TimelessOverview extends Pick<Overview, "live" | "isPartial" | "workloads" | "pasts"> {
   readonly pods: Pick<Overview["pods"], "total">;
   readonly troubled: readonly Pick<UnhealthyPod, "namespace" | "workload" | "name">[];
 }
 
-export const withoutTimes = ({ live, isPartial, workloads, pods, troubled, pasts = [] }: Outline): Outline => ({
+export const withoutTimes = ({
+  live,
+  isPartial,
+  workloads,
+  pods,
+  troubled,
+  pasts = [],
+}: TimelessOverview): TimelessOverview => ({
   live,
   isPartial,
   workloads,

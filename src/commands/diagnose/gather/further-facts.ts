@@ -1,12 +1,12 @@
 // Gathers further objects, such as webhooks and DNS pods, only when the facts of a diagnosis point to them.
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { conditionIn, isTrue } from "../../../kubernetes/health/conditions.ts";
+import { isTrue, readCondition } from "../../../kubernetes/health/conditions.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { blockingBudgets } from "../causes/disruption-budget.ts";
-import { failedWebhook, parseService, requiredWebhooks, webhookKinds } from "../causes/webhook-fails.ts";
-import { unresolved } from "../log-lines.ts";
+import { parseService, requiredWebhooks, webhookFailurePattern, webhookKinds } from "../causes/webhook-fails.ts";
+import { dnsFailurePattern } from "../log-lines.ts";
 import { isCordoned } from "../node-rules.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import { gatherBlockers } from "./blockers.ts";
@@ -30,7 +30,7 @@ export async function gatherFurtherFacts(gathering: Gathering, target: ObjectNam
   const messages = [
     ...gathering.all("Event").map((event) => textAt(event, "message")),
     ...[...gathering.all("ReplicaSet"), ...gathering.all("Deployment")].map(
-      (workload) => conditionIn(workload, "ReplicaFailure")?.message ?? "",
+      (workload) => readCondition(workload, "ReplicaFailure")?.message ?? "",
     ),
   ];
   await Promise.all([
@@ -52,7 +52,7 @@ async function gatherWebhooks(
   messages: readonly string[],
   target: ObjectName | null,
 ): Promise<void> {
-  const failed = messages.filter((text) => failedWebhook.test(text));
+  const failed = messages.filter((text) => webhookFailurePattern.test(text));
   if (failed.length === 0 && target !== null && !webhookKinds.some((kind) => kind === target.kind)) return;
   const all = await Promise.all(webhookKinds.map((kind) => gathering.list({ kind, namespace: null })));
   const serviceNames = [
@@ -77,7 +77,9 @@ async function gatherWebhooks(
 async function gatherAggregatedApis(gathering: Gathering, target: ObjectName | null): Promise<void> {
   const lacksMetrics = gathering
     .all("HorizontalPodAutoscaler")
-    .some((autoscaler) => /unable to fetch metrics from/.test(conditionIn(autoscaler, "ScalingActive")?.message ?? ""));
+    .some((autoscaler) =>
+      /unable to fetch metrics from/.test(readCondition(autoscaler, "ScalingActive")?.message ?? ""),
+    );
   const isServerDown = () =>
     ["Namespace", "Service"].includes(target?.kind ?? "") &&
     gathering
@@ -93,7 +95,7 @@ async function gatherDns(gathering: Gathering): Promise<void> {
   const terminationMessages = gathering
     .all("Pod")
     .flatMap((pod) => containersOf(pod).map(({ end }) => end?.message ?? ""));
-  if (![...gathering.logs.map(({ text }) => text), ...terminationMessages].some((text) => unresolved.test(text)))
+  if (![...gathering.logs.map(({ text }) => text), ...terminationMessages].some((text) => dnsFailurePattern.test(text)))
     return;
   const query = { namespace: "kube-system", labelSelector: "k8s-app=kube-dns" };
   const pods = await gathering.list({ kind: "Pod", ...query });
@@ -170,7 +172,7 @@ async function gatherTerminatingNamespaces(
       .map((name) => gathering.read({ kind: "Namespace", namespace: "", name })),
   );
   const isStuck = (namespace: KubeObject | null): boolean =>
-    namespace !== null && conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.isTrue === true;
+    namespace !== null && readCondition(namespace, "NamespaceDeletionDiscoveryFailure")?.isTrue === true;
   if (namespaceObjects.some(isStuck)) await gathering.list({ kind: "APIService", namespace: null });
 }
 
@@ -192,7 +194,7 @@ async function gatherVolumes(gathering: Gathering): Promise<void> {
   const isMisplaced = gathering
     .all("Pod")
     .some((pod) =>
-      /volume node affinity|PersistentVolume's node affinity/.test(conditionIn(pod, "PodScheduled")?.message ?? ""),
+      /volume node affinity|PersistentVolume's node affinity/.test(readCondition(pod, "PodScheduled")?.message ?? ""),
     );
   if (needsExisting || isMisplaced) await gathering.list({ kind: "PersistentVolume", namespace: null });
 }

@@ -1,10 +1,10 @@
 // Reads the objects for a diagnosis in parallel under one deadline, and records the reads that failed or were late.
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
-import type { PodPast } from "../../../core/kube/pod-past.ts";
+import type { PodHistory } from "../../../core/kube/pod-past.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type Certificate, type Facts, type HelmRelease, type LogEnd, listKey, type Neighbour } from "../facts.ts";
+import { type Certificate, type Facts, type HelmRelease, type LogTail, listKey, type Neighbour } from "../facts.ts";
 import { nameOf, type ObjectName, objectIdentity, objectKey } from "../object-names.ts";
 import type { FactSource } from "./fact-source.ts";
 import { beginsInTrace, traceLines, withWholeTrace } from "./long-trace.ts";
@@ -67,7 +67,7 @@ export class Gathering {
   readonly #objects = new Map<string, KubeObject>();
   readonly #requestedKeys = new Set<string>();
   readonly #absent = new Map<string, ObjectName>();
-  readonly #logs: LogEnd[] = [];
+  readonly #logs: LogTail[] = [];
   readonly #certificates = new Map<string, Certificate>();
   readonly helmReleases: HelmRelease[] = [];
   /** One sentence for each thing that was deliberately not read. */
@@ -79,7 +79,7 @@ export class Gathering {
   readonly #byKey = new Map<string, KubeObject>();
   readonly #guessed = new Set<string>();
   #neighbours: readonly Neighbour[] = [];
-  watched: readonly PodPast[] = [];
+  watched: readonly PodHistory[] = [];
   readonly #unreadSettings = new Set<string>();
   readonly #forbidden = new Set<string>();
   readonly #timedOut = new Set<string>();
@@ -131,7 +131,7 @@ export class Gathering {
     return items.slice(0, max);
   }
 
-  get logs(): readonly LogEnd[] {
+  get logs(): readonly LogTail[] {
     return this.#logs;
   }
 

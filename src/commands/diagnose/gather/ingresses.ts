@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { servedBy } from "../custom/references.ts";
+import { servedObjects } from "../custom/references.ts";
 import { failuresOf } from "../custom/status.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { ingressServiceNames, selects, templateLabels } from "../snapshot.ts";
@@ -65,7 +65,7 @@ function referencedObjects(ingress: KubeObject): readonly (ObjectName & { readon
 /** Reads the Secrets of failing ExternalSecrets, because the impact depends on whether an old Secret still exists. */
 async function gatherDeliveredSecrets(gathering: Gathering): Promise<void> {
   const failing = gathering.all("ExternalSecret").filter((external) => failuresOf(external).length > 0);
-  const secrets = failing.flatMap(servedBy).filter(({ kind }) => kind === "Secret");
+  const secrets = failing.flatMap(servedObjects).filter(({ kind }) => kind === "Secret");
   await Promise.all(
     gathering
       .atMost(maxSecrets, "failing ExternalSecrets", secrets)

@@ -7,9 +7,9 @@ import { dayMs } from "../../../core/time/duration.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
 import { type Container, containersOf } from "../../../kubernetes/health/containers.ts";
-import { repeatingIn } from "../../../kubernetes/health/signs.ts";
+import { repeatedFailures } from "../../../kubernetes/health/signs.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import type { Outline } from "./fact-source.ts";
+import type { TimelessOverview } from "./fact-source.ts";
 import { type FactKind, type Gathering, isFactKind, maxPerKind } from "./gathering.ts";
 import { gatherPodFacts } from "./pod-details.ts";
 import { gatherOwners, gatherSurroundings } from "./surroundings.ts";
@@ -33,7 +33,7 @@ const unwatchedKinds = ["Job", "CronJob", "PersistentVolumeClaim"] as const sati
 export async function gatherScope(
   gathering: Gathering,
   namespace: string | null,
-  outline: Outline,
+  outline: TimelessOverview,
   now: number,
 ): Promise<void> {
   gathering.watched = outline.pasts ?? [];
@@ -80,7 +80,7 @@ async function gatherUnhealthyPods(gathering: Gathering, now: number): Promise<v
 const isRestarted = ({ restarts, end }: Container, now: number): boolean =>
   restarts > 0 && now - (end?.finishedAt ?? now) < dayMs;
 
-async function gatherFromCache(gathering: Gathering, outline: Outline, now: number): Promise<void> {
+async function gatherFromCache(gathering: Gathering, outline: TimelessOverview, now: number): Promise<void> {
   const workloads: readonly ObjectName[] = [
     ...outline.workloads
       .filter(({ health }) => !["healthy", "scaled-to-zero", "paused"].includes(health))
@@ -89,7 +89,7 @@ async function gatherFromCache(gathering: Gathering, outline: Outline, now: numb
       .all("Rollout")
       .filter((rollout) => rolloutState(rollout).phase === "Degraded")
       .map(nameOf),
-    ...[...repeatingIn(outline, now).keys()].map((key) => {
+    ...[...repeatedFailures(outline, now).keys()].map((key) => {
       const [namespace = "", kind = "", name = ""] = key.split("/");
       return { namespace, kind, name };
     }),

@@ -6,7 +6,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Diagnosis, RootCause } from "../diagnose.ts";
 import type { ObjectName } from "../object-names.ts";
-import { hintBelow } from "../rank.ts";
+import { hintWeightThreshold } from "../rank.ts";
 import { signalCauseSlugs } from "./causes-for-requests.ts";
 import { nextStepParts } from "./render.ts";
 
@@ -74,4 +74,4 @@ function releaseField({ evidence }: RootCause): Pick<DiagnosedProblem, "release"
 }
 
 const minDurationMs = ({ mayBeRoutine, weight }: RootCause): number =>
-  mayBeRoutine === true ? 10 * minuteMs : weight < hintBelow ? 5 * minuteMs : 0;
+  mayBeRoutine === true ? 10 * minuteMs : weight < hintWeightThreshold ? 5 * minuteMs : 0;

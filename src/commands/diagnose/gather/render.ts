@@ -6,7 +6,7 @@ import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type Diagnosis, risksToShow } from "../diagnose.ts";
-import type { Next } from "../finding.ts";
+import type { NextStep } from "../finding.ts";
 import { type ObjectName, objectKey } from "../object-names.ts";
 import type { RankedFinding } from "../rank.ts";
 import { formatCommand, formatTarget } from "./command.ts";
@@ -162,7 +162,7 @@ export function nextStepParts({ next }: RankedFinding, cluster: string): readonl
   ];
 }
 
-function renderButton(next: Next, cluster: string): readonly Button[] {
+function renderButton(next: NextStep, cluster: string): readonly Button[] {
   if (next.kind !== "run") return [];
   return [{ action: "run-command", label: next.label, value: formatCommand(next, cluster) }];
 }

@@ -10,16 +10,20 @@ import type { Target } from "../../../core/verbs/params.ts";
 import type { CollectedSignals } from "../../../kubernetes/live/signals.ts";
 import { type Diagnosis, diagnose } from "../diagnose.ts";
 import type { Facts } from "../facts.ts";
-import { usedChanges } from "./changes.ts";
-import { collect } from "./collect.ts";
+import { readSettingChanges } from "./changes.ts";
+import { collectFacts } from "./collect.ts";
 import type { FactSource } from "./fact-source.ts";
 import { type RecordedReads, recordReads } from "./recorded-reads.ts";
 
 type GatheredFacts = Omit<Facts, "signals">;
 
-export async function gatherAlone(cluster: FactSource, clock: Clock, target: Target): Promise<GatheredFacts | Refusal> {
-  const facts = await collect(cluster, clock, target);
-  return isRefusal(facts) ? facts : { ...facts, changes: await usedChanges(cluster, clock, facts) };
+export async function gatherUnshared(
+  cluster: FactSource,
+  clock: Clock,
+  target: Target,
+): Promise<GatheredFacts | Refusal> {
+  const facts = await collectFacts(cluster, clock, target);
+  return isRefusal(facts) ? facts : { ...facts, changes: await readSettingChanges(cluster, clock, facts) };
 }
 
 /** A diagnosis is shared for as long as the reads themselves are. This is no longer than any timeout for gathering facts. */
@@ -48,10 +52,10 @@ export async function gatherShared(
       findShareableFacts(earlier, cluster, clock),
       () => null,
     );
-    return (await same) ?? (await gatherAlone(cluster, clock, target));
+    return (await same) ?? (await gatherUnshared(cluster, clock, target));
   }
   const reads = recordReads(cluster);
-  const run = { at: now, reads, facts: gatherAlone(reads.source, clock, target) };
+  const run = { at: now, reads, facts: gatherUnshared(reads.source, clock, target) };
   runs.set(key, run);
   void clock.wait(maxAgeMs).then(() => runs.get(key) === run && runs.delete(key));
   return await run.facts;
@@ -74,7 +78,7 @@ async function findShareableFacts(
 const diagnosisCache = memoizeWeak((_: GatheredFacts): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
 
 /** Diagnoses once for the same facts and signals. Each person still queries the outside systems. */
-export function judge(facts: GatheredFacts, { signals, unread }: CollectedSignals): Diagnosis {
+export function diagnoseCached(facts: GatheredFacts, { signals, unread }: CollectedSignals): Diagnosis {
   // Plots differ by the moment of the question, and are no evidence.
   const inputs = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
   const cachedDiagnoses = diagnosisCache(facts);

@@ -5,7 +5,7 @@ import { appLabel } from "../../../kubernetes/spark/application.ts";
 import { driverPodName, hasFailed, newestFirst, scheduleName } from "../../../kubernetes/spark/state.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import { sparkContainer } from "../spark/exits.ts";
-import { isUnsettled } from "../spark/runs.ts";
+import { isActiveOrFailed } from "../spark/runs.ts";
 import type { Gathering } from "./gathering.ts";
 import { gatherPodFacts } from "./pod-details.ts";
 
@@ -24,7 +24,7 @@ export async function gatherSparkFacts(gathering: Gathering, target: ObjectName 
   }
   const runs = gathering
     .all("SparkApplication")
-    .filter((app) => isUnsettled(app) && (!isSchedule || scheduleName(app) === target.name))
+    .filter((app) => isActiveOrFailed(app) && (!isSchedule || scheduleName(app) === target.name))
     .toSorted((a, b) => Number(hasFailed(b)) - Number(hasFailed(a)) || newestFirst(a, b));
   if (runs.length > maxRuns)
     gathering.leftOut.push(`Only ${maxRuns} of ${runs.length} Spark runs were looked at closely.`);

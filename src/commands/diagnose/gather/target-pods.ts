@@ -2,10 +2,10 @@
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
-import { isRoute, servedBy } from "../custom/references.ts";
+import { isRoute, servedObjects } from "../custom/references.ts";
 import { isArgoRollout, reportsOwnState } from "../custom.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
-import { type NeededKind, podDependencies } from "../pod-dependencies.ts";
+import { type DependencyKind, podDependencies } from "../pod-dependencies.ts";
 import { ingressServiceNames } from "../snapshot.ts";
 import type { Gathering } from "./gathering.ts";
 
@@ -20,7 +20,7 @@ export async function gatherPodsFor(gathering: Gathering, live: KubeObject): Pro
       gathering,
       ingressServiceNames(live).map((service) => ({ ...nameOf(live), name: service })),
     );
-  if (isRoute(live)) return gatherBackendPods(gathering, servedBy(live));
+  if (isRoute(live)) return gatherBackendPods(gathering, servedObjects(live));
   if (reportsOwnState(live) && !isArgoRollout(live)) return gatherCustomResourcePods(gathering, live);
   if (dependencyKinds.includes(kind)) return gatherDependentPods(gathering, nameOf(live));
   const selector = at(live, "spec", "selector");
@@ -71,7 +71,7 @@ const dependencyKinds: readonly string[] = [
   "ConfigMap",
   "Secret",
   "PersistentVolumeClaim",
-] satisfies readonly NeededKind[];
+] satisfies readonly DependencyKind[];
 
 /** Only the pods that use such an object show whether it is healthy. */
 async function gatherDependentPods(gathering: Gathering, named: ObjectName): Promise<readonly KubeObject[]> {

@@ -8,7 +8,7 @@ import type { Target } from "../../../core/verbs/params.ts";
 import { withoutDeniedLogs } from "./without-logs.ts";
 
 /** Also leaves out the logs that a rule denies. */
-export async function withinPolicy(
+export async function restrictByPolicy(
   ports: Pick<Ports, "clusters" | "policy" | "checks">,
   target: Target,
   person: Person,

@@ -4,9 +4,9 @@ import { textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
-import { containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
+import { containersOf, isActivePod } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { waitingInit } from "../awaited-jobs.ts";
+import { findRunningInitContainer } from "../awaited-jobs.ts";
 import { logLines } from "../log-lines.ts";
 import { nameOf, objectKey } from "../object-names.ts";
 import { isHarmlessLeftover } from "../past-failures.ts";
@@ -35,12 +35,12 @@ function isFailingCaller(snapshot: Snapshot, pod: KubeObject): boolean {
   const containers = containersOf(pod);
   if (containers.some(({ end }) => end?.reason === "OOMKilled")) return false;
   if (containers.some(({ end, isReady }) => end !== null && !isReady)) return true;
-  const isRunning = textAt(pod, "status", "phase") === "Running" || waitingInit(pod) !== undefined;
+  const isRunning = textAt(pod, "status", "phase") === "Running" || findRunningInitContainer(pod) !== undefined;
   return isRunning && snapshot.at - (momentAt(pod, "status", "startTime") ?? snapshot.at) > startingMs;
 }
 
 export const callsOf = memoizeWeak((snapshot: Snapshot): readonly Call[] => {
-  const pods = snapshot.all("Pod").filter((pod) => isWanted(pod) && !isHarmlessLeftover(snapshot, pod));
+  const pods = snapshot.all("Pod").filter((pod) => isActivePod(pod) && !isHarmlessLeftover(snapshot, pod));
   const groups = Map.groupBy(
     pods,
     (pod) => `${objectKey(nameOf(snapshot.controller(pod) ?? pod))} ${isFailingCaller(snapshot, pod)}`,
@@ -87,7 +87,7 @@ function callsOfPod(snapshot: Snapshot, pod: KubeObject, pods: readonly KubeObje
     if (address === undefined) return [];
     const callee = snapshot.get(address.service);
     if (callee === undefined ? !snapshot.isAbsent(address.service) : selects(callee, labelsOf(pod))) return [];
-    const init = textAt(waitingInit(pod), "name");
+    const init = textAt(findRunningInitContainer(pod), "name");
     const isNamed =
       words.has(address.service.name) ||
       isLogged(callee) ||

@@ -11,7 +11,7 @@ import type { Snapshot } from "../snapshot.ts";
 
 export type Direction = "Ingress" | "Egress";
 
-export function policiesOn(
+export function policiesSelecting(
   snapshot: Pick<Snapshot, "all">,
   pod: KubeObject,
   direction: Direction,
@@ -29,7 +29,12 @@ export function policiesOn(
 export type PeerTest = (peer: Json, policy: KubeObject) => boolean;
 
 /** Whether any rule lets such a peer use the port. A null port stands for any. */
-export const allows = (policies: readonly KubeObject[], direction: Direction, port: Port | null, isPeer: PeerTest) =>
+export const allowsTraffic = (
+  policies: readonly KubeObject[],
+  direction: Direction,
+  port: Port | null,
+  isPeer: PeerTest,
+) =>
   policies.some((policy) =>
     listAt(policy, "spec", direction.toLowerCase()).some((rule) => {
       const [ports, peers] = [listAt(rule, "ports"), listAt(rule, direction === "Ingress" ? "from" : "to")];
@@ -108,7 +113,7 @@ export const policyChangedAt = (policy: KubeObject): number =>
   );
 
 /** While nothing fails, an older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
-export const isNew = (policy: KubeObject, now: number): boolean => now - policyChangedAt(policy) <= dayMs;
+export const isNewPolicy = (policy: KubeObject, now: number): boolean => now - policyChangedAt(policy) <= dayMs;
 
 /** Returns the policy to fix. It prefers one with rules to a default deny, and then the newest. */
 export function likeliestPolicy(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {

@@ -3,7 +3,13 @@ import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { findEntrances, namespaceWorkloads, podsBehind, serviceEndpoints, workloadsBehind } from "../backends.ts";
+import {
+  findIngressesAndRoutes,
+  namespaceWorkloads,
+  serviceEndpoints,
+  servicePods,
+  serviceWorkloads,
+} from "../backends.ts";
 import { nameOf, type ObjectName, objectKey } from "../object-names.ts";
 import { revisionNumber } from "../release.ts";
 import { type Snapshot, selects, templateLabels } from "../snapshot.ts";
@@ -21,7 +27,7 @@ function isSpare(snapshot: Snapshot, service: KubeObject, workload: KubeObject):
   const key = objectKey(nameOf(service));
   const isUsed =
     (snapshot.target !== null && objectKey(snapshot.target) === key) ||
-    findEntrances(snapshot, service).length > 0 ||
+    findIngressesAndRoutes(snapshot, service).length > 0 ||
     callsOf(snapshot).some(({ callee }) => callee === service);
   const portOf = (object: KubeObject | undefined) => at(object, "spec", "ports", 0, "port");
   return (
@@ -41,7 +47,7 @@ function isSpare(snapshot: Snapshot, service: KubeObject, workload: KubeObject):
 }
 
 /** Tests whether a service has no endpoints, and no workload has its labels or similar ones. */
-export function isUnserved(snapshot: Snapshot, service: KubeObject): boolean {
+export function hasNoBackend(snapshot: Snapshot, service: KubeObject): boolean {
   const { namespace } = nameOf(service);
   const endpoints = serviceEndpoints(snapshot, service);
   if (textAt(service, "spec", "type") === "ExternalName") return aliasedService(service).some(snapshot.isAbsent);
@@ -52,7 +58,7 @@ export function isUnserved(snapshot: Snapshot, service: KubeObject): boolean {
   return (
     endpoints?.length === 0 &&
     snapshot.isListed("Deployment", namespace) &&
-    podsBehind(snapshot, service).length + workloadsBehind(snapshot, service).length === 0 &&
+    servicePods(snapshot, service).length + serviceWorkloads(snapshot, service).length === 0 &&
     guessIntendedWorkload(snapshot, service, namespaceWorkloads(snapshot, service)) === undefined
   );
 }

@@ -11,23 +11,23 @@ import { runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { runSize } from "../../../kubernetes/spark/size.ts";
 import type { Exit } from "../../../kubernetes/spark/state.ts";
 import { appError, appState, formatExit, hasFailed, listExecutors } from "../../../kubernetes/spark/state.ts";
-import { brief } from "../brief.ts";
-import type { Next } from "../finding.ts";
-import { correctFirst, isLasting } from "../lasting-errors.ts";
+import { redactAndShorten } from "../brief.ts";
+import type { NextStep } from "../finding.ts";
+import { fixBeforeRerunStep, isPermanentError } from "../lasting-errors.ts";
 import { findExitReason, logPreface } from "../log-reason.ts";
 import { nameOf } from "../object-names.ts";
 import type { Snapshot } from "../snapshot.ts";
-import { findUnscheduled, shortResource } from "../unscheduled.ts";
+import { findUnscheduled, insufficientResource } from "../unscheduled.ts";
 import { memoryProblem } from "./memory.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
-import { collectRun, isUnsettled, type Run } from "./runs.ts";
-import { loneFailure, spreadKeys } from "./skew.ts";
+import { collectRun, isActiveOrFailed, type SparkRunFacts } from "./runs.ts";
+import { dataSkewStep, describeSingleTaskFailure } from "./skew.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
 const submissionTimeoutMs = 5 * minuteMs;
 
 export function findSparkProblem(snapshot: Snapshot, app: KubeObject): SparkProblem | null {
-  if (!isUnsettled(app)) return null;
+  if (!isActiveOrFailed(app)) return null;
   const run = collectRun(snapshot, app);
   return (
     imageProblem(run) ??
@@ -41,18 +41,18 @@ export function findSparkProblem(snapshot: Snapshot, app: KubeObject): SparkProb
 
 const runningExecutorCount = (app: KubeObject): number =>
   listExecutors(app).filter(({ state }) => state === "RUNNING").length;
-const formatRole = ({ driver }: Run, pods: readonly KubeObject[]): string =>
+const formatRole = ({ driver }: SparkRunFacts, pods: readonly KubeObject[]): string =>
   pods.some((pod) => pod === driver) ? "driver" : "executors";
 
 /** Suggests a re-run with as many executors as are running, or suspending the run if none is. */
-function rerunWithinCapacity(app: KubeObject): Next {
+function rerunWithinCapacity(app: KubeObject): NextStep {
   const count = runningExecutorCount(app);
   return count === 0
     ? sparkStep(app, "Suspend", "suspend")
     : sparkStep(app, `Re-run with ${counted(count, "executor")}`, "rerun", `--executors ${count}`);
 }
 
-function imageProblem(run: Run): SparkProblem | null {
+function imageProblem(run: SparkRunFacts): SparkProblem | null {
   const findStuckContainer = (pod: KubeObject) =>
     containersOf(pod).find(({ name, waits }) => /Image/.test(waits) && name.startsWith("spark-kubernetes-"));
   const pods = run.pods.filter(findStuckContainer);
@@ -63,7 +63,7 @@ function imageProblem(run: Run): SparkProblem | null {
     slug: "spark-image-not-pulled",
     pods,
     message: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${formatRole(run, pods)} can't be pulled`,
-    evidence: [{ message: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
+    evidence: [{ message: redactAndShorten(container.waitsBecause || container.waits, 300), weight: 90 }],
     next: [
       { kind: "edit", message: `If the name is wrong: \`/ops spark rerun ${namespace}/${name} --image IMAGE\`` },
       sparkStep(run.app, "Re-run", "rerun"),
@@ -74,7 +74,7 @@ function imageProblem(run: Run): SparkProblem | null {
 
 const quotaError = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited: [\w.,=/-]*\w/;
 
-function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
+function quotaProblem({ app, log, pods }: SparkRunFacts): SparkProblem | null {
   const { min, max } = runSize(runSpecOf(app)).executors;
   const driverError = hasFailed(app) ? quotaError.exec(appError(app)) : null;
   // The driver continues with the executors that it has, and only its log shows the refusal.
@@ -86,7 +86,7 @@ function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
     slug: "spark-quota-exceeded",
     pods,
     message: `The quota ${name} has no room for ${driverError === null ? "more Spark executors" : "the Spark driver"}`,
-    evidence: [{ message: brief(reported, 300), weight: 90 }],
+    evidence: [{ message: redactAndShorten(reported, 300), weight: 90 }],
     next: [
       { kind: "edit", message: `Raise the quota ${name}, or wait until other runs end.` },
       driverError === null ? rerunWithinCapacity(app) : sparkStep(app, "Re-run", "rerun"),
@@ -95,14 +95,14 @@ function quotaProblem({ app, log, pods }: Run): SparkProblem | null {
 }
 
 /** Taints, selectors and volumes are the same for Spark as for any pod, and have their own causes. */
-function pendingProblem(snapshot: Snapshot, run: Run): SparkProblem | null {
+function pendingProblem(snapshot: Snapshot, run: SparkRunFacts): SparkProblem | null {
   const pods = run.pods.filter((pod) => findUnscheduled(snapshot, pod)?.obstacle === "room");
   const why = pods[0] && findUnscheduled(snapshot, pods[0]);
   if (!why) return null;
   return {
     slug: "spark-pending",
     pods,
-    message: `No node has enough ${shortResource(why.exclusion)} for the Spark ${formatRole(run, pods)}`,
+    message: `No node has enough ${insufficientResource(why.exclusion)} for the Spark ${formatRole(run, pods)}`,
     evidence: [{ message: why.reported, weight: 90 }],
     next: [
       { kind: "edit", message: "Add nodes, or ask for smaller pods." },
@@ -128,21 +128,22 @@ const exitMeanings: ReadonlyMap<number, string> = new Map([
   [143, "it was told to stop"],
 ]);
 
-function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
+function failedProblem({ app, exit, log, driver }: SparkRunFacts): SparkProblem | null {
   if (!hasFailed(app)) return null;
   const pods = driver === undefined ? [] : [driver];
   if (exit === null) {
     const { misread } = runSize(runSpecOf(app));
-    const reason = findExitReason(appError(app)) || brief(appError(app), 300) || `Its state is ${appState(app)}.`;
+    const reason =
+      findExitReason(appError(app)) || redactAndShorten(appError(app), 300) || `Its state is ${appState(app)}.`;
     return {
       slug: "spark-run-failed",
       pods,
-      next: [isLasting(reason) ? correctFirst : sparkStep(app, "Re-run", "rerun")],
+      next: [isPermanentError(reason) ? fixBeforeRerunStep : sparkStep(app, "Re-run", "rerun")],
       message: appError(app).includes("driver pod not found")
         ? "The Spark driver's pod was deleted while it ran"
         : "The Spark Operator could not run the application",
       evidence: [
-        ...misread.map((message) => ({ message: brief(message, 300), weight: 10 })),
+        ...misread.map((message) => ({ message: redactAndShorten(message, 300), weight: 10 })),
         { message: reason, weight: 80 },
       ],
     };
@@ -150,14 +151,14 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
   const [meaning, reason] = [exitMeanings.get(exit.exitCode), findExitReason(log)];
   const why = isKilledBySignal(exit) ? meaning : reason || meaning;
   const rerunStep =
-    exit.exitCode === noMainClassExitCode || (why === reason && isLasting(reason))
-      ? correctFirst
+    exit.exitCode === noMainClassExitCode || (why === reason && isPermanentError(reason))
+      ? fixBeforeRerunStep
       : sparkStep(app, "Re-run", "rerun");
-  const singleTaskFailure = sizeErrors.test(reason) ? loneFailure(log) : null;
+  const singleTaskFailure = sizeErrors.test(reason) ? describeSingleTaskFailure(log) : null;
   return {
     slug: "spark-driver-failed",
     pods,
-    next: [...(singleTaskFailure === null ? [] : [spreadKeys]), sparkStep(app, "Driver log", "logs"), rerunStep],
+    next: [...(singleTaskFailure === null ? [] : [dataSkewStep]), sparkStep(app, "Driver log", "logs"), rerunStep],
     message: `The Spark driver ended with ${formatExit(exit)}${why === undefined ? "" : `: ${why}`}`,
     evidence: [
       { message: `Its state is ${appState(app)}.`, weight: 75 },
@@ -169,7 +170,7 @@ function failedProblem({ app, exit, log, driver }: Run): SparkProblem | null {
   };
 }
 
-function notSubmittedProblem(snapshot: Snapshot, { app }: Run): SparkProblem | null {
+function notSubmittedProblem(snapshot: Snapshot, { app }: SparkRunFacts): SparkProblem | null {
   if (
     appState(app) !== "NEW" ||
     snapshot.at - (momentAt(app, "metadata", "creationTimestamp") ?? snapshot.at) < submissionTimeoutMs

@@ -7,8 +7,8 @@ import { runSize } from "../../../kubernetes/spark/size.ts";
 import { hasFailed } from "../../../kubernetes/spark/state.ts";
 import type { Evidence } from "../finding.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
-import type { Run } from "./runs.ts";
-import { loneFailure, spreadKeys } from "./skew.ts";
+import type { SparkRunFacts } from "./runs.ts";
+import { dataSkewStep, describeSingleTaskFailure } from "./skew.ts";
 
 /** The value of SparkExitCode.OOM. */
 const jvmOutOfMemory = 52;
@@ -20,7 +20,7 @@ const nonHeapOomPattern = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot r
 const taskError = /Lost task|most recent failure/;
 const executorLossPattern = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
 
-export function memoryProblem(run: Run): SparkProblem | null {
+export function memoryProblem(run: SparkRunFacts): SparkProblem | null {
   const { app, exit, log } = run;
   if (exit?.reason === "OOMKilled")
     return memoryShortage(run, "driver", "overhead", {
@@ -43,7 +43,7 @@ export function memoryProblem(run: Run): SparkProblem | null {
   });
 }
 
-function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem | null {
+function executorProblem(run: SparkRunFacts, heapLines: readonly string[]): SparkProblem | null {
   const { app, exits, log } = run;
   const killedCount =
     exits.filter(({ reason }) => reason === "OOMKilled").length ||
@@ -71,13 +71,18 @@ function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem |
       });
 }
 
-function memoryShortage({ app, pods, log }: Run, role: Role, part: MemoryShortage, evidence: Evidence): SparkProblem {
+function memoryShortage(
+  { app, pods, log }: SparkRunFacts,
+  role: Role,
+  part: MemoryShortage,
+  evidence: Evidence,
+): SparkProblem {
   const size = runSize(runSpecOf(app))[role];
   const advice = adviceFor(role, part, size);
   const needs = role === "driver" ? "The Spark driver needs" : "Spark executors need";
   const amount =
     part === "heap" ? `more than ${sparkAmount(size.heap)} of heap` : "more memory outside the heap (overhead)";
-  const singleTaskFailure = role === "executor" ? loneFailure(log) : null;
+  const singleTaskFailure = role === "executor" ? describeSingleTaskFailure(log) : null;
   return {
     slug: `spark-${role}-${part}`,
     pods,
@@ -92,7 +97,7 @@ function memoryShortage({ app, pods, log }: Run, role: Role, part: MemoryShortag
       { message: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
     ],
     next: [
-      ...(singleTaskFailure === null ? [] : [spreadKeys]),
+      ...(singleTaskFailure === null ? [] : [dataSkewStep]),
       sparkStep(app, `Re-run with ${advice.amount} ${part}`, "rerun", advice.flags),
       sparkStep(app, "Sizing", "size"),
       sparkStep(app, "Driver log", "logs"),

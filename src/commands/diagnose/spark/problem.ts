@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { MemoryShortage } from "../../../kubernetes/spark/advice.ts";
 import type { Role } from "../../../kubernetes/spark/application.ts";
-import type { Finding, Next } from "../finding.ts";
+import type { Finding, NextStep } from "../finding.ts";
 import { nameOf } from "../object-names.ts";
 
 export interface SparkProblem extends Pick<Finding, "message" | "evidence" | "next"> {
@@ -12,7 +12,7 @@ export interface SparkProblem extends Pick<Finding, "message" | "evidence" | "ne
   readonly short?: { readonly role: Role; readonly part: MemoryShortage };
 }
 
-export const sparkStep = (app: KubeObject, label: string, verb: string, flags?: string): Next => ({
+export const sparkStep = (app: KubeObject, label: string, verb: string, flags?: string): NextStep => ({
   kind: "run",
   label,
   verb: `spark ${verb}`,

@@ -15,12 +15,12 @@ import {
   scheduleName,
 } from "../../../kubernetes/spark/state.ts";
 import { nameOf, objectKey } from "../object-names.ts";
-import { isLongOver } from "../past-failures.ts";
-import { namedIn } from "../pod-groups.ts";
+import { isOutdatedFailure } from "../past-failures.ts";
+import { nameInSameNamespace } from "../pod-groups.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { executorExit, podExit, sparkContainer } from "./exits.ts";
 
-export interface Run {
+export interface SparkRunFacts {
   readonly app: KubeObject;
   readonly driver: KubeObject | undefined;
   readonly pods: readonly KubeObject[];
@@ -41,7 +41,7 @@ export function relevantRuns(snapshot: Pick<Snapshot, "all">, object: KubeObject
     .toSorted(newestFirst);
 }
 
-export const isUnsettled = (app: KubeObject): boolean =>
+export const isActiveOrFailed = (app: KubeObject): boolean =>
   !["COMPLETED", "SUCCEEDING"].includes(appState(app)) && (hasEnded(app) || !isSuspended(app));
 
 /**
@@ -49,17 +49,17 @@ export const isUnsettled = (app: KubeObject): boolean =>
  * is the target always counts.
  */
 export function isRelevantRun(snapshot: Snapshot, app: KubeObject): boolean {
-  if (!isUnsettled(app)) return false;
+  if (!isActiveOrFailed(app)) return false;
   if (!hasEnded(app) || (snapshot.target !== null && objectKey(snapshot.target) === objectKey(nameOf(app))))
     return true;
-  const schedule = snapshot.get(namedIn(app, "ScheduledSparkApplication", scheduleName(app)));
+  const schedule = snapshot.get(nameInSameNamespace(app, "ScheduledSparkApplication", scheduleName(app)));
   if (schedule !== undefined) return relevantRuns(snapshot, schedule)[0] === app;
-  return !isLongOver(snapshot, app, momentAt(app, "status", "terminationTime") ?? snapshot.at);
+  return !isOutdatedFailure(snapshot, app, momentAt(app, "status", "terminationTime") ?? snapshot.at);
 }
 
-export function collectRun(snapshot: Snapshot, app: KubeObject): Run {
+export function collectRun(snapshot: Snapshot, app: KubeObject): SparkRunFacts {
   const { namespace, name } = nameOf(app);
-  const pod = (podName: string) => snapshot.get(namedIn(app, "Pod", podName));
+  const pod = (podName: string) => snapshot.get(nameInSameNamespace(app, "Pod", podName));
   const driver = pod(driverPodName(app));
   const failed = listExecutors(app).filter(({ state }) => state === "FAILED");
   return {

@@ -14,7 +14,7 @@ const defaultDurationMs = 4 * hourMs;
 const maxDurationMs = 31 * dayMs;
 
 /** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
-export function settleFreeze(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
+export function normalizeFreezeArgs(args: TypedArgs, context: SettleContext): TypedArgs | Refusal {
   if (context.namespace !== null || context.cluster !== null) return refusePlaceFlags(args, context);
   // A missing scope is refused later. No default end is added, because it would show up in that refusal's example.
   if (args.scope === undefined && args.until === undefined) return args;

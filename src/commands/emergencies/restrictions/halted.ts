@@ -6,7 +6,7 @@ import { refuse } from "../../../core/refusal.ts";
 import { optionalParsedWord, type Param } from "../../../core/verbs/params.ts";
 
 /** Matches only as the single word before `because`: a person who types `halt agents are looping` may mean everything. */
-export function onlyAgents(summary: string): Param<"agents" | undefined> {
+export function agentsParam(summary: string): Param<"agents" | undefined> {
   const read = (text: string) =>
     /^agents?$/i.test(text) ? "agents" : refuse("bad-argument", `“${text}” is not “agents”.`, "Leave it out.");
   return { ...optionalParsedWord<"agents">({ usage: "agents", summary }, read), isAlone: true };

@@ -53,7 +53,7 @@ export const appAccessRules = (...verbs: readonly string[]): readonly AccessRule
 
 const [minSuspensionMs, maxSuspensionMs] = [60_000, 7 * dayMs];
 
-export function readLength(text: string): number | Refusal {
+export function readSuspensionLength(text: string): number | Refusal {
   const ms = readDuration(text);
   if (isRefusal(ms) || (ms >= minSuspensionMs && ms <= maxSuspensionMs)) return ms;
   return refuse("over-limit", `A suspension lasts from 1m to 7d, not ${text}.`, "Example: `/ops suspend APP for 1h`");
@@ -108,7 +108,7 @@ export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
 
 /** `apply` can make the same change to an app, so its policy rules apply too. */
-export const asApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
+export const equivalentApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
 
 export const formatApp = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
 

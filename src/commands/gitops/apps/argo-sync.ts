@@ -13,7 +13,7 @@ import {
   argoSources,
   comparedRevision,
   hasSeveralSources,
-  isMeant,
+  matchesRevision,
   syncedRevisions,
 } from "../../../kubernetes/gitops/argo-history.ts";
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
@@ -23,9 +23,9 @@ import { formatWindows, type Windows } from "../../../kubernetes/live/sync-windo
 import {
   type App,
   appPatch,
-  asApply,
   boundToSource,
   deploysNote,
+  equivalentApply,
   fieldPatch,
   formatApp,
   outOfSyncLines,
@@ -94,7 +94,7 @@ export function argoDraft(
       ...(end === null || suspendable === null ? [] : suspensionLines(object, end, suspendable)),
       ...(app.windows.allows === "all" ? [] : [`Sync windows: ${formatWindows(app.windows)}`]),
     ],
-    alsoDecidedAs: [asApply(app), ...extraInvocations],
+    alsoDecidedAs: [equivalentApply(app), ...extraInvocations],
     risks: isOtherRevision ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
     ...(end && { end }),
   });
@@ -164,7 +164,7 @@ function chosenRevision({ object, ref }: App, input: string): readonly string[] 
     const isChart = textAt(sources[index], "chart") !== "";
     if ((isChart ? /^v?\d+\.\d+\.\d+[\w.+-]*$/ : /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/).test(part)) return part;
     const [only, other] = new Set(
-      knownRevisions.map((revision) => revision[index] ?? "").filter((revision) => isMeant(revision, part)),
+      knownRevisions.map((revision) => revision[index] ?? "").filter((revision) => matchesRevision(revision, part)),
     );
     if (only !== undefined && other === undefined && /^[0-9a-f]{7,}$/.test(part)) return only;
     const expectedForm = isChart

@@ -10,10 +10,10 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, formatRevision, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
 import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
-import { terminating } from "../../../kubernetes/gitops/operation.ts";
+import { terminatePatch } from "../../../kubernetes/gitops/operation.ts";
 import { isRunning, nextStopStep } from "../../../kubernetes/gitops/stop-operation.ts";
 import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
-import { type App, appPatch, asApply, formatApp } from "./app-change.ts";
+import { type App, appPatch, equivalentApply, formatApp } from "./app-change.ts";
 
 export function checkTerminable({ object, ref }: App, args: { to: unknown; for: unknown }): Refusal | null {
   const name = fullName(ref);
@@ -52,7 +52,7 @@ export function terminationDraft(
     // The approval is for this sync, and not for one that starts while the request waits.
     changes: [
       {
-        ...appPatch(app, "patch" in step ? step.patch : terminating),
+        ...appPatch(app, "patch" in step ? step.patch : terminatePatch),
         bound: { fields: ["operation"], facts: { "start of the sync": startedAt || "not started" } },
       },
     ],
@@ -62,7 +62,7 @@ export function terminationDraft(
       formatStart(operation, state),
       `Its running hooks are deleted${hookNames && `: ${hookNames}`}. What it has applied stays, and the rest is not applied.`,
     ],
-    alsoDecidedAs: [asApply(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
+    alsoDecidedAs: [equivalentApply(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
   });
 }
 

@@ -1,6 +1,6 @@
 // Plans the fetch of a Flux app's source, as `flux reconcile --with-source` does it, or says why there is none.
 
-import { boundTo, mergePatch, patchChange } from "../../../changes/drafts/change.ts";
+import { mergePatch, patchChange, withBoundFields } from "../../../changes/drafts/change.ts";
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { appKinds, type Deployed, maxApps } from "../../../core/kube/gitops-app.ts";
@@ -77,7 +77,7 @@ function asSync(other: JsonObject, { ref }: Live, environment: string): SameAs {
 function fetchChange(source: Live, token: string): ObjectChange {
   const change = patchChange(source, { metadata: { annotations: { [requestedAtAnnotation]: token } } });
   return {
-    ...boundTo(change, "spec"),
+    ...withBoundFields(change, "spec"),
     call: { ...change.call, contentType: mergePatch },
     // Each push that reaches a Receiver writes this annotation, and so does each sync of another app.
     overwrites: requestedAtAnnotation,

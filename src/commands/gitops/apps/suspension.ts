@@ -10,10 +10,10 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { appTitle, isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import {
+  appSetIgnores,
+  appSetNeverUpdates,
   isApplicationSet,
   type Suspension,
-  setIgnores,
-  setNeverUpdates,
   withoutAutomated,
 } from "../../../kubernetes/gitops/argo-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -85,7 +85,7 @@ export function planSuspension(
 function checkHasSomethingToSuspend({ object, ref }: Live): Refusal | null {
   const endTimeHint = "If the bot did that, `/ops temp` shows until when.";
   if (isApplicationSet(object))
-    return setIgnores(object, null, withoutAutomated.field)
+    return appSetIgnores(object, null, withoutAutomated.field)
       ? refuse("already-so", `${appTitle(object)} already leaves the sync policy of its apps alone.`, endTimeHint)
       : null;
   if (isSuspended(object)) return refuse("already-so", `${appTitle(object)} is already suspended.`, endTimeHint);
@@ -112,7 +112,7 @@ function ownerLines({ owner, held }: Suspendable): readonly string[] {
   if (findSuspension(owner.live, held) !== undefined)
     return [`It may end sooner, together with the suspension of ${appTitle(object)}.`];
   if (!isApplicationSet(object)) return [`The next sync of ${appTitle(object)} may end the suspension.`];
-  return setNeverUpdates(object) && !setIgnores(object, null, withoutAutomated.field)
+  return appSetNeverUpdates(object) && !appSetIgnores(object, null, withoutAutomated.field)
     ? [`${appTitle(object)} ends the suspension at once if its controller runs with --policy=sync.`]
     : [];
 }

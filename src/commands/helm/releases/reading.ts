@@ -58,7 +58,7 @@ export async function looksAtRelease(ports: ReadPorts, args: ReleaseArgs): Promi
 }
 
 /** Finds the release, if the policy lets the person list and describe its Secrets. */
-export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
+export async function findReadableRelease(ports: ReadPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
   const namespace = await chooseNamespace(ports, args);
   if (isRefusal(namespace)) return namespace;
   const found = await findRelease(ports, { ...args, namespace });

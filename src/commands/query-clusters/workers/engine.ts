@@ -12,7 +12,7 @@ import { counted } from "../../../core/text/plural.ts";
 /** The load, or a sentence that says why it is unknown. */
 export type LoadOrReason = Load | string;
 
-export function runsOn({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {
+export function isEngineWorkload({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {
   const isSameNamespace = cluster === object.cluster && workers.namespace === object.namespace;
   return isSameNamespace && workers.name === object.name && workers.resource === resourceName(object);
 }

@@ -1,7 +1,7 @@
 // Adapts the plans of `pause` and `resume` to an Argo Rollout.
 
-import { checkAsApproved } from "../../../changes/drafts/argo-rollout.ts";
-import { mergePatchWhile } from "../../../changes/drafts/change.ts";
+import { checkRolloutUnchanged } from "../../../changes/drafts/argo-rollout.ts";
+import { guardedMergePatch } from "../../../changes/drafts/change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
@@ -11,7 +11,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** The patch has no status guard, because pausing is right at any step of any revision. */
 export function pauseRollout(live: Live, baseDraft: Draft): Draft {
-  const changes = [mergePatchWhile(live, { spec: { paused: true } }, [])];
+  const changes = [guardedMergePatch(live, { spec: { paused: true } }, [])];
   const notes = ["The weight stays as it is. You can still abort."];
   return { ...baseDraft, changes, notes, goals: [rolloutGoal(live, { after: "pause", hash: "" })] };
 }
@@ -19,9 +19,9 @@ export function pauseRollout(live: Live, baseDraft: Draft): Draft {
 export function resumeRollout(live: Live, baseDraft: Draft, commandContext: CommandContext): Draft | Refusal {
   const { hash, isAborted } = rolloutState(live.object);
   return (
-    checkAsApproved(live, commandContext) ?? {
+    checkRolloutUnchanged(live, commandContext) ?? {
       ...baseDraft,
-      changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
+      changes: [guardedMergePatch(live, { spec: { paused: false } }, ["currentPodHash"])],
       goals: [rolloutGoal(live, { after: isAborted ? "abort" : "resume", hash })],
       notes: [isAborted ? "It stays aborted." : "It skips no step: a pause step still waits.", ...baseDraft.notes],
     }

@@ -12,7 +12,7 @@ import {
 } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-export interface Found {
+export interface RolloutListing {
   readonly items: readonly Live[];
   readonly gaps: readonly string[];
 }
@@ -35,7 +35,7 @@ export function withoutLargeFields(object: KubeObject): KubeObject {
   return { ...object, metadata, spec };
 }
 
-export function render({ items, gaps }: Found): Message {
+export function render({ items, gaps }: RolloutListing): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
     .sort((a, b) => stateOrder.indexOf(stateLabel(a.state)) - stateOrder.indexOf(stateLabel(b.state)));

@@ -1,7 +1,7 @@
 // Adapts the plan of `restart` to an Argo Rollout.
 // A changed template would start a release; `restartAt` only evicts the older pods.
 
-import { mergePatchWhile } from "../../../changes/drafts/change.ts";
+import { guardedMergePatch } from "../../../changes/drafts/change.ts";
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
@@ -15,7 +15,7 @@ export function restartRollout(live: Live, baseDraft: Draft, restartAt: string):
   const hasOnePod = numberAt(live.object, 1, "spec", "replicas") === 1;
   return {
     ...baseDraft,
-    changes: [mergePatchWhile(live, { spec: { restartAt } }, [])],
+    changes: [guardedMergePatch(live, { spec: { restartAt } }, [])],
     goals: [rolloutGoal(live, { after: "restart", hash: "", restartAt })],
     risks: [
       { kind: "all-pods-restart", level: hasOnePod ? "medium" : "low", says: message, object: fullName(live.ref) },

@@ -11,7 +11,7 @@ import {
   statusTime,
   stuckForMs,
   tlsSecrets,
-  warnFrom,
+  warningStart,
 } from "../../../kubernetes/cert-manager.ts";
 import { isTrue } from "../../../kubernetes/find-condition.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
@@ -71,13 +71,13 @@ export function formatExpiry(endsAt: number, now: number): string {
   return `expires ${days === 0 ? "within a day" : `in ${counted(days, "day")}`}, on ${day}`;
 }
 
-export const formatStuck = (ms: number): string =>
+export const formatStuckDuration = (ms: number): string =>
   ms < 2 * dayMs ? counted(Math.floor(ms / hourMs), "hour") : counted(Math.floor(ms / dayMs), "day");
 
 /** Returns a sentence to append about a stuck or failed renewal, or "". */
 function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
   const stuckMs = stuckForMs(managed, now);
-  if (stuckMs !== null) return `. Its renewal has been under way for ${formatStuck(stuckMs)}`;
+  if (stuckMs !== null) return `. Its renewal has been under way for ${formatStuckDuration(stuckMs)}`;
   return statusTime(managed, "lastFailureTime") === null || isTrue(managed, "Issuing")
     ? ""
     : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
@@ -102,5 +102,5 @@ export function findProblem(certificate: ClusterCertificate, now: number): Probl
   if (failure !== "") return problem("not-renewed", expiryText + failure);
   // cert-manager's renewal time counts only if it knows the same expiry date.
   const renewalSource = endsAt === statusTime(managed, "notAfter") ? managed : null;
-  return now >= warnFrom(endsAt, renewalSource) ? problem("ends-soon", expiryText) : null;
+  return now >= warningStart(endsAt, renewalSource) ? problem("ends-soon", expiryText) : null;
 }

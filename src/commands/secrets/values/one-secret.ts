@@ -10,7 +10,7 @@ import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import { formatTitle } from "../../checks/findings/fixes.ts";
 import { formatSyncState, isFailing, type SecretInfo } from "./stored.ts";
-import { type Survey, survey } from "./survey.ts";
+import { type Survey, surveyClusters } from "./survey.ts";
 import { type SecretUse, secretUse } from "./users.ts";
 
 export interface SecretUser {
@@ -25,7 +25,7 @@ export function readUsers(
   ports: Pick<Ports, "clusters" | "checks">,
   { ref, name, written }: SecretInfo,
 ): Promise<Survey<SecretUser>> {
-  return survey(ports, { kind: "object", object: ref }, async (listing) => {
+  return surveyClusters(ports, { kind: "object", object: ref }, async (listing) => {
     const { items, gaps } = await listReadable(listing, "pods", {
       keep: (pod) => ({
         use: secretUse(pod, name, written),

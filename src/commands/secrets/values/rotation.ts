@@ -1,6 +1,6 @@
 // Works out the steps that rotate one Secret from the objects of its namespace, without any I/O.
 
-import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
+import { rolloutTimeoutMs } from "../../../changes/drafts/change.ts";
 import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
@@ -13,7 +13,7 @@ import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { workloads } from "../../cluster/workloads/workloads.ts";
 import { usesSecret } from "./users.ts";
 
-export const kindsAround = [externalSecretKind, certificateKind, ...workloads];
+export const rotationKinds = [externalSecretKind, certificateKind, ...workloads];
 
 const maxRestarts = 30;
 
@@ -59,8 +59,8 @@ export function planRotation(secret: ObjectRef, objects: readonly Live[]): Rotat
     steps: [
       ...sources,
       ...restarts,
-      { name: "verify", role: "step", command: `${showCommand} --verify`, cluster, timeoutMs: rolloutWithinMs },
-      { name: "report", role: "finally", command: showCommand, cluster, timeoutMs: rolloutWithinMs },
+      { name: "verify", role: "step", command: `${showCommand} --verify`, cluster, timeoutMs: rolloutTimeoutMs },
+      { name: "report", role: "finally", command: showCommand, cluster, timeoutMs: rolloutTimeoutMs },
     ],
     notes: [
       ...(sources.length === 0 ? ["No ExternalSecret or Certificate fills this Secret. Change its value first."] : []),
@@ -94,5 +94,5 @@ const stepBuilder =
     role: "step",
     command: `${verb} ${typedName(ref)}`,
     cluster: ref.cluster,
-    timeoutMs: rolloutWithinMs,
+    timeoutMs: rolloutTimeoutMs,
   });

@@ -12,7 +12,7 @@ export interface Survey<T> {
 }
 
 /** If the target is an object, its whole namespace is read. */
-export async function survey<T>(
+export async function surveyClusters<T>(
   ports: Pick<Ports, "clusters" | "checks">,
   target: Target,
   read: (listing: ListingContext) => Promise<Survey<T>>,
@@ -31,7 +31,7 @@ export async function survey<T>(
   return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
 }
 
-export function headline(title: string, { items, gaps }: Survey<unknown>, problemCount: number): string {
+export function formatSurveyTitle(title: string, { items, gaps }: Survey<unknown>, problemCount: number): string {
   const trouble = problemCount === 0 ? "" : `, ${problemCount} ${problemCount === 1 ? "needs" : "need"} attention`;
   return `${title}${gaps.length > 0 ? " (incomplete)" : ""}: ${items.length || "none"} found${trouble}`;
 }

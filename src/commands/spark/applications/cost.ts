@@ -25,7 +25,7 @@ export function formatRunCost(size: RunSize, prices: Prices, hours = 1): string 
 }
 
 /** Formats the hourly cost as a whole sentence. */
-export function hourlyCost(size: RunSize, prices: Prices | null): string {
+export function formatHourlyCost(size: RunSize, prices: Prices | null): string {
   if (prices === null) return "No cost is shown: the configuration has no section prices.";
   const { min, max, isDynamic } = size.executors;
   const count = max ?? min;

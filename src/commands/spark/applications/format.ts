@@ -7,23 +7,23 @@ import { isSchedule, isSuspended } from "../../../kubernetes/spark/application.t
 import { appState, hasEnded, hasFailed, listExecutors } from "../../../kubernetes/spark/state.ts";
 
 /** The state as kubectl shows it, plus a suspension that is requested but not yet in effect. */
-export function shownState(object: JsonObject): string {
+export function formatSparkState(object: JsonObject): string {
   if (isSchedule(object)) return isSuspended(object) ? "Suspended" : textAt(object, "status", "scheduleState") || "New";
   const state = appState(object);
   return isSuspended(object) && !hasEnded(object) && !state.startsWith("SUSPEND") ? `${state}, to be suspended` : state;
 }
 
 export const isFailing = (object: JsonObject): boolean =>
-  hasFailed(object) || shownState(object) === "FailedValidation";
+  hasFailed(object) || formatSparkState(object) === "FailedValidation";
 
 export function stateIcon(object: JsonObject): Icon {
   if (isFailing(object)) return "stop";
-  const state = shownState(object);
+  const state = formatSparkState(object);
   return state === "RUNNING" ? "run" : ["COMPLETED", "Scheduled"].includes(state) ? "ok" : "wait";
 }
 
 /** The time from the last submission to its end, or until now; null if it is unknown. */
-export function ranMs(app: JsonObject, now: number): number | null {
+export function runDurationMs(app: JsonObject, now: number): number | null {
   const start = momentAt(app, "status", "lastSubmissionAttemptTime");
   const isRunning = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(appState(app));
   const end = isRunning ? now : momentAt(app, "status", "terminationTime");
@@ -31,7 +31,7 @@ export function ranMs(app: JsonObject, now: number): number | null {
 }
 
 /** Returns a text such as `2 running, 3 failed`, or "" if there are no executors. */
-export function executorStates(app: JsonObject): string {
+export function formatExecutorStates(app: JsonObject): string {
   const byState = Map.groupBy(listExecutors(app), ({ state }) => state.toLowerCase());
   return [...byState].map(([state, all]) => `${all.length} ${state}`).join(", ");
 }

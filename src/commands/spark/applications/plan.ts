@@ -14,14 +14,14 @@ import { isSchedule, isSuspended, runSpecOf, sparkGroup } from "../../../kuberne
 import { runSize } from "../../../kubernetes/spark/size.ts";
 import { appState, hasEnded, submissionId } from "../../../kubernetes/spark/state.ts";
 
-export const onApplications = (...verbs: readonly string[]): AccessRule => ({
+export const sparkAppAccess = (...verbs: readonly string[]): AccessRule => ({
   group: sparkGroup,
   resource: "sparkapplications",
   verbs,
 });
 
-export const patchBoth: readonly AccessRule[] = [
-  onApplications("patch"),
+export const sparkPatchAccess: readonly AccessRule[] = [
+  sparkAppAccess("patch"),
   { group: sparkGroup, resource: "scheduledsparkapplications", verbs: ["patch"] },
 ];
 
@@ -41,10 +41,10 @@ export const asDelete = (ref: ObjectRef): Invocation => ({ verb: "delete", args:
 export const ownerRisks = ({ object, ref }: Live): readonly RiskFact[] =>
   ownershipFacts(object, fullName(ref), noNeighbours);
 
-export const seeState = (ref: ObjectRef): string => `Its state: \`/ops spark status ${typedName(ref)}\``;
+export const statusHint = (ref: ObjectRef): string => `Its state: \`/ops spark status ${typedName(ref)}\``;
 
-export const workIsLost = "The current run is stopped. Its work is lost, and what it has written stays.";
-export const notAcknowledged = "The operator does not acknowledge this. The bot confirms only that it is stored.";
+export const lostWorkNote = "The current run is stopped. Its work is lost, and what it has written stays.";
+export const unacknowledgedNote = "The operator does not acknowledge this. The bot confirms only that it is stored.";
 
 /** The part of the spec whose change makes the operator restart the application. Source: its event_filter.go. */
 function restartTriggerSpec(object: JsonObject): string {
@@ -64,10 +64,10 @@ export function appliedGoal(
   if (isSchedule(after))
     return live === null && !isSuspended(after)
       ? withGoal(runGoal(ref, { until: "scheduled" }))
-      : withGoal(presentGoal, notAcknowledged);
+      : withGoal(presentGoal, unacknowledgedNote);
   const isRestarted = live === null || restartTriggerSpec(live) !== restartTriggerSpec(after);
   if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return withGoal(presentGoal);
-  const lostWorkNotes = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
+  const lostWorkNotes = live === null || hasEnded(live) || isSuspended(live) ? [] : [lostWorkNote];
   if (isSuspended(after)) return withGoal(runGoal(ref, { until: "suspended", isRestarted }), ...lostWorkNotes);
   // The operator never saw the suspension, so it has nothing to start.
   if (!isRestarted && !appState(live).startsWith("SUSPEND")) return withGoal(presentGoal);

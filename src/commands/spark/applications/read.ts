@@ -15,12 +15,12 @@ export const sparkTarget = target({
   summary: "the SparkApplication or ScheduledSparkApplication",
 });
 
-export interface WithRuns extends Live {
+export interface LiveWithRuns extends Live {
   /** Newest first. An application has one run: itself. */
   readonly runs: readonly Live[];
 }
 
-export async function readRuns(clusters: Clusters, ref: ObjectRef): Promise<WithRuns | Refusal> {
+export async function readRuns(clusters: Clusters, ref: ObjectRef): Promise<LiveWithRuns | Refusal> {
   const live = await readLive(clusters, ref);
   if (isRefusal(live)) return live;
   if (!isSchedule(live.object)) return { ...live, runs: [live] };

@@ -12,7 +12,7 @@ const tlsMode = (mtls: Json | undefined): string => textAt(mtls, "mode").replace
 const podSelector = ({ object }: Live): string => selectorText(at(object, "spec", "selector"));
 const creationTime = ({ object }: Live): string => textAt(object, "metadata", "creationTimestamp");
 
-export function mutualTls(namespace: string, policies: Listed, destinations: Listed): string {
+export function formatMutualTls(namespace: string, policies: Listed, destinations: Listed): string {
   const isInNamespace = ({ ref }: Live) => ref.namespace === namespace;
   const exceptions = [
     ...policies.items.filter(isInNamespace).flatMap(workloadLines),

@@ -8,7 +8,7 @@ import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { prefixProblemPaths } from "../../checks.ts";
 import type { Path, Problem } from "../../problem.ts";
-import { unknownNameProblem, unlessKnown } from "../../suggestion.ts";
+import { checkKnownName, unknownNameProblem } from "../../suggestion.ts";
 
 /** Parses a command into its verb and `--cluster`, or refuses it as a runbook step. */
 export type StepCommand = (text: string) => { readonly action: AnyAction; readonly cluster: string | null } | Refusal;
@@ -21,7 +21,7 @@ interface RunbookCheckContext {
 export function runbookProblems(config: Config, stepCommand?: StepCommand): readonly Problem[] {
   const accounts = config.accounts.map(({ name }) => name);
   const accountProblems = ({ account }: { readonly account: string }) =>
-    unlessKnown(["account"], "account", account, accounts);
+    checkKnownName(["account"], "account", account, accounts);
   const singleRunbookProblems = (runbook: Runbook) => [
     ...accountProblems(runbook),
     ...clusterProblems(["cluster"], runbook.cluster, config),
@@ -37,7 +37,9 @@ export function runbookProblems(config: Config, stepCommand?: StepCommand): read
 
 function clusterProblems(path: Path, cluster: string | null, { clusters }: Config): readonly Problem[] {
   const names = clusters.map(({ name }) => name);
-  return cluster === null || findPlaceholders(cluster).length > 0 ? [] : unlessKnown(path, "cluster", cluster, names);
+  return cluster === null || findPlaceholders(cluster).length > 0
+    ? []
+    : checkKnownName(path, "cluster", cluster, names);
 }
 
 function stepProblems(runbook: Runbook, context: RunbookCheckContext): readonly Problem[] {
@@ -87,7 +89,7 @@ function isChange(task: Task, { stepCommand }: RunbookCheckContext): boolean {
 function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext): readonly Problem[] {
   if (task.kind === "approval") {
     const groups = config.policy.groups.map(({ name }) => name);
-    return task.from.flatMap((group) => unlessKnown(["approval", "from"], "group", group, groups));
+    return task.from.flatMap((group) => checkKnownName(["approval", "from"], "group", group, groups));
   }
   if (task.kind === "http") return prefixProblemPaths(["http"], callProblems(task, { config, stepCommand }));
   if (task.kind !== "command" || stepCommand === undefined) return [];
@@ -108,7 +110,7 @@ function callProblems(
   const endpoints = listAt(context.config.file, "endpoints").map((entry) => textAt(entry, "name") || "endpoints");
   const call = context.stepCommand?.(`call ${method} "${path}"`);
   return [
-    ...unlessKnown(["endpoint"], "endpoint", endpoint, endpoints),
+    ...checkKnownName(["endpoint"], "endpoint", endpoint, endpoints),
     ...problemAt("path", isRefusal(call) ? call.message : null),
     ...problemAt("body", method === "GET" && body !== null ? "A GET has no body; remove it." : null),
   ];

@@ -5,7 +5,7 @@ import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
 import { normalisePlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
-import { uniqueNames, unlessText } from "../../checks.ts";
+import { checkThatText, uniqueNames } from "../../checks.ts";
 import { name } from "../../kinds.ts";
 import { parameters, toParameters } from "./parameters.ts";
 import { step, toStep } from "./step.ts";
@@ -21,7 +21,10 @@ const runbook = s.object(
     name: name("What people type after `run`: at most 30 lower-case letters, digits and dashes.", {
       pattern: "^[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?$",
       examples: ["restore-orders"],
-      check: unlessText((text) => !runKeywords.includes(text), "has another meaning after “run”; rename the runbook."),
+      check: checkThatText(
+        (text) => !runKeywords.includes(text),
+        "has another meaning after “run”; rename the runbook.",
+      ),
     }),
     title: s.text("What people see."),
     version: version("As its authors count. An approval holds for the content, whatever this says."),

@@ -7,15 +7,15 @@ import { datasetPattern } from "../../../core/records/quality.ts";
 import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { exactlyOne, listKeys, prefixProblemPaths, unlessText } from "../../checks.ts";
+import { checkThatText, exactlyOne, listKeys, prefixProblemPaths } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
-import { unlessKnown } from "../../suggestion.ts";
+import { checkKnownName } from "../../suggestion.ts";
 import { number } from "./parameters.ts";
 
 const anyMap = s.kind<JsonObject>({ type: "object" });
 
 const checkUpToADay = (fromSeconds: number) =>
-  unlessText((text) => {
+  checkThatText((text) => {
     const ms = Number(readDuration(text));
     return ms >= fromSeconds * 1_000 && ms <= 24 * hourMs;
   }, `is not from ${fromSeconds}s to 24h.`);
@@ -71,7 +71,7 @@ const metric = s.object(
 
 const risk = s.kind<RiskKind>({
   type: "string",
-  check: (written) => unlessKnown([], "risk", String(written), Object.keys(riskKinds)),
+  check: (written) => checkKnownName([], "risk", String(written), Object.keys(riskKinds)),
 });
 
 export const step = s.object(

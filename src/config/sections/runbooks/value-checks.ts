@@ -2,7 +2,7 @@
 import { at, isJsonObject, type Json, mapAt } from "../../../core/json/json.ts";
 import { builtInRunValues, findPlaceholders } from "../../../core/runbooks/fill.ts";
 import type { Path, Problem } from "../../problem.ts";
-import { unlessKnown } from "../../suggestion.ts";
+import { checkKnownName } from "../../suggestion.ts";
 
 export function placeholderProblems(runbook: Json): readonly Problem[] {
   const knownNames = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
@@ -10,7 +10,7 @@ export function placeholderProblems(runbook: Json): readonly Problem[] {
     if (findPlaceholders(String(path.at(-1))).length > 0)
       return [{ path, message: "Placeholders are filled in values only; write this key out." }];
     if (typeof value !== "string") return childEntries(value).flatMap(([key, part]) => visit(part, [...path, key]));
-    return findPlaceholders(value).flatMap((name) => unlessKnown(path, "parameter", name, knownNames));
+    return findPlaceholders(value).flatMap((name) => checkKnownName(path, "parameter", name, knownNames));
   };
   return ["cluster", "namespace", "steps", "finally"].flatMap((key) => visit(at(runbook, key), [key]));
 }

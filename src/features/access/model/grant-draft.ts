@@ -57,7 +57,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     subject: names,
     reason: formatReason(commandContext.person, commandContext.reason),
   });
-  const where = whereText(cluster, namespace);
+  const where = formatGrantScope(cluster, namespace);
   const probe = gained.accesses[0] === undefined ? null : { cluster, subject, access: gained.accesses[0] };
   const access: PlannedAccess = {
     kind: "grant",
@@ -83,7 +83,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
   };
 }
 
-export const whereText = (cluster: string, namespace: string | null): string =>
+export const formatGrantScope = (cluster: string, namespace: string | null): string =>
   namespace === null ? `all of ${cluster}` : `${namespace} on ${cluster}`;
 
 export function requestIdOfGrant(commandContext: CommandContext): RequestId {

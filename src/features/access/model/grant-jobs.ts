@@ -51,7 +51,7 @@ export function warningLeadTimes(grant: Pick<Grant, "lengthMs">): readonly numbe
 }
 
 /** Returns the warning that is due, or null. If several are due, the latest one wins. */
-export function warningDue(grant: Grant, now: number): number | null {
+export function findDueWarning(grant: Grant, now: number): number | null {
   const { endsAt } = grant;
   if (endsAt === null || now >= endsAt) return null;
   const due = warningLeadTimes(grant).filter((before) => now >= endsAt - before);
@@ -59,7 +59,7 @@ export function warningDue(grant: Grant, now: number): number | null {
 }
 
 /** Returns the time of the next warning or poll, or null if the grant ends first. */
-export function nextWarning(grant: Grant, now: number): number | null {
+export function nextWarningOrPollAt(grant: Grant, now: number): number | null {
   const endsAt = grant.endsAt ?? 0;
   const times = [...warningLeadTimes(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter(
     (at) => at > now,

@@ -1,7 +1,7 @@
 // The state machine of an access grant: planned, active, ending, ended.
 // Each event is one pure step, which returns its effects as data.
 
-import { alreadyHandedOver, grantOverRefusal, seeGrants } from "../../../changes/grants/hand-over.ts";
+import { activeGrantsHint, alreadyHandedOver, grantOverRefusal } from "../../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
@@ -191,5 +191,5 @@ const endingMessages = {
 } as const satisfies Record<GrantEndCause, string>;
 
 function alreadyInStateRefusal(grant: Grant): Refusal {
-  return refuse("already-so", `${grant.id} is already ${grant.state}: ${grant.says}.`, seeGrants);
+  return refuse("already-so", `${grant.id} is already ${grant.state}: ${grant.says}.`, activeGrantsHint);
 }

@@ -5,7 +5,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
 import type { AccessTargets } from "../../../core/ports/access-targets.ts";
 import type { GrantFilter } from "../../../core/ports/store.ts";
-import type { AccessConfig, Grant, GrantEndCause, TemporaryThing } from "../../../core/records/access.ts";
+import type { AccessConfig, ExpiringItem, Grant, GrantEndCause } from "../../../core/records/access.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
@@ -29,7 +29,7 @@ export interface Grants {
    */
   shorten(id: RequestId, by: Person, lengthMs: number): Promise<Request | Refusal>;
   /** Everything that ends or begins by itself, soonest first. */
-  temporary(): Promise<readonly TemporaryThing[]>;
+  temporary(): Promise<readonly ExpiringItem[]>;
 }
 
 export interface EndGrantOptions {

@@ -6,14 +6,18 @@ import type { PlanView } from "../../../core/ports/agents.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { PagedCall } from "./page-cache.ts";
-import { argumentName, readCommand } from "./read-command.ts";
+import { argumentName, buildReadCommand } from "./read-command.ts";
 import { answerResult, firstPlanPage, type ToolContext, toPagedCall } from "./results.ts";
 import { scopeOfTool } from "./scopes.ts";
 import { planInputs, type ReadTool } from "./tools.ts";
 
 type Outcome = Promise<CallToolResult | Refusal>;
 
-export async function read(context: ToolContext, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
+export async function callReadTool(
+  context: ToolContext,
+  tool: ReadTool & { readonly verbs: Verbs },
+  given: unknown,
+): Outcome {
   const { action, keys, verbs } = tool;
   const input = tool.input.safeParse(given);
   if (!input.success) return withRateLimit(context, action.name, refuseArguments(action.name, input.error));
@@ -32,7 +36,7 @@ export async function read(context: ToolContext, tool: ReadTool & { readonly ver
     const value = args[argumentName(key)];
     return key === document || value === undefined || value === false ? [] : [[key, value === true ? "" : `${value}`]];
   });
-  const command = readCommand(action, Object.fromEntries(values), verbs);
+  const command = buildReadCommand(action, Object.fromEntries(values), verbs);
   if (isRefusal(command)) return withRateLimit(context, action.name, command);
   const answer = await context.agentService.read(context.call, command, manifest === null ? null : `${manifest}`);
   return isRefusal(answer) ? answer : answerResult(context, pagedCall, answer);

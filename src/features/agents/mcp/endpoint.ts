@@ -7,7 +7,7 @@ import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/htt
 import type { HttpHandler, WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
-import { foreignRefusal, rejection, selfReportedName, sessionHeaders } from "./gate.ts";
+import { checkHostAndOrigin, rejection, selfReportedName, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";
 import { requiredScope } from "./scopes.ts";
 
@@ -147,7 +147,7 @@ async function authenticateRequest(
     );
   if (endpoint.stopping.aborted)
     return withHeaders(retrySoon, rejection(503, "The bot is stopping. Try again in a few seconds."));
-  return foreignRefusal(headers, baseUrl) ?? endpoint.authenticate(headers, query);
+  return checkHostAndOrigin(headers, baseUrl) ?? endpoint.authenticate(headers, query);
 }
 
 const retrySoon = { "retry-after": "2" };

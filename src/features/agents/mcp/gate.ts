@@ -23,7 +23,7 @@ const isLoopback = (name: string | undefined): boolean => ["localhost", "127.0.0
  * `Origin`. A bare IP address is not such a name, and proxies send it. A page can set `X-Forwarded-Host`, but never
  * `Origin`.
  */
-export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse | null {
+export function checkHostAndOrigin(headers: Headers, baseUrl: string): WebResponse | null {
   const base = new URL(baseUrl);
   const origin = headers.get("origin");
   const isLocal = isLoopback(base.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);

@@ -1,5 +1,5 @@
 // Splits long MCP answers into pages.
-import { continued } from "./data.ts";
+import { continuationMark } from "./data.ts";
 
 /**
  * Claude Code warns above 10,000 tokens and refuses above 25,000. Logs take two bytes or more for a token, hashes and base64 about
@@ -53,8 +53,8 @@ const reservedBytes = 800;
 export function pagesOfLines(lines: readonly string[]): readonly (readonly string[])[] {
   const room = pageBytes - reservedBytes;
   const fitting = lines.flatMap((line) =>
-    splitByBytes(line, room - continued.length - 1).map((piece, index) =>
-      index === 0 ? piece : `${continued}${piece}`,
+    splitByBytes(line, room - continuationMark.length - 1).map((piece, index) =>
+      index === 0 ? piece : `${continuationMark}${piece}`,
     ),
   );
   return packIntoPages(fitting, room, (line) => Buffer.byteLength(line) + 1);

@@ -14,7 +14,7 @@ type Values = Readonly<Record<string, string>>;
 
 export const argumentName = (key: string): string => flagName(key).replaceAll("-", "_");
 
-export function readCommand(action: AnyAction, given: Values, verbs: Verbs): string | Refusal {
+export function buildReadCommand(action: AnyAction, given: Values, verbs: Verbs): string | Refusal {
   const values = normalizeValues(action, given);
   const keys = [...new Set([...Object.keys(action.params), ...Object.keys(values)])];
   let command = action.name;

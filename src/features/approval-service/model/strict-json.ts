@@ -6,7 +6,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 
 /** The value is wrapped, because untrusted JSON could be mistaken for a refusal. */
-export interface Read {
+export interface ParsedJson {
   readonly value: Json;
 }
 
@@ -14,7 +14,7 @@ export interface Read {
 const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}[\]]/g;
 
 /** `subject` is “The body” or a file's name. */
-export function readStrictJson(written: string, subject: string, maxDepth: number): Read | Refusal {
+export function readStrictJson(written: string, subject: string, maxDepth: number): ParsedJson | Refusal {
   const text = written.replace(/^\uFEFF/, "");
   if (text.includes("\uFFFD") || text.includes("\0"))
     return refuseJson(`${subject} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");

@@ -65,4 +65,4 @@ const verb = defineChange({
     }),
 });
 
-export const statement: AnyAction = { ...(verb as unknown as AnyAction), system: approvalService };
+export const statementAction: AnyAction = { ...(verb as unknown as AnyAction), system: approvalService };

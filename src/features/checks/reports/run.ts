@@ -11,13 +11,13 @@ import { hourMs } from "../../../core/time/duration.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
-import { isFirst } from "../../../dispatch/dedupe.ts";
+import { markDelivery } from "../../../dispatch/dedupe.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { replyAs } from "../../../dispatch/handle.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
-import { rememberIn } from "../remember.ts";
-import { reportJob, timesAround } from "./times.ts";
+import { storeFindings } from "../remember.ts";
+import { lastAndNextDue, reportJob } from "./times.ts";
 
 /** A report that an outage delayed is still posted within this time. An older one is dropped. */
 const maxDelayMs = hourMs;
@@ -39,7 +39,7 @@ export async function runReport(
   const report = reports.find((candidate) => reportJob(candidate, now).id === job.id);
   const account = accounts.find(({ name }) => name === report?.account);
   if (report === undefined || account === undefined) return undefined;
-  const { last: due, next } = timesAround(report, now);
+  const { last: due, next } = lastAndNextDue(report, now);
   if (now - due > (report.dayOfMonth === undefined ? maxDelayMs : monthlyMaxDelayMs)) return { againAt: next };
   await waitForClusters(deps, signal);
   if (signal.aborted) return { againAt: now };
@@ -78,11 +78,11 @@ async function post(commandDeps: CommandDeps, { report, account, due }: DueRepor
     details: { report: name, command, due, ...(refused && { refusal: refused.code, says: refused.message }) },
   });
   await deps.store.transact(async (tx) => {
-    if (!(await isFirst(tx, key, deps.clock))) return;
+    if (!(await markDelivery(tx, key, deps.clock))) return;
     await appendAudit(tx, event, deps.channels.audit);
     if (isRefusal(channelId) || reply === null) return;
     const to = { channelId, thread: null };
-    const reportMessage = withHeading(await rememberIn(tx, replyMessage(reply)), { report, person });
+    const reportMessage = withHeading(await storeFindings(tx, replyMessage(reply)), { report, person });
     await tx.outbox.put({ key, living: false, to, message: reportMessage, request: null, lane: "answer" });
   });
   deps.nudge();

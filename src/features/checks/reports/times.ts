@@ -11,7 +11,7 @@ type Times = Pick<ReportConfig, "days" | "dayOfMonth" | "atMinute" | "timeZone">
  * Returns the latest time up to now, and the first one after it. A local time that daylight saving skips moves to the
  * end of the gap. A repeated time means the first.
  */
-export function timesAround(
+export function lastAndNextDue(
   { days, dayOfMonth, atMinute, timeZone }: Times,
   now: number,
 ): { last: number; next: number } {
@@ -36,5 +36,5 @@ export function timesAround(
 export function reportJob(report: ReportConfig, now: number): Job {
   const { name, days, dayOfMonth, atMinute, timeZone } = report;
   const id = `report:${name}:${dayOfMonth === undefined ? days.join() : `day-${dayOfMonth}`}@${atMinute}@${timeZone}`;
-  return { id, kind: "report", request: noRequest, dueAt: timesAround(report, now).next };
+  return { id, kind: "report", request: noRequest, dueAt: lastAndNextDue(report, now).next };
 }

@@ -11,7 +11,7 @@ import type { AppInCluster } from "./wanted.ts";
 const updater = "Argo CD Image Updater";
 
 /** The annotation has `ALIAS=IMAGE:CONSTRAINT` for each image. */
-export function automationOfApp({ object }: AppInCluster, goal: Goal): string | null {
+export function findAppAutomation({ object }: AppInCluster, goal: Goal): string | null {
   const list = textAt(object, "metadata", "annotations", "argocd-image-updater.argoproj.io/image-list");
   const names = list.split(",").map((entry) => parseImage(entry.trim().replace(/^[\w.-]+=/, "")).name);
   const { name } = parseImage(String(goal.current));

@@ -9,7 +9,7 @@ const baseFolderPattern = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
 const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
 
 /** Outside the app's folder, only an overlay that no other kustomization includes is the app's own. */
-export async function baseTest(
+export async function makeBaseFileTest(
   directory: string,
   app: RenderedApp,
   appInputs: readonly RenderInput[],

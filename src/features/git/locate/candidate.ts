@@ -41,7 +41,7 @@ export function soughtText({ kind, current, item, path }: Goal): string {
 }
 
 /** A place that names this container takes precedence over a place for any container. */
-export function placesFor({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
+export function findConfiguredPlaces({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
   const placesOfKind = places.filter(({ value }) => value === goal.kind);
   const containerPlaces = placesOfKind.filter(
     ({ container }) => container !== null && (goal.kind === "replicas" || container === goal.item),

@@ -6,11 +6,11 @@ import { byNarrowness } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
-import { likeOld } from "../../../kubernetes/locate/matches.ts";
+import { withOldType } from "../../../kubernetes/locate/matches.ts";
 import type { Candidate, Input } from "./candidate.ts";
-import { helmCandidates, withParentsBases } from "./helm-layers.ts";
-import { findObjects, inPlaceCandidates, isFromVariable, namesakes, type Written } from "./in-place.ts";
-import { generatorLiterals, imageEntries, kustomizeOverrides } from "./kustomize.ts";
+import { helmCandidates, markParentBases } from "./helm-layers.ts";
+import { findMatchingObjects, findObjects, inPlaceCandidates, isFromVariable, type WrittenObject } from "./in-place.ts";
+import { generatorCandidates, imageEntryCandidates, kustomizeOverrides } from "./kustomize.ts";
 import { dottedPath, nodeAt, nodeText, toJson } from "./nodes.ts";
 import { patchCandidates } from "./patches.ts";
 import type { Search } from "./wanted.ts";
@@ -18,24 +18,24 @@ import type { Search } from "./wanted.ts";
 export function findCandidates(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
   const { object } = search.app;
   const parents = inputs.filter(({ isParents }) => isParents).flatMap(findObjects);
-  const similar = namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name"));
+  const similar = findMatchingObjects(parents, textAt(object, "kind"), textAt(object, "metadata", "name"));
   const exact = similar.filter(({ node }) => nodeText(node, "metadata", "name") === textAt(object, "metadata", "name"));
   const definitions = exact.length > 0 ? exact : similar;
   const kustomizations = inputs
     .filter(({ role, isParents }) => role === "kustomization" && !isParents)
     .flatMap(findObjects);
-  const specs = definitions.flatMap((definition): readonly Written[] => {
+  const specs = definitions.flatMap((definition): readonly WrittenObject[] => {
     const node = nodeAt(definition.node, "spec");
     return node === undefined ? [] : [{ ...definition, node, prefix: [...definition.prefix, "spec"] }];
   });
-  const generated = kustomizations.flatMap((written) => generatorLiterals(written, goal));
+  const generated = kustomizations.flatMap((written) => generatorCandidates(written, goal));
   // A patch would hide every later edit of the app's own generator.
   const patches = generated.some(({ tier }) => tier !== "base") ? [] : patchCandidates(inputs, kustomizations, goal);
   return [
     ...generated,
-    ...[...specs, ...kustomizations].flatMap((written) => imageEntries(written, goal)),
+    ...[...specs, ...kustomizations].flatMap((written) => imageEntryCandidates(written, goal)),
     ...helmCandidates(inputs, definitions, goal),
-    ...inPlaceCandidates(withParentsBases(inputs), goal, search),
+    ...inPlaceCandidates(markParentBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : [...kustomizeOverrides(kustomizations, goal), ...patches]),
   ].toSorted(byNarrowness);
 }
@@ -66,7 +66,7 @@ export function candidatesAtPlace(
     )
     .filter(isAtPlace)
     .flatMap(({ leaf, ...at }) => {
-      const values = goal.kind === "image" ? [parseImage(String(scalar)).version, scalar] : [likeOld(leaf, scalar)];
+      const values = goal.kind === "image" ? [parseImage(String(scalar)).version, scalar] : [withOldType(leaf, scalar)];
       return values.map(
         (value): Candidate => ({ ...at, assignments: [{ path: at.path, value }], tier: "written", fit: 0 }),
       );

@@ -11,7 +11,7 @@ const chartFilePattern =
 type UnusedTest = (app: RenderedApp, inputs: readonly RenderInput[], file: string) => Promise<boolean>;
 
 /** A template reaches other files only through `.Files`. Values can hold templates too, and an archive can hold anything. */
-export function unusedTest(directory: string): UnusedTest {
+export function makeUnusedFileTest(directory: string): UnusedTest {
   const cache = new Map<string, Promise<boolean>>();
   const cached = (path: string, check: (path: string) => Promise<boolean>): Promise<boolean> => {
     const answer = cache.get(path) ?? check(path);

@@ -2,17 +2,17 @@
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Attempt, choose } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
-import { type Failed, misses } from "../../../kubernetes/locate/prove.ts";
+import { type Failed, failedEdit } from "../../../kubernetes/locate/prove.ts";
 import { findAutomation } from "./automation.ts";
 import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
-import { type Proved, prove, type Trial } from "./prove.ts";
-import { noPlace, refuseAutomated, severalPlaces } from "./refusals.ts";
+import { type ProvedEdit, prove, type Trial } from "./prove.ts";
+import { refuseAutomated, refuseNoPlace, refuseSeveralPlaces } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
 import type { Search } from "./wanted.ts";
 
-export interface Chosen extends Proved {
+export interface ChosenEdit extends ProvedEdit {
   readonly edits: Edits;
 }
 
@@ -27,21 +27,21 @@ interface EditChoice {
   readonly note: string;
 }
 
-export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<Chosen | Refusal> {
+export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<ChosenEdit | Refusal> {
   const { search } = renders;
   const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
   const result = await choose(candidates, (candidate) => makeAttempt(renders, choice, candidate), isRival);
   if (isRefusal(result)) return result;
-  if (result.kind === "several") return severalPlaces(search, choice.goal, result.both);
-  return result.kind === "none" ? noPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
+  if (result.kind === "several") return refuseSeveralPlaces(search, choice.goal, result.both);
+  return result.kind === "none" ? refuseNoPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
 }
 
-function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<Chosen> {
+function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<ChosenEdit> {
   const { input, document, assignments } = candidate;
   const splices = splicesFor(input.text, document, assignments);
   return {
     key: JSON.stringify([input.path, splices]),
-    obstacle: checkAllowed(candidate, choice) ?? (splices === null ? misses("can't be written there") : null),
+    obstacle: checkAllowed(candidate, choice) ?? (splices === null ? failedEdit("can't be written there") : null),
     async prove() {
       const edits = withEdit(choice.trial.edits, input, splices ?? []);
       const proof = await prove(renders, { ...choice.trial, edits });

@@ -6,7 +6,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { soughtText } from "./candidate.ts";
-import type { Rendered, Renders } from "./renders.ts";
+import type { RenderResult, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";
 
 const findAppParts = ({ object, related }: AppInCluster): readonly KubeObject[] => [object, ...related];
@@ -20,16 +20,16 @@ export const definesApp = (object: KubeObject, knownApps: readonly AppInCluster[
   knownApps.some((app) => isPartOf(app, object));
 
 /** Returns the app as its parent's files define it, which the cluster may not have yet, or null if they don't define it. */
-export async function appInGit({ search, before }: Renders): Promise<AppInCluster | null> {
+export async function findAppInGit({ search, before }: Renders): Promise<AppInCluster | null> {
   return search.parent === null ? null : cachedAppDefinition(await before(search.parent))(search.app);
 }
 
 /** Memoised, so that the same definition is the same object and is rendered only once. */
-const cachedAppDefinition = memoizeWeak((parent: Rendered) =>
-  memoizeWeak((app: AppInCluster) => definedBy(parent, app)),
+const cachedAppDefinition = memoizeWeak((parent: RenderResult) =>
+  memoizeWeak((app: AppInCluster) => findAppDefinition(parent, app)),
 );
 
-export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
+export function findAppDefinition(parent: RenderResult, app: AppInCluster): AppInCluster | null {
   if (isRefusal(parent)) return null;
   // The status says which version of a chart is in use, and which tool renders a source.
   const findInGit = (live: KubeObject): KubeObject | undefined => {

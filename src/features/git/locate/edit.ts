@@ -4,19 +4,19 @@ import { isJsonObject, type Json } from "../../../core/json/json.ts";
 import type { YamlList, YamlMap, YamlNode, YamlScalar } from "../../../core/ports/yaml-outline.ts";
 import type { Splice } from "../../../core/records/git.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
-import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
+import { type Assignment, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import {
   blockLines,
-  byFirstStep,
   columnAt,
   detectLayout,
   flowText,
+  groupByFirstStep,
+  insertLinesAfter,
+  jsonMembers,
   type Layout,
   layoutAfter,
   lineEnd,
   lineStart,
-  linesAfter,
-  membersIn,
   valueLines,
   withoutBlocks,
 } from "./new-text.ts";
@@ -42,7 +42,9 @@ export function splicesFor(text: string, root: YamlNode | undefined, assignments
     const lines = [...(/[^\n\uFEFF]$/.test(text) ? [""] : []), ...blockLines(assignments, layout), ""];
     return [{ offset: text.length, length: 0, text: lines.join(layout.lineEnd) }];
   }
-  const parts = assignments.flatMap(({ path, value }) => below(path, differingParts(nodeAt(root, ...path), value)));
+  const parts = assignments.flatMap(({ path, value }) =>
+    withPrefix(path, differingParts(nodeAt(root, ...path), value)),
+  );
   const splices = root.kind === "scalar" ? fillNull(root, parts, layout) : editCollection(root, parts, layout);
   return (
     splices &&
@@ -55,7 +57,7 @@ export function splicesFor(text: string, root: YamlNode | undefined, assignments
 
 /** An existing map or list is changed member by member, so that the other members keep their comments and quotes. */
 function differingParts(node: YamlNode | undefined, value: Json | undefined): readonly Assignment[] {
-  const members = membersIn(value);
+  const members = jsonMembers(value);
   if (
     node === undefined ||
     node.kind === "scalar" ||
@@ -63,14 +65,14 @@ function differingParts(node: YamlNode | undefined, value: Json | undefined): re
     isJsonObject(value) !== (node.kind === "map")
   )
     return [{ path: [], value }];
-  const old = membersIn(toJson(node));
+  const old = jsonMembers(toJson(node));
   const next = members.map(([, item]) => item);
   const surplus = old.filter(([, item]) => !(isDeepStrictEqual(item, next[0]) && next.shift() !== undefined));
   if (node.kind === "list" && next.length === 0) return surplus.map(([step]) => ({ path: [step], value: undefined }));
   const [before, after] = [new Map(old), new Map(members)];
   return [...new Set([...before.keys(), ...after.keys()])]
     .filter((step) => !isDeepStrictEqual(before.get(step), after.get(step)))
-    .flatMap((step) => below([step], differingParts(childOf(node, step), after.get(step))));
+    .flatMap((step) => withPrefix([step], differingParts(childOf(node, step), after.get(step))));
 }
 
 function editCollection(node: Collection, assignments: readonly Assignment[], outerLayout: Layout): Splices {
@@ -81,7 +83,7 @@ function editCollection(node: Collection, assignments: readonly Assignment[], ou
     ({ path, value }) => value !== undefined && childOf(node, path[0] ?? "") === undefined,
   );
   const removedMembers = new Set<Member>();
-  const parts = byFirstStep(assignments).map(([step, inside]): Splices => {
+  const parts = groupByFirstStep(assignments).map(([step, inside]): Splices => {
     const member = members.find((entry) => entry.node === childOf(node, step));
     if (member === undefined) return [];
     if (!isRemoved(member.node, inside, node)) return editMember(node, member, inside, layout);
@@ -111,7 +113,7 @@ function isRemoved(node: YamlNode, assignments: readonly Assignment[], parent: C
   if (assignments.some(({ value }) => value !== undefined)) return false;
   if (assignments.some(({ path }) => path.length === 0)) return true;
   if (node.kind === "scalar" || (node.isFlow && !parent.isFlow)) return false;
-  const removed = byFirstStep(assignments).filter(([step, inside]) => {
+  const removed = groupByFirstStep(assignments).filter(([step, inside]) => {
     const child = childOf(node, step);
     return child !== undefined && isRemoved(child, inside, node);
   });
@@ -143,7 +145,7 @@ function fillNull(node: YamlScalar, assignments: readonly Assignment[], layout: 
   if (node.style !== "empty") return null;
   const column = /^[ -]*/.exec(layout.text.slice(lineStart(layout.text, node.start), node.start))?.[0].length ?? 0;
   const lines = valueLines(assignments, false, layoutAfter(node.end, column, layout)).slice(1);
-  return [linesAfter(node.end, lines, column, layout)];
+  return [insertLinesAfter(node.end, lines, column, layout)];
 }
 
 /** Replaces all that follows the key or the dash, except the lines at both ends that stay the same. */
@@ -158,7 +160,7 @@ function rewrite(
     parent.kind === "list" ? "-" : /^(?:"(?:[^"\\]|\\.)*"|'[^']*')?.*?:(?=\s|$)/.exec(text.slice(start, end))?.[0];
   const [from, to, column] = [start + (head ?? "").length, lineEnd(text, end), columnAt(text, start)];
   const [first = "", ...lines] = valueLines(assignments, parent.kind === "list", layoutAfter(end, column, layout));
-  const written = first + text.slice(end, to) + linesAfter(end, lines, column, layout).text;
+  const written = first + text.slice(end, to) + insertLinesAfter(end, lines, column, layout).text;
   const [oldLines = [], newLines = []] = [text.slice(from, to), written].map((version) =>
     version.split(/(?=\r\n|(?<!\r)\n)/),
   );
@@ -182,7 +184,7 @@ function append(
   const [first, last] = [members[0], members.at(-1)];
   if (!node.isFlow) {
     const column = columnAt(text, node.start);
-    return linesAfter(node.end, blockLines(assignments, layoutAfter(node.end, column, layout)), column, layout);
+    return insertLinesAfter(node.end, blockLines(assignments, layoutAfter(node.end, column, layout)), column, layout);
   }
   const inside = flowText(assignments).slice(1, -1);
   if (last === undefined || first === undefined) return { offset: node.start + 1, length: 0, text: inside };

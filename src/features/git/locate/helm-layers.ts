@@ -2,13 +2,13 @@
 import { basename, dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
-import { type Assignment, assigned, below, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { type Assignment, applyAssignments, type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import type { Layer } from "../../../kubernetes/locate/layers.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { valuesCandidates } from "../../../kubernetes/locate/values.ts";
 import { type Candidate, type Input, isValues } from "./candidate.ts";
-import type { Written } from "./in-place.ts";
+import type { WrittenObject } from "./in-place.ts";
 import { isAliasAt, jsonAt, nodeAt, nodeItems, nodeText, toJson } from "./nodes.ts";
 import { isWithin } from "./readers.ts";
 
@@ -23,7 +23,7 @@ interface WrittenLayer extends Layer {
 /** `definitions`: the Application or HelmRelease in the parent's files, and patches of it. */
 export function helmCandidates(
   inputs: readonly Input[],
-  definitions: readonly Written[],
+  definitions: readonly WrittenObject[],
   goal: Goal,
 ): readonly Candidate[] {
   const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
@@ -37,7 +37,7 @@ export function helmCandidates(
   );
 }
 
-function buildLayers(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
+function buildLayers(inputs: readonly Input[], definitions: readonly WrittenObject[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((definition) => inlineLayers(definition, files));
   const specificFiles = appSpecificFiles(files, inline);
@@ -47,7 +47,7 @@ function buildLayers(inputs: readonly Input[], definitions: readonly Written[]):
     return {
       input,
       document,
-      values: document && assigned({}, [{ path: prefix, value: toJson(document) }]),
+      values: document && applyAssignments({}, [{ path: prefix, value: toJson(document) }]),
       isParents: false,
       isLocked: input.locked !== null,
       place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
@@ -58,7 +58,7 @@ function buildLayers(inputs: readonly Input[], definitions: readonly Written[]):
 }
 
 /** A parent that is a chart may have values that other parents share, too. */
-export function withParentsBases(inputs: readonly Input[]): readonly Input[] {
+export function markParentBases(inputs: readonly Input[]): readonly Input[] {
   const files = inputs.filter((input) => input.isParents && isValues(input));
   const specificFiles = appSpecificFiles(files, []);
   return inputs.map((input) =>
@@ -83,7 +83,10 @@ function appSpecificFiles(files: readonly Input[], inline: readonly WrittenLayer
   return usable.filter(({ path }) => path === last || (isWithin(path, dirname(last)) && !isLessSpecific(path)));
 }
 
-function inlineLayers({ input, document, prefix, node }: Written, files: readonly Input[]): readonly WrittenLayer[] {
+function inlineLayers(
+  { input, document, prefix, node }: WrittenObject,
+  files: readonly Input[],
+): readonly WrittenLayer[] {
   const values = (...path: Path): WrittenLayer => ({
     input,
     document,
@@ -91,7 +94,7 @@ function inlineLayers({ input, document, prefix, node }: Written, files: readonl
     isParents: true,
     isLocked: input.locked !== null,
     values: jsonAt(node, ...path),
-    place: (all) => below([...prefix, ...path], all),
+    place: (all) => withPrefix([...prefix, ...path], all),
   });
   if (nodeText(node, "kind") === "HelmRelease") return [values("spec", "values")];
   const sources: readonly Path[] = [
@@ -125,13 +128,13 @@ function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<WrittenL
     // A parameter is a text. Without `forceString`, Helm makes a number of a tag such as 123.
     const forceStringAssignment =
       index === -1 && typeof value === "string" && /^\d+$/.test(value) ? [{ path: ["forceString"], value: true }] : [];
-    return below(
+    return withPrefix(
       [...prefix, index === -1 ? items.length + count : index],
       [...nameAssignment, ...forceStringAssignment, { path: ["value"], value: String(value) }],
     );
   };
   return {
-    values: assigned(
+    values: applyAssignments(
       {},
       items.map((item) => ({ path: nodeText(item, "name").split("."), value: jsonAt(item, "value") })),
     ),

@@ -1,16 +1,16 @@
 // Finds candidates in manifests, patches and other files where the value itself is written.
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import { pathToWrite } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
-import { matchesIn } from "../../../kubernetes/locate/matches.ts";
+import { findMatches } from "../../../kubernetes/locate/matches.ts";
 import { type Candidate, type Input, isValues } from "./candidate.ts";
 import { isAliasAt, nodeAt, nodeItems, nodeText, toJson } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
-export interface Written {
+export interface WrittenObject {
   readonly input: Input;
   readonly document: YamlNode;
   /** Its path in the document, because a List holds several objects. */
@@ -18,7 +18,7 @@ export interface Written {
   readonly node: YamlNode;
 }
 
-export function findObjects(input: Input): readonly Written[] {
+export function findObjects(input: Input): readonly WrittenObject[] {
   return input.documents.flatMap((document) =>
     nodeText(document, "kind").endsWith("List")
       ? nodeItems(document, "items").map((node, index) => ({ input, document, prefix: ["items", index], node }))
@@ -27,8 +27,12 @@ export function findObjects(input: Input): readonly Written[] {
 }
 
 /** Finds the objects that may be rendered with this kind and name. An overlay can add a prefix or a suffix to a name. */
-export function namesakes(all: readonly Written[], kind: string, name: string): readonly Written[] {
-  const nameOf = ({ node }: Written) => nodeText(node, "metadata", "name");
+export function findMatchingObjects(
+  all: readonly WrittenObject[],
+  kind: string,
+  name: string,
+): readonly WrittenObject[] {
+  const nameOf = ({ node }: WrittenObject) => nodeText(node, "metadata", "name");
   return all.filter(
     (written) =>
       nodeText(written.node, "kind") === kind &&
@@ -40,13 +44,13 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
   const all = inputs.flatMap(findObjects);
   const appObjects = all.filter(({ input }) => !input.isParents);
   const parentObjects = all.filter(({ input }) => input.isParents);
-  const workloads = namesakes(appObjects, search.workload.kind, search.workload.name);
+  const workloads = findMatchingObjects(appObjects, search.workload.kind, search.workload.name);
   const definitions = [search.app.object, ...search.app.related].flatMap((object) =>
-    namesakes(parentObjects, textAt(object, "kind"), textAt(object, "metadata", "name")),
+    findMatchingObjects(parentObjects, textAt(object, "kind"), textAt(object, "metadata", "name")),
   );
-  const isObject = ({ input, node }: Written) =>
+  const isObject = ({ input, node }: WrittenObject) =>
     input.role !== "kustomization" && nodeText(node, "metadata", "name") !== "";
-  const isOwnValues = ({ input }: Written) => !input.isParents && isValues(input);
+  const isOwnValues = ({ input }: WrittenObject) => !input.isParents && isValues(input);
   const settings = all.filter((written) => !isObject(written) && !isOwnValues(written));
   return [
     ...workloads.flatMap((workload) => workloadCandidates(workload, goal)),
@@ -54,7 +58,7 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
   ];
 }
 
-function workloadCandidates({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+function workloadCandidates({ input, document, prefix, node }: WrittenObject, goal: Goal): readonly Candidate[] {
   const path = pathToWrite(toJson(node), goal.path);
   if (path === null) return [];
   const found = nodeAt(node, ...path);
@@ -68,7 +72,7 @@ function workloadCandidates({ input, document, prefix, node }: Written, goal: Go
   const ownTier = isAliasAt(node, path) ? "alias" : "written";
   const isNew = goal.kind === "other" && goal.current === undefined;
   const tier = isMissing && !isNew ? "guess" : input.isBase ? "base" : ownTier;
-  const assignments = below(prefix, [{ path, value: goal.value }]);
+  const assignments = withPrefix(prefix, [{ path, value: goal.value }]);
   const fit = nodeText(node, "metadata", "name") === goal.names[0] ? 20 : 18;
   const direct: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
   if (ownTier !== "alias") return [direct];
@@ -78,8 +82,8 @@ function workloadCandidates({ input, document, prefix, node }: Written, goal: Go
   ];
 }
 
-function candidatesByValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
-  return matchesIn(listLeaves(toJson(node)), goal)
+function candidatesByValue({ input, document, prefix, node }: WrittenObject, goal: Goal): readonly Candidate[] {
+  return findMatches(listLeaves(toJson(node)), goal)
     .filter(
       ({ isUnset, leaf }) =>
         !isUnset &&
@@ -89,14 +93,21 @@ function candidatesByValue({ input, document, prefix, node }: Written, goal: Goa
     .flatMap(({ leaf, attempts, fit }) =>
       attempts.map((attempt): Candidate => {
         const tier = input.isBase ? "base" : isAliasAt(node, leaf.path) ? "alias" : "written";
-        return { input, document, path: [...prefix, ...leaf.path], assignments: below(prefix, attempt), tier, fit };
+        return {
+          input,
+          document,
+          path: [...prefix, ...leaf.path],
+          assignments: withPrefix(prefix, attempt),
+          tier,
+          fit,
+        };
       }),
     );
 }
 
 /** Flux fills in the field from a variable. An override would render, and cut the field off from its variable. */
 export function isFromVariable(inputs: readonly Input[], goal: Goal, { workload }: Search): boolean {
-  return namesakes(inputs.flatMap(findObjects), workload.kind, workload.name).some(({ node }) =>
+  return findMatchingObjects(inputs.flatMap(findObjects), workload.kind, workload.name).some(({ node }) =>
     nodeText(node, ...goal.path).includes("${"),
   );
 }

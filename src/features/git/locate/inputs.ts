@@ -8,10 +8,10 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { stepName } from "../../../kubernetes/locate/fields.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
-import { baseTest } from "./bases.ts";
-import { type Input, isValues, placesFor, soughtText } from "./candidate.ts";
+import { makeBaseFileTest } from "./bases.ts";
+import { findConfiguredPlaces, type Input, isValues, soughtText } from "./candidate.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
-import { listFiles, reads } from "./readers.ts";
+import { listFiles, readsFile } from "./readers.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, readInTree, readSource } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
@@ -35,16 +35,16 @@ export async function readInputs(
   const listedFiles = listed.filter(
     ({ path, role }) => role !== "folder" && !subcharts.some((subchart) => subchart.path === path),
   );
-  const configured = placesFor(search, goal).map(({ file }) => file);
+  const configured = findConfiguredPlaces(search, goal).map(({ file }) => file);
   const extraFiles = configured.filter(
-    (file) => reads(listed, file) && ![...listedFiles, ...subcharts].some(({ path }) => path === file),
+    (file) => readsFile(listed, file) && ![...listedFiles, ...subcharts].some(({ path }) => path === file),
   );
   const files: readonly ListedFile[] = [
     ...listedFiles,
     ...subcharts,
     ...extraFiles.map((path) => ({ path, role: "other" as const })),
   ];
-  const isBase = await baseTest(search.trees[0].directory, app, listed);
+  const isBase = await makeBaseFileTest(search.trees[0].directory, app, listed);
   const inputs = await mapConcurrently(files, 8, async (file): Promise<readonly Input[] | Refusal> => {
     const searchTerms =
       configured.includes(file.path) || isValues(file)

@@ -2,20 +2,23 @@
 import { dirname } from "node:path/posix";
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
+import { type Assignment, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import { type Goal, matchScore } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
 import type { Candidate } from "./candidate.ts";
-import type { Written } from "./in-place.ts";
+import type { WrittenObject } from "./in-place.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
 
 /** Returns a candidate for each `images` entry that names the image. */
-export function imageEntries({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+export function imageEntryCandidates(
+  { input, document, prefix, node }: WrittenObject,
+  goal: Goal,
+): readonly Candidate[] {
   if (goal.kind !== "image") return [];
   const from = parseImage(String(goal.current));
   return nodeItems(node, "images").flatMap((entry, index): readonly Candidate[] => {
     if ((nodeText(entry, "newName") || nodeText(entry, "name")) !== from.name) return [];
-    const assignments = below([...prefix, "images", index], entryChange(entry, goal));
+    const assignments = withPrefix([...prefix, "images", index], entryChange(entry, goal));
     const path = assignments.findLast(({ value }) => value)?.path ?? [];
     return [{ input, document, path, assignments, tier: input.isBase ? "base" : "written", fit: 30 }];
   });
@@ -34,16 +37,16 @@ function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignme
 }
 
 /** The app's outermost kustomization, and those whose folder is named after the workload. */
-export const ownKustomizations = (all: readonly Written[], goal: Goal): readonly Written[] =>
+export const ownKustomizations = (all: readonly WrittenObject[], goal: Goal): readonly WrittenObject[] =>
   all.filter((overlay, index) => !overlay.input.isBase && (index === 0 || folderMatchScore(overlay, goal) > 0));
 
-function folderMatchScore({ input }: Written, goal: Goal): number {
+function folderMatchScore({ input }: WrittenObject, goal: Goal): number {
   const folders = dirname(input.path).split("/");
   return Math.max(0, ...folders.map((folder) => matchScore([folder], goal)));
 }
 
 /** The workload's name before this kustomization adds its prefix and suffix. */
-export function nameWithin({ node }: Written, { names: [name = ""] }: Goal): string {
+export function nameWithoutAffixes({ node }: WrittenObject, { names: [name = ""] }: Goal): string {
   const [prefix, suffix] = [nodeText(node, "namePrefix"), nodeText(node, "nameSuffix")];
   return name.startsWith(prefix) && name.endsWith(suffix)
     ? name.slice(prefix.length, name.length - suffix.length)
@@ -51,23 +54,23 @@ export function nameWithin({ node }: Written, { names: [name = ""] }: Goal): str
 }
 
 /** Proposes a new `images` or `replicas` entry. */
-export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goal): readonly Candidate[] {
+export function kustomizeOverrides(kustomizations: readonly WrittenObject[], goal: Goal): readonly Candidate[] {
   if (goal.kind === "other") return [];
   return ownKustomizations(kustomizations, goal).flatMap((overlay): readonly Candidate[] => {
     const { input, document, node } = overlay;
-    if (imageEntries(overlay, goal).length > 0) return [];
+    if (imageEntryCandidates(overlay, goal).length > 0) return [];
     const list = goal.kind === "image" ? "images" : "replicas";
     const entries = nodeItems(node, list);
-    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithin(overlay, goal);
+    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithoutAffixes(overlay, goal);
     if (goal.kind === "replicas" && entries.some((entry) => nodeText(entry, "name") === name)) return [];
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
-    const assignments = below([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
+    const assignments = withPrefix([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
     return [{ input, document, path: [list], assignments, tier: "override", fit: folderMatchScore(overlay, goal) }];
   });
 }
 
 /** Returns candidates in the `literals` of the generators that may produce the ConfigMap. */
-export function generatorLiterals({ input, document, node }: Written, goal: Goal): readonly Candidate[] {
+export function generatorCandidates({ input, document, node }: WrittenObject, goal: Goal): readonly Candidate[] {
   const [map, key] = goal.path;
   if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];
   return nodeItems(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {

@@ -10,15 +10,21 @@ import { fieldsFor } from "../../../kubernetes/locate/field-changes.ts";
 import { hasValue, valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type Goal, toGoal } from "../../../kubernetes/locate/goal.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
-import { automationOfApp } from "./automation.ts";
-import { placesFor } from "./candidate.ts";
+import { findAppAutomation } from "./automation.ts";
+import { findConfiguredPlaces } from "./candidate.ts";
 import { candidatesAtPlace, findCandidates } from "./candidates.ts";
-import { type Chosen, chooseEdit } from "./choose.ts";
-import { appInGit, isInDefinition } from "./definitions.ts";
+import { type ChosenEdit, chooseEdit } from "./choose.ts";
+import { findAppInGit, isInDefinition } from "./definitions.ts";
 import { fileChange } from "./file-change.ts";
 import { readInputs } from "./inputs.ts";
 import type { Trial } from "./prove.ts";
-import { alreadySo, notRendered, refuseAutomated, refuseAutoscaled, renderFailed } from "./refusals.ts";
+import {
+  refuseAlreadyInGit,
+  refuseAutomated,
+  refuseAutoscaled,
+  refuseFailedRender,
+  refuseNotRendered,
+} from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
@@ -45,19 +51,19 @@ export const locate = (search: Search): Promise<Located | Refusal> => openSearch
 
 async function changeFields(renders: Renders, original: KubeObject): Promise<Located | Refusal> {
   const { search } = renders;
-  let last: Chosen | null = null;
+  let last: ChosenEdit | null = null;
   let isConfigured = false;
   for (const [index, field] of search.fields.entries()) {
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
     const goal = toGoal(field, workload);
-    isConfigured ||= placesFor(search, goal).length > 0;
+    isConfigured ||= findConfiguredPlaces(search, goal).length > 0;
     const fields = search.fields.filter((other, position) => position <= index || hasValue(workload, other));
     const chosen = await changeField(renders, goal, { edits: last?.edits ?? new Map(), fields, isConfigured });
     if (isRefusal(chosen)) return chosen;
     last = chosen;
   }
-  if (last === null) return alreadySo(search);
+  if (last === null) return refuseAlreadyInGit(search);
   const secretValues = [original, last.workload].flatMap((workload) => findSecretValues(workload, search));
   const files: FileChange[] = [];
   for (const file of last.edits.values()) {
@@ -73,9 +79,9 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
   const { search } = renders;
   const renderWorkload = async (app: AppInCluster): Promise<KubeObject | Refusal> => {
     const objects = await renders.before(app);
-    if (isRefusal(objects)) return renderFailed(search, objects);
+    if (isRefusal(objects)) return refuseFailedRender(search, objects);
     const found = objects.filter((object) => isNamed(object, search.workload));
-    return found.length === 1 && found[0] !== undefined ? found[0] : notRendered(search, found.length);
+    return found.length === 1 && found[0] !== undefined ? found[0] : refuseNotRendered(search, found.length);
   };
   const workload = await renderWorkload(search.app);
   if (isRefusal(workload)) return workload;
@@ -86,14 +92,14 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
     return isMissing || hasValue(workload, field) || isInDefinition(search.app, goal);
   };
   if (!fields.some(mayBeAhead)) return workload;
-  const inGit = await appInGit(renders);
+  const inGit = await findAppInGit(renders);
   return inGit === null ? workload : renderWorkload(inGit);
 }
 
-async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<Chosen | Refusal> {
+async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<ChosenEdit | Refusal> {
   const { search } = renders;
   const { app, parent } = search;
-  const automation = automationOfApp(app, goal);
+  const automation = findAppAutomation(app, goal);
   if (automation !== null) return refuseAutomated(search, goal, automation, null);
   if (goal.kind === "replicas" && goal.current === undefined && (await hasAutoscaler(renders)))
     return refuseAutoscaled(search);
@@ -104,7 +110,7 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   if (readRefusal !== undefined) return readRefusal;
   const inputs = read.flatMap((result) => (isRefusal(result) ? [] : result));
   const found = findCandidates(inputs, goal, search);
-  const places = placesFor(search, goal);
+  const places = findConfiguredPlaces(search, goal);
   const isAtPlace = places.length > 0;
   const candidates = isAtPlace ? places.flatMap((place) => candidatesAtPlace(place, found, inputs, goal)) : found;
   const notes = [

@@ -39,13 +39,13 @@ export function layoutAfter(offset: number, column: number, layout: Layout): Lay
 const indented = (lines: readonly string[], indent: string): readonly string[] =>
   lines.map((line) => line && indent + line);
 
-export function linesAfter(offset: number, lines: readonly string[], column: number, layout: Layout): Splice {
+export function insertLinesAfter(offset: number, lines: readonly string[], column: number, layout: Layout): Splice {
   const text = ["", ...indented(lines, " ".repeat(column))].join(layout.lineEnd);
   return { offset: lineEnd(layout.text, offset), length: 0, text };
 }
 
 export const blockLines = (all: readonly Assignment[], layout: Layout): readonly string[] =>
-  byFirstStep(leafAssignments(all)).flatMap(([step, below]) => {
+  groupByFirstStep(leafAssignments(all)).flatMap(([step, below]) => {
     const [first, ...lines] = valueLines(below, typeof step === "number", layout);
     return [`${typeof step === "number" ? "-" : `${scalarText(step, "plain")}:`}${first}`, ...lines];
   });
@@ -69,7 +69,7 @@ export function flowText(assignments: readonly Assignment[]): string {
   const all = leafAssignments(assignments);
   const value = all.find(({ path }) => path.length === 0)?.value;
   if (value !== undefined) return formatValue(value, "double");
-  const parts = byFirstStep(all).map(([step, below]) =>
+  const parts = groupByFirstStep(all).map(([step, below]) =>
     typeof step === "number" ? flowText(below) : `${scalarText(step, "double")}: ${flowText(below)}`,
   );
   return typeof all[0]?.path[0] === "number" ? `[${parts.join(", ")}]` : `{${parts.join(", ")}}`;
@@ -79,7 +79,7 @@ const formatValue = (value: Json, style: "plain" | "double"): string =>
   (isScalar(value) ? scalarText(value, style) : null) ?? JSON.stringify(value);
 
 /** The keys of a map or the indexes of a list, each with its value. */
-export const membersIn = (value: Json | undefined): readonly (readonly [Path[number], Json])[] =>
+export const jsonMembers = (value: Json | undefined): readonly (readonly [Path[number], Json])[] =>
   typeof value !== "object" || value === null
     ? []
     : Array.isArray(value)
@@ -89,11 +89,13 @@ export const membersIn = (value: Json | undefined): readonly (readonly [Path[num
 /** One assignment for each scalar and each empty map or list. Removals are left out. */
 const leafAssignments = (all: readonly Assignment[]): readonly Assignment[] =>
   all.flatMap(({ path, value }) => {
-    const members = membersIn(value).map(([step, item]) => ({ path: [...path, step], value: item }));
+    const members = jsonMembers(value).map(([step, item]) => ({ path: [...path, step], value: item }));
     return members.length > 0 ? leafAssignments(members) : value === undefined ? [] : [{ path, value }];
   });
 
-export function byFirstStep(all: readonly Assignment[]): readonly (readonly [Path[number], readonly Assignment[]])[] {
+export function groupByFirstStep(
+  all: readonly Assignment[],
+): readonly (readonly [Path[number], readonly Assignment[]])[] {
   return [...Map.groupBy(all, ({ path }) => path[0] ?? "")].map(([step, group]) => [
     step,
     group.map(({ path, value }) => ({ path: path.slice(1), value })),

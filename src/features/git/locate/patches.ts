@@ -1,20 +1,20 @@
 // Finds candidates in the patches of an app's own overlay, and writes a new patch where none of them will do.
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { FieldStep } from "../../../core/records/edit.ts";
-import { type Assignment, below, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { type Assignment, type Path, withPrefix } from "../../../kubernetes/locate/assignments.ts";
 import { pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import type { Candidate, Input } from "./candidate.ts";
-import { findObjects, type Written } from "./in-place.ts";
-import { nameWithin, ownKustomizations } from "./kustomize.ts";
+import { findObjects, type WrittenObject } from "./in-place.ts";
+import { nameWithoutAffixes, ownKustomizations } from "./kustomize.ts";
 import { blockLines, detectLayout, withoutBlocks } from "./new-text.ts";
 import { nodeAt, nodeItems, toJson } from "./nodes.ts";
 
 /** Any patch that is proved is acceptable, so each candidate gets a different rank and none is ambiguous. */
 export function patchCandidates(
   inputs: readonly Input[],
-  kustomizations: readonly Written[],
+  kustomizations: readonly WrittenObject[],
   goal: Goal,
 ): readonly Candidate[] {
   if (goal.kind !== "other" || !goal.isReachable) return [];
@@ -35,13 +35,13 @@ export function patchCandidates(
   });
 }
 
-const inlinePatches = (kustomization: Written): readonly Written[] =>
+const inlinePatches = (kustomization: WrittenObject): readonly WrittenObject[] =>
   nodeItems(kustomization.node, "patches").flatMap((entry, index) => {
     const node = nodeAt(entry, "patch");
     return node === undefined ? [] : [{ ...kustomization, node, prefix: ["patches", index, "patch"] }];
   });
 
-function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignment[] {
+function changesOfPatch({ node, prefix }: WrittenObject, goal: Goal): readonly Assignment[] {
   const patch = toJson(node);
   // An inline patch that would be left empty is removed together with its target.
   const remove = (path: Path, isLast: boolean): Assignment => ({
@@ -60,7 +60,10 @@ function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignm
     Object.keys(mapAt(patch, "metadata")).length <= 2;
   // Without its entry in the patch, the field is as in the base.
   const mayMatchBase = patchValue !== undefined && (isDeletion || goal.value === undefined);
-  return [...(mayMatchBase ? [remove(removalPath, isLast)] : []), ...below(prefix, mergePatchAssignments(patch, goal))];
+  return [
+    ...(mayMatchBase ? [remove(removalPath, isLast)] : []),
+    ...withPrefix(prefix, mergePatchAssignments(patch, goal)),
+  ];
 }
 
 /** Extends a removal to the parents that it would leave empty. An item with only its name left counts as empty. */
@@ -123,9 +126,9 @@ function findFieldOperations(patch: readonly Json[], goal: Goal): readonly { ind
 }
 
 /** Kustomize moves the items that a merge patch names to the front of their lists. A JSON patch keeps the order. */
-function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
+function newPatches(kustomization: WrittenObject, goal: Goal): readonly Assignment[] {
   const { object } = goal;
-  const [kind, name] = [textAt(object, "kind"), nameWithin(kustomization, goal)];
+  const [kind, name] = [textAt(object, "kind"), nameWithoutAffixes(kustomization, goal)];
   const header = Object.entries({ apiVersion: textAt(object, "apiVersion"), kind, metadata: { name } });
   const merging = mergePatchAssignments({}, goal).map((change) => [
     ...header.map(([key, value]) => ({ path: [key], value })),

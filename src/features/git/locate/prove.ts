@@ -4,11 +4,11 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { type Comparison, compare } from "../../../kubernetes/locate/compare.ts";
-import { describe, unwantedDifferences } from "../../../kubernetes/locate/consequences.ts";
+import { formatDifference, unwantedDifferences } from "../../../kubernetes/locate/consequences.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
-import { checkRender, doesMore, type Failed, misses } from "../../../kubernetes/locate/prove.ts";
-import { appInGit, changesOnlySettings, definedBy, definesApp, isPartOf } from "./definitions.ts";
-import type { Rendered, Renders } from "./renders.ts";
+import { checkRender, type Failed, failedEdit, inexactEdit } from "../../../kubernetes/locate/prove.ts";
+import { changesOnlySettings, definesApp, findAppDefinition, findAppInGit, isPartOf } from "./definitions.ts";
+import type { RenderResult, Renders } from "./renders.ts";
 import type { Edits } from "./sources.ts";
 import type { AppInCluster, AppRender } from "./wanted.ts";
 
@@ -20,7 +20,7 @@ export interface Trial {
   readonly isConfigured: boolean;
 }
 
-export interface Proved {
+export interface ProvedEdit {
   readonly kind: "proved";
   readonly renders: readonly AppRender[];
   readonly workload: KubeObject;
@@ -29,7 +29,7 @@ export interface Proved {
 const formatTitle = ({ title }: AppInCluster): string => title ?? "an app that you can't read";
 const maxOtherApps = 30;
 
-export async function prove(renders: Renders, trial: Trial): Promise<Proved | Failed> {
+export async function prove(renders: Renders, trial: Trial): Promise<ProvedEdit | Failed> {
   const { app, parent, others } = renders.search;
   const readsEdit = (cluster: AppInCluster) => renders.mayRead(cluster, trial.edits);
   const parents = parent !== null && (await readsEdit(parent)) ? [parent] : [];
@@ -40,16 +40,16 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
   ]);
   if (appProof.kind === "failed") return appProof;
   const readers = others.filter((_, index) => isReader[index]);
-  if (readers.length > maxOtherApps) return doesMore(`is in a file that more than ${maxOtherApps} other apps read`);
+  if (readers.length > maxOtherApps) return inexactEdit(`is in a file that more than ${maxOtherApps} other apps read`);
   const changed: AppRender[] = [];
   for (const other of [...parents, ...readers]) {
     const result = await compareRenders(renders, other, await renders.after(other, trial.edits), []);
     if (result === null)
-      return doesMore(`may change ${formatTitle(other)}, which can't be rendered or gets other objects`);
+      return inexactEdit(`may change ${formatTitle(other)}, which can't be rendered or gets other objects`);
     const unrelatedChanges = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
-    if (unrelatedChanges.length > 0 && !trial.isConfigured) return doesMore(`also changes ${formatTitle(other)}`);
+    if (unrelatedChanges.length > 0 && !trial.isConfigured) return inexactEdit(`also changes ${formatTitle(other)}`);
     if (unrelatedChanges.some((pair) => definesApp(pair.after, others)))
-      return doesMore(`changes another app's definition in ${formatTitle(other)}`);
+      return inexactEdit(`changes another app's definition in ${formatTitle(other)}`);
     if (result.changed.length > 0) changed.push({ app: other, ...result });
   }
   const parentRenders = changed.filter((render) => render.app === parent);
@@ -57,17 +57,21 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
 }
 
 /** `parent` is given if it reads an edited file. The app is then rendered from the definition that the parent gives. */
-async function proveForApp(renders: Renders, trial: Trial, parent: AppInCluster | undefined): Promise<Proved | Failed> {
+async function proveForApp(
+  renders: Renders,
+  trial: Trial,
+  parent: AppInCluster | undefined,
+): Promise<ProvedEdit | Failed> {
   const { search } = renders;
   const { app } = search;
-  const old = parent === undefined ? app : await appInGit(renders);
-  const updated = parent === undefined ? app : definedBy(await renders.after(parent, trial.edits), app);
+  const old = parent === undefined ? app : await findAppInGit(renders);
+  const updated = parent === undefined ? app : findAppDefinition(await renders.after(parent, trial.edits), app);
   if (old === null || updated === null)
-    return misses(`can't be checked, because ${formatTitle(parent ?? app)} does not render the app with it`);
-  if (!changesOnlySettings(old, updated)) return misses("changes the app's source");
+    return failedEdit(`can't be checked, because ${formatTitle(parent ?? app)} does not render the app with it`);
+  if (!changesOnlySettings(old, updated)) return failedEdit("changes the app's source");
   const after = await renders.after(updated, trial.edits);
   if (isRefusal(after))
-    return misses(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
+    return failedEdit(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
   const appProof = await checkRender(
     after,
     () => compareRenders(renders, old, after, search.fields),
@@ -77,9 +81,9 @@ async function proveForApp(renders: Renders, trial: Trial, parent: AppInCluster 
   if (appProof.kind === "failed") return appProof;
   const { extras, comparison, workload } = appProof;
   if (extras[0] !== undefined && !trial.isConfigured)
-    return doesMore(`also changes ${app.title === null ? "another field" : describe(extras[0])}`);
+    return inexactEdit(`also changes ${app.title === null ? "another field" : formatDifference(extras[0])}`);
   if (extras.some((extra) => definesApp(extra.after, search.others)))
-    return doesMore("changes another app's definition");
+    return inexactEdit("changes another app's definition");
   return { kind: "proved", renders: [{ app, ...comparison }], workload };
 }
 
@@ -87,7 +91,7 @@ async function proveForApp(renders: Renders, trial: Trial, parent: AppInCluster 
 async function compareRenders(
   renders: Renders,
   app: AppInCluster,
-  after: Rendered,
+  after: RenderResult,
   fields: readonly WantedField[],
 ): Promise<Comparison | null> {
   const before = await renders.before(app);

@@ -9,7 +9,7 @@ import { readInTree, realPathIn } from "./sources.ts";
 export const isWithin = (path: string, folder: string): boolean =>
   folder === "." || path === folder || path.startsWith(`${folder}/`);
 
-export const reads = (inputs: readonly RenderInput[], file: string): boolean =>
+export const readsFile = (inputs: readonly RenderInput[], file: string): boolean =>
   inputs.some(({ path, role }) => (role === "folder" ? isWithin(file, cleanPath(path)) : path === file));
 
 const cleanPath = (path: string): string => normalize(`./${path}`).replace(/\/$/, "");

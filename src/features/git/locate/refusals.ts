@@ -17,7 +17,7 @@ function manualChangeHint(goal: Goal): string {
   return `Make this change in the repository yourself, or ask an admin to name the file and the path under the repository's \`places\` in the configuration.`;
 }
 
-export const alreadySo = (search: Search): Refusal =>
+export const refuseAlreadyInGit = (search: Search): Refusal =>
   refuse("already-so", `Git already has this for ${workloadName(search)}.`, "If the cluster differs, sync the app.");
 
 export const refuseAutoscaled = (search: Search): Refusal =>
@@ -27,14 +27,14 @@ export const refuseAutoscaled = (search: Search): Refusal =>
     "Change the autoscaler's limits in the repository.",
   );
 
-export function notRendered(search: Search, count: number): Refusal {
+export function refuseNotRendered(search: Search, count: number): Refusal {
   const text = count === 0 ? "does not render" : "renders more than one";
   const message = `The app ${text} ${workloadName(search)} from the head of its branch.`;
   return refuse("no-place-in-git", message, "Make this change in the repository yourself.");
 }
 
 /** The renderer's message may name the app's files. */
-export const renderFailed = (search: Search, refusal: Refusal): Refusal =>
+export const refuseFailedRender = (search: Search, refusal: Refusal): Refusal =>
   search.app.title !== null
     ? refusal
     : refuse(
@@ -43,13 +43,18 @@ export const renderFailed = (search: Search, refusal: Refusal): Refusal =>
         "Ask somebody who can read the app to try it.",
       );
 
-export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected<Candidate>[], note: string): Refusal {
+export function refuseNoPlace(
+  search: Search,
+  goal: Goal,
+  rejected: readonly Rejected<Candidate>[],
+  note: string,
+): Refusal {
   const lines = describeRejected(rejected, (candidate) => placeName(candidate, search));
   const message = [`No place in Git changes only ${fieldName(goal, search)}.`, note, ...lines];
   return refuse("no-place-in-git", message.filter(Boolean).join(" "), manualChangeHint(goal));
 }
 
-export function severalPlaces(search: Search, goal: Goal, rivals: readonly Candidate[]): Refusal {
+export function refuseSeveralPlaces(search: Search, goal: Goal, rivals: readonly Candidate[]): Refusal {
   const places = rivals.map((candidate) => placeName(candidate, search)).join(", and ");
   return refuse(
     "no-place-in-git",

@@ -12,7 +12,7 @@ import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
 import type { AppInCluster } from "../locate/wanted.ts";
-import { type Branch, followedBy, isOnBranch, reaches } from "./follows.ts";
+import { type Branch, followedSources, isOnBranch, servesCluster } from "./follows.ts";
 
 export interface App extends AppInCluster {
   readonly ref: ObjectRef;
@@ -71,12 +71,12 @@ async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readon
 }
 
 /** Reads with the bot's rights, since a commit also reaches the apps that the person can't see. */
-export async function readFollowers(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
+export async function readAppsOnBranch(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
   const asBot = clusters.as({ kind: "bot" });
   const found = await Promise.all(
     clusters
       .all()
-      .filter(({ name }) => reaches(branch.repository, name))
+      .filter(({ name }) => servesCluster(branch.repository, name))
       .map(({ name }) => {
         const [bot, person] = [asBot.get(name), clusters.get(name)];
         return bot === null || person === null ? [] : findAppsOnBranch({ bot, person }, branch);
@@ -109,7 +109,7 @@ async function findAppsOnBranch(
     const sourceRef = isArgo(app.object) ? null : sourceName(app.object);
     const source = sourceRef === null ? undefined : sourcesByName.get(formatFluxName(sourceRef));
     const follower = { ...app, related: source === undefined ? [] : [source] };
-    return followedBy(follower, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision))
+    return followedSources(follower, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision))
       ? [follower]
       : [];
   });

@@ -22,7 +22,10 @@ interface RollbackCommit extends PlannedCommit {
   readonly app: App;
 }
 
-export async function atOnce(input: OwnerInput & DryRunDraft, planned: RollbackCommit): Promise<DryRunDraft | Refusal> {
+export async function planImmediateRollback(
+  input: OwnerInput & DryRunDraft,
+  planned: RollbackCommit,
+): Promise<DryRunDraft | Refusal> {
   const { app, change: commit, mergeWithinMs } = planned;
   if (commit.apps.length > 1)
     return refuse(

@@ -31,7 +31,7 @@ export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "comman
 /** People would not read more objects than this before they approve. */
 const maxObjects = 100;
 
-export interface Found extends Pick<Located, "files"> {
+export interface LocatedCommit extends Pick<Located, "files"> {
   readonly renders: readonly (AppRender & { readonly app: App })[];
   readonly branch: Branch;
   readonly trees: RenderJob["trees"];
@@ -43,7 +43,7 @@ export const isSyncedByBot = ({ object, isSuspended }: App): boolean =>
 export async function buildCommitChange(
   deps: Deps,
   input: CommitChangeInput,
-  found: Found,
+  found: LocatedCommit,
 ): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
   const { clusters, direct, parent, digestKey } = input;
   const { files, renders, branch, trees } = found;

@@ -9,7 +9,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
 import { compare } from "../../../kubernetes/locate/compare.ts";
-import { definedBy } from "../locate/definitions.ts";
+import { findAppDefinition } from "../locate/definitions.ts";
 import { readApp } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { withTrees } from "./trees.ts";
@@ -38,7 +38,7 @@ export async function checkRendered(
     const read = isRefusal(cluster) ? cluster : isRefusal(live) ? live : await readApp(cluster, live);
     if (isRefusal(read)) return read;
     // A parent comes first, and its commit may not have reached the child's object yet.
-    const app = definedBy(parentObjects, read) ?? read;
+    const app = findAppDefinition(parentObjects, read) ?? read;
     const isApproved = (objects: readonly KubeObject[]) => fingerprintOf(objects, digestKey) === fingerprint;
     const objects = await withTrees({ branch, app, repositories }, (trees) =>
       stableRender(deps, { app, trees, edited, cluster: app.cluster }, isApproved),

@@ -12,9 +12,9 @@ import { valueAt } from "../../../kubernetes/edits.ts";
 import { comparedRevision, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
-import { type App, readFollowers } from "./apps.ts";
-import type { Deployed } from "./find-app.ts";
-import { type Branch, followedBy, isOnBranch, resolveBranch } from "./follows.ts";
+import { type App, readAppsOnBranch } from "./apps.ts";
+import type { DeployingApp } from "./find-app.ts";
+import { type Branch, followedSources, isOnBranch, resolveBranch } from "./follows.ts";
 import { withTrees } from "./trees.ts";
 
 export interface Checkout {
@@ -35,16 +35,16 @@ export interface Checkout {
 /** Refuses if Git's current values can't be read. The checked-out files exist until `use` has ended. */
 export async function withCheckout<T>(
   deps: Deps,
-  input: OwnerInput & Deployed,
+  input: OwnerInput & DeployingApp,
   use: (checkout: Checkout) => Promise<T>,
 ): Promise<T | Refusal> {
   const { app, source } = input;
   const branch = await resolveBranch(source, source.app.object);
   if (isRefusal(branch)) return branch;
-  const followers = await readFollowers(input.clusters, branch);
+  const followers = await readAppsOnBranch(input.clusters, branch);
   if (isRefusal(followers)) return followers;
   const followsBranch = (other: App) =>
-    followedBy(other, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
+    followedSources(other, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
   const parent = input.parent !== null && followsBranch(input.parent) ? input.parent : null;
   const appAndParent = parent === null ? [app] : [app, parent];
   const others = followers.filter(({ ref }) => !appAndParent.some((other) => fullName(other.ref) === fullName(ref)));
@@ -72,7 +72,7 @@ export async function withCheckout<T>(
 }
 
 /** These fields tell the search whether the parent's files may hold newer values. A rollback may have no edits yet. */
-function fieldsToRead({ edits, live }: OwnerInput & Deployed): readonly WantedField[] {
+function fieldsToRead({ edits, live }: OwnerInput & DeployingApp): readonly WantedField[] {
   if (edits.fields.length > 0) return edits.fields.map(({ path, after }) => ({ path, value: after }));
   return containerEntries(valueAt(live.object, podSpecPath), "app-first").map(({ list, container }) => ({
     path: [...podSpecPath, list, { name: textAt(container, "name") }, "image"],

@@ -15,11 +15,11 @@ import { clustersAs } from "../../../dispatch/execute/context.ts";
 import { asNewlyKnown } from "../../../dispatch/plan/rollout-goals.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
-import { buildCommitChange, type Found, isSyncedByBot } from "./change.ts";
+import { buildCommitChange, isSyncedByBot, type LocatedCommit } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
-import type { Deployed } from "./find-app.ts";
+import type { DeployingApp } from "./find-app.ts";
 import { commandsForNewValues } from "./new-to-git.ts";
-import { ownSync } from "./own-sync.ts";
+import { planBotSync } from "./own-sync.ts";
 import { startsFromGit } from "./present-values.ts";
 import { equivalentCommands } from "./same-as.ts";
 
@@ -30,7 +30,7 @@ export interface PlannedCommit {
   readonly risks: readonly RiskFact[];
 }
 
-type Input = OwnerInput & Deployed & { readonly decided: DryRunDraft };
+type Input = OwnerInput & DeployingApp & { readonly decided: DryRunDraft };
 
 export async function planCommit(deps: Deps, input: Input, git: Checkout): Promise<PlannedCommit | Refusal> {
   const { decided, live, commandContext } = input;
@@ -82,13 +82,13 @@ function findDifferentGitReplicas(edits: readonly Edit[], { object }: Live): num
 async function planBotSyncs(
   deps: Deps,
   { commandContext }: Input,
-  renders: Found["renders"],
+  renders: LocatedCommit["renders"],
 ): Promise<readonly PreviewedChange[] | Refusal> {
   const clusters = clustersAs(deps.clusters, commandContext.person, "sync");
   const syncs: PreviewedChange[] = [];
   for (const { app } of renders.filter((render) => isSyncedByBot(render.app))) {
     const cluster = requireCluster(clusters, app.ref.cluster);
-    const sync = isRefusal(cluster) ? cluster : await ownSync(cluster, app, deps.clock.now());
+    const sync = isRefusal(cluster) ? cluster : await planBotSync(cluster, app, deps.clock.now());
     if (isRefusal(sync)) return sync;
     syncs.push(sync);
   }

@@ -11,20 +11,22 @@ import { pastChangesPort } from "../../../dispatch/request/past-changes.ts";
 import { isSuspended } from "../../../kubernetes/gitops/app.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { type App, readOwner } from "./apps.ts";
-import { type Followed, followedBy, reaches } from "./follows.ts";
+import { type FollowedSource, followedSources, servesCluster } from "./follows.ts";
 
-export interface Deployed {
+export interface DeployingApp {
   readonly cluster: Cluster;
   /** The edited object. */
   readonly live: Live;
   readonly app: App;
   readonly parent: App | null;
   /** The source that gets the commit, of the app or of its parent. */
-  readonly source: Followed & { readonly app: App };
+  readonly source: FollowedSource & { readonly app: App };
 }
 
-export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Promise<Deployed | Refusal | null> {
-  const repositories = deps.systems.repositories().filter((repository) => reaches(repository, edits.object.cluster));
+export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Promise<DeployingApp | Refusal | null> {
+  const repositories = deps.systems
+    .repositories()
+    .filter((repository) => servesCluster(repository, edits.object.cluster));
   const cluster = clusters.get(edits.object.cluster);
   if (cluster === null || repositories.length === 0) return null;
   const live = await readLive(clusters, edits.object);
@@ -46,7 +48,7 @@ export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Prom
   // The values of a HelmRelease are in the files of its parent app.
   const order = app.object.kind === "HelmRelease" ? [parent, app] : [app, parent];
   const [source] = order.flatMap((candidate) =>
-    candidate ? followedBy(candidate, repositories).map((followed) => ({ ...followed, app: candidate })) : [],
+    candidate ? followedSources(candidate, repositories).map((followed) => ({ ...followed, app: candidate })) : [],
   );
   return source === undefined ? null : { cluster, live, app, parent, source };
 }

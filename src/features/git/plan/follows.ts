@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle, isArgo, safeLine } from "../../../kubernetes/gitops/app.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 
-export interface Followed {
+export interface FollowedSource {
   readonly repository: GitRepository;
   readonly revision: string;
   /** The index among the app's sources. */
@@ -15,7 +15,7 @@ export interface Followed {
 }
 
 /** Returns the app's sources in configured repositories. A source of values comes first, as it is more specific than a chart. */
-export function followedBy(app: RenderedApp, repositories: readonly GitRepository[]): readonly Followed[] {
+export function followedSources(app: RenderedApp, repositories: readonly GitRepository[]): readonly FollowedSource[] {
   return listSources(app)
     .map((source, index) => ({ ...source, index }))
     .toSorted((a, b) => Number(b.hasValues) - Number(a.hasValues))
@@ -48,10 +48,10 @@ function fluxRevision(source: JsonObject): string {
   return key === "semver" || key === "tag" ? `refs/tags/${textAt(ref, key)}` : textAt(ref, key);
 }
 
-export const reaches = ({ clusters }: GitRepository, cluster: string): boolean =>
+export const servesCluster = ({ clusters }: GitRepository, cluster: string): boolean =>
   clusters.length === 0 || clusters.includes(cluster);
 
-export const branchNamed = (revision: string): string =>
+export const revisionToBranch = (revision: string): string =>
   revision === "HEAD" ? "" : revision.replace(/^refs\/heads\//, "");
 
 export interface Branch extends BranchHead {
@@ -60,15 +60,18 @@ export interface Branch extends BranchHead {
 }
 
 export const isOnBranch = ({ branch, isDefault }: Branch, revision: string): boolean =>
-  branchNamed(revision) === branch || (isDefault && branchNamed(revision) === "");
+  revisionToBranch(revision) === branch || (isDefault && revisionToBranch(revision) === "");
 
 /** The branch that would get the commit. */
-export async function resolveBranch({ repository, revision }: Followed, app: JsonObject): Promise<Branch | Refusal> {
+export async function resolveBranch(
+  { repository, revision }: FollowedSource,
+  app: JsonObject,
+): Promise<Branch | Refusal> {
   const { name, branches } = repository.settings;
   const defaultHead = await repository.head("");
   if (isRefusal(defaultHead)) return defaultHead;
-  const isDefault = ["", defaultHead?.branch].includes(branchNamed(revision));
-  const head = isDefault ? defaultHead : await repository.head(branchNamed(revision));
+  const isDefault = ["", defaultHead?.branch].includes(revisionToBranch(revision));
+  const head = isDefault ? defaultHead : await repository.head(revisionToBranch(revision));
   if (isRefusal(head)) return head;
   if (head === null)
     return refuse(

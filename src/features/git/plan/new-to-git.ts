@@ -1,7 +1,7 @@
 // If a rollback commits running values that Git never had, also asks the policy about the verbs that set such values.
 // Anybody with rights in the cluster can make the running revision by hand, and the rules for `rollback` are often lighter.
 
-import { commandsFor } from "../../../changes/implied-verbs.ts";
+import { equivalentCommands } from "../../../changes/implied-verbs.ts";
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { StepQuestion } from "../../../core/policy/policy.ts";
@@ -14,10 +14,10 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { isApplied } from "../../../kubernetes/edits.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { Checkout } from "./checkout.ts";
-import type { Deployed } from "./find-app.ts";
+import type { DeployingApp } from "./find-app.ts";
 import { wasRolledBackTo } from "./rolled-back.ts";
 
-type Input = OwnerInput & Deployed & { readonly decided: DryRunDraft };
+type Input = OwnerInput & DeployingApp & { readonly decided: DryRunDraft };
 
 const sideEffect = "The commit gives Git values that it is not known to have had";
 
@@ -34,7 +34,12 @@ export async function commandsForNewValues(
   const intent = edits.every(isImage) ? "set image" : "apply";
   return objects.flatMap((change) => {
     const places = placesOfChange(change, input.clusters.get(change.object.cluster)?.info.environment ?? "");
-    return commandsFor(change, intent, []).map((command) => ({ ...command, places, typed: command.verb, sideEffect }));
+    return equivalentCommands(change, intent, []).map((command) => ({
+      ...command,
+      places,
+      typed: command.verb,
+      sideEffect,
+    }));
   });
 }
 
@@ -65,7 +70,7 @@ async function isNewToGit(deps: Deps, input: Input, git: Checkout, edits: readon
 }
 
 /** Newest first. Argo CD lists a revision for each source, and Flux writes `BRANCH@sha1:COMMIT`. */
-function deployedCommits({ app: { object }, index }: Deployed["source"]): readonly string[] {
+function deployedCommits({ app: { object }, index }: DeployingApp["source"]): readonly string[] {
   const revisions = [
     ...syncedRevisions(object)
       .map((text) => text.split(",")[index] ?? "")

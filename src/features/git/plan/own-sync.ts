@@ -18,7 +18,7 @@ export const readDeployed = async (cluster: Cluster, app: Live): Promise<readonl
 ];
 
 /** `cluster` has the role of `sync`. The operation is a placeholder for the one that is sent once the commit is known. */
-export async function ownSync(cluster: Cluster, app: Live, now: number): Promise<PreviewedChange | Refusal> {
+export async function planBotSync(cluster: Cluster, app: Live, now: number): Promise<PreviewedChange | Refusal> {
   const windows = await readWindows(cluster, app, { now, how: "readToWrite" });
   if (windows.allows === "none")
     return refuse(

@@ -13,15 +13,15 @@ import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import type { App } from "./apps.ts";
-import { atOnce } from "./at-once.ts";
+import { planImmediateRollback } from "./at-once.ts";
 import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
-import { type Deployed, findApp } from "./find-app.ts";
+import { type DeployingApp, findApp } from "./find-app.ts";
 import { formatNewValues } from "./new-to-git.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
 
-type Input = OwnerInput & Deployed;
+type Input = OwnerInput & DeployingApp;
 type RouteResult = DryRunDraft | Refusal | null;
 
 export async function routeViaGit(deps: Deps, ownerInput: OwnerInput): Promise<RouteResult> {
@@ -97,7 +97,10 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
   if (isRefusal(direct) || isAlreadyInCluster || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
     return commitDraft(planned, commit);
-  const immediate = await atOnce({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app });
+  const immediate = await planImmediateRollback(
+    { ...input, ...planned, changes: direct.changes },
+    { ...commit, cluster, app },
+  );
   return isRefusal(immediate) ? withoutCommit(input, immediate) : immediate;
 }
 

@@ -3,7 +3,7 @@
 import type { GitRepository } from "../../../core/ports/git.ts";
 import type { RenderedApp, RenderJob, Tree } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type Branch, branchNamed, type Followed, followedBy, isOnBranch } from "./follows.ts";
+import { type Branch, type FollowedSource, followedSources, isOnBranch, revisionToBranch } from "./follows.ts";
 
 interface Sources {
   readonly branch: Branch;
@@ -17,7 +17,7 @@ export async function withTrees<T>(
   use: (trees: RenderJob["trees"]) => Promise<T | Refusal>,
 ): Promise<T | Refusal> {
   const { repository } = branch;
-  const otherSources = followedBy(app, repositories).filter(
+  const otherSources = followedSources(app, repositories).filter(
     (source) =>
       source.repository.settings.name !== repository.settings.name ||
       source.repository.system !== repository.system ||
@@ -30,12 +30,14 @@ export async function withTrees<T>(
 }
 
 async function withOtherTrees<T>(
-  [next, ...rest]: readonly Followed[],
+  [next, ...rest]: readonly FollowedSource[],
   use: (trees: readonly Tree[]) => Promise<T | Refusal>,
 ): Promise<T | Refusal> {
   if (next === undefined) return use([]);
   const { repository, revision } = next;
-  const head = /^[0-9a-f]{40}$/.test(revision) ? { commit: revision } : await repository.head(branchNamed(revision));
+  const head = /^[0-9a-f]{40}$/.test(revision)
+    ? { commit: revision }
+    : await repository.head(revisionToBranch(revision));
   if (isRefusal(head)) return head;
   if (head === null) return withOtherTrees(rest, use);
   return repository.withTree(head.commit, (directory) =>

@@ -12,10 +12,10 @@ import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { App } from "./apps.ts";
-import { type Branch, followedBy, isOnBranch } from "./follows.ts";
+import { type Branch, followedSources, isOnBranch } from "./follows.ts";
 import type { RenderedChange } from "./objects.ts";
 
-export interface Waiting {
+export interface WaitingChanges {
   readonly commits: readonly WaitingCommit[];
   readonly changes: readonly RenderedChange[];
 }
@@ -26,14 +26,14 @@ interface WaitingQuery {
   readonly branch: Branch;
 }
 
-const noWaitingChanges: Waiting = { commits: [], changes: [] };
+const noWaitingChanges: WaitingChanges = { commits: [], changes: [] };
 
 export async function findWaitingChanges(
   app: App,
   { renderer, trees, branch }: WaitingQuery,
-): Promise<Waiting | Refusal> {
+): Promise<WaitingChanges | Refusal> {
   const { repository } = branch;
-  const source = followedBy(app, [repository]).find(({ revision }) => isOnBranch(branch, revision));
+  const source = followedSources(app, [repository]).find(({ revision }) => isOnBranch(branch, revision));
   const syncedCommit = syncedRevisions(app.object).at(-1)?.split(",")[source?.index ?? -1];
   if (syncedCommit === undefined || !/^[0-9a-f]{40}(?:[0-9a-f]{24})?$/.test(syncedCommit))
     return refuseUnknownRevision(app);

@@ -16,12 +16,12 @@ export interface AppState {
 }
 
 /** Whether a revision of the repository is the commit, or comes after it. */
-export type Contains = (revision: string) => Promise<boolean>;
+export type ContainsCommit = (revision: string) => Promise<boolean>;
 
 interface ArgoFacts {
   /** For each source, whether it follows the commit's branch. None does where the commit changed the Application itself. */
   readonly follows: readonly boolean[];
-  readonly contains: Contains;
+  readonly contains: ContainsCommit;
   readonly token: string;
 }
 
@@ -54,7 +54,7 @@ interface FluxFacts {
   readonly source: JsonObject | null;
   /** The commit changed the app's own spec, and its parent has applied that. */
   readonly isChanged: boolean;
-  readonly contains: Contains;
+  readonly contains: ContainsCommit;
 }
 
 export async function fluxState(app: JsonObject, { source, isChanged, contains }: FluxFacts): Promise<AppState> {

@@ -10,7 +10,7 @@ import { planAgain } from "../../../dispatch/execute/context.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { formatRequestAgainHint } from "../../../dispatch/parse/command-text.ts";
 import { checkRendered } from "../plan/check-rendered.ts";
-import type { Run } from "./run.ts";
+import type { CommitRun } from "./run.ts";
 
 export const hashOf = (content: string | Uint8Array): string => createHash("sha256").update(content).digest("hex");
 
@@ -22,7 +22,7 @@ interface ApprovedHead {
 /** Plans again, and gives the head of the branch for which the plan has the approved digest. */
 export async function approvedHead(
   execution: ExecutionContext,
-  run: Run,
+  run: CommitRun,
   request: Request,
 ): Promise<ApprovedHead | Refusal> {
   if (run.index > 0) return headAfterChanges(execution, run, request);
@@ -37,7 +37,7 @@ export async function approvedHead(
 /** After the plan's earlier changes, the verb finds nothing left to plan, so this compares the files and the render instead. */
 async function headAfterChanges(
   execution: ExecutionContext,
-  run: Run,
+  run: CommitRun,
   request: Request,
 ): Promise<ApprovedHead | Refusal> {
   const head = await run.repository.head(run.change.branch);
@@ -49,7 +49,10 @@ async function headAfterChanges(
   return (await checkRendered(execution, request, head.commit, edited)) ?? { head: head.commit, plan: request.plan };
 }
 
-export async function approvedFiles({ change, repository }: Run, head: string): Promise<NewCommit["files"] | Refusal> {
+export async function approvedFiles(
+  { change, repository }: CommitRun,
+  head: string,
+): Promise<NewCommit["files"] | Refusal> {
   const files: NewCommit["files"][number][] = [];
   for (const { path, splices, ...hashes } of change.files) {
     const before = await repository.readFile(head, path);

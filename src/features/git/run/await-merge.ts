@@ -7,11 +7,11 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { freeBranch, merge } from "./merge.ts";
-import { isMerged, readMerged } from "./merged.ts";
+import { merge, unlockBranch } from "./merge.ts";
+import { describeMerge, isMerged } from "./merged.ts";
 import { record, showWait } from "./record.ts";
-import { commitProgress, mayPass, type Run, storedRequest } from "./run.ts";
-import { checkNotStopped, isUnsettled } from "./send.ts";
+import { type CommitRun, commitProgress, isWorthWaiting, storedRequest } from "./run.ts";
+import { checkNotStopped, mayStillTakeEffect } from "./send.ts";
 
 const [minPollMs, maxPollMs] = [1_000, 30_000];
 /** Each attempt renders the apps again. */
@@ -22,7 +22,11 @@ type PollResult =
   | { readonly kind: "merged" };
 
 /** Returns why the request fails, or null once the pull request is merged or the signal aborts. */
-export async function awaitMerge(execution: ExecutionContext, run: Run, signal: AbortSignal): Promise<string | null> {
+export async function awaitMerge(
+  execution: ExecutionContext,
+  run: CommitRun,
+  signal: AbortSignal,
+): Promise<string | null> {
   const { clock } = run.deps;
   const startedAt = clock.now();
   for (let tries = 0; !signal.aborted; ) {
@@ -31,7 +35,7 @@ export async function awaitMerge(execution: ExecutionContext, run: Run, signal: 
       ? await pollPullRequest(execution, run, request)
       : ({ kind: "merged" } as const);
     // This also frees a lock that an earlier holder took before a crash.
-    const isFree = await freeBranch(run);
+    const isFree = await unlockBranch(run);
     if (polled.kind === "failed") return polled.message;
     if (polled.kind === "merged") return null;
     await showWait(run, request, polled.message);
@@ -43,14 +47,14 @@ export async function awaitMerge(execution: ExecutionContext, run: Run, signal: 
   return null;
 }
 
-async function pollPullRequest(execution: ExecutionContext, run: Run, request: Request): Promise<PollResult> {
+async function pollPullRequest(execution: ExecutionContext, run: CommitRun, request: Request): Promise<PollResult> {
   const progress = commitProgress(request);
   const { number = 0, mergeBy = 0 } = progress.pullRequest ?? {};
   // This is checked before the read, so that no merge can land after a read that counts as final.
-  const isMerging = isUnsettled(run, progress);
+  const isMerging = mayStillTakeEffect(run, progress);
   const pull = await run.repository.pullRequest(number);
   if (!isRefusal(pull) && isMerged(pull)) {
-    const { entry, isAsApproved, message } = readMerged(run, request, pull);
+    const { entry, isAsApproved, message } = describeMerge(run, request, pull);
     const recorded = await record(run, { ...entry, says: "" });
     if (isRefusal(recorded)) return { kind: "waits", message };
     return isAsApproved ? { kind: "merged" } : { kind: "failed", message: `${message} The bot does not follow that.` };
@@ -74,14 +78,14 @@ async function pollPullRequest(execution: ExecutionContext, run: Run, request: R
   if (answer.kind === "not-merged")
     return { kind: "tried", message: `The merge did not succeed yet: ${answer.message}` };
   const { refusal } = answer;
-  if (!mayPass(refusal)) return { kind: "failed", message: `Not merged: ${refusal.message} ${refusal.hint}` };
+  if (!isWorthWaiting(refusal)) return { kind: "failed", message: `Not merged: ${refusal.message} ${refusal.hint}` };
   const isCheap = stopRefusal !== null || refusal.code === "busy";
   return { kind: isCheap ? "waits" : "tried", message: `The merge waits: ${refusal.message}` };
 }
 
 /** Returns null if nothing on the host keeps the pull request from being merged. */
 function findMergeBlocker(
-  { change }: Run,
+  { change }: CommitRun,
   request: Request,
   pull: PullRequest,
 ): Exclude<PollResult, { kind: "merged" }> | null {

@@ -9,7 +9,7 @@ import type { CommittedApp } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
-import { actAs } from "../../../dispatch/execute/context.ts";
+import { contextAsRequester } from "../../../dispatch/execute/context.ts";
 import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { endEarly } from "../../../dispatch/temporary/record.ts";
@@ -17,9 +17,9 @@ import { appTitle, isArgo, syncsByItself } from "../../../kubernetes/gitops/app.
 import { checkRendered } from "../plan/check-rendered.ts";
 import { checkUndoMaySync } from "../undo/checks.ts";
 import { formatDifference } from "./live-values.ts";
-import { appReader, type ReadApp, type SeenApp } from "./read-app.ts";
+import { appReader, type ObservedApp, type ReadApp } from "./read-app.ts";
 import { record, showWait } from "./record.ts";
-import { commitProgress, mayPass, type Run, shortId, storedRequest } from "./run.ts";
+import { type CommitRun, commitProgress, isWorthWaiting, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 import { askToRefresh, isSyncDue, syncToCommit } from "./sync.ts";
 
@@ -27,7 +27,7 @@ const [minPollMs, maxPollMs] = [250, 5_000];
 
 interface SyncContext {
   readonly acting: ExecutionContext;
-  readonly run: Run;
+  readonly run: CommitRun;
   readonly commit: LinkedCommit;
   readonly readApp: ReadApp;
   /** What this process has rendered as approved: the commit, and the spec of each app that it syncs. */
@@ -42,7 +42,7 @@ type PollResult = GoalOutcome | null;
 /** Returns null once all is synced. */
 export async function awaitSync(
   execution: ExecutionContext,
-  run: Run,
+  run: CommitRun,
   signal: AbortSignal,
 ): Promise<GoalOutcome | null> {
   const { clock } = run.deps;
@@ -109,7 +109,7 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
 }
 
 /** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
-async function endSuspension({ acting, run }: SyncContext, app: SeenApp): Promise<PollResult> {
+async function endSuspension({ acting, run }: SyncContext, app: ObservedApp): Promise<PollResult> {
   const { deps, id } = run;
   if (!(await app.hasFetched())) {
     await askToRefresh(acting, run, app);
@@ -123,7 +123,7 @@ async function endSuspension({ acting, run }: SyncContext, app: SeenApp): Promis
   return waitingOutcome(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
 }
 
-async function syncIfAllowed(context: SyncContext, request: Request, app: SeenApp): Promise<Refusal | null> {
+async function syncIfAllowed(context: SyncContext, request: Request, app: ObservedApp): Promise<Refusal | null> {
   const { run, rendered } = context;
   const { deps } = run;
   if (deps.clock.now() > (commitProgress(request).landed?.at ?? 0) + request.plan.verifyWithinMs)
@@ -134,7 +134,7 @@ async function syncIfAllowed(context: SyncContext, request: Request, app: SeenAp
   // After a render, the next poll reads the app again.
   if (!rendered.has(spec)) return checkRenderOnce(context, request, spec);
   refreshIdentities(deps, request);
-  const execution = await actAs(context.acting, request);
+  const execution = await contextAsRequester(context.acting, request);
   if (isRefusal(execution)) return execution;
   const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(execution.clusters, request));
   return refusal ?? syncToCommit(execution, run, app);
@@ -151,7 +151,7 @@ async function checkRenderOnce(
 }
 
 function refusalOutcome({ run, commit }: SyncContext, refusal: Refusal): GoalOutcome {
-  if (mayPass(refusal)) return waitingOutcome(`The sync waits: ${refusal.message}`);
+  if (isWorthWaiting(refusal)) return waitingOutcome(`The sync waits: ${refusal.message}`);
   const summary = `Commit ${shortId(commit.id)} is in ${run.change.branch}, but the bot stops here.`;
   return { kind: "failed", message: `${summary} ${refusal.message} ${refusal.hint}` };
 }

@@ -3,14 +3,14 @@
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { CommitStep } from "../../../dispatch/handling.ts";
-import { isLost } from "./record.ts";
-import { commitProgress, type Run, storedRequest } from "./run.ts";
-import { type HostCall, isUnsettled, sendToHost } from "./send.ts";
+import { isRequestLost } from "./record.ts";
+import { type CommitRun, commitProgress, storedRequest } from "./run.ts";
+import { type HostCall, mayStillTakeEffect, sendToHost } from "./send.ts";
 
 const maxAttempts = 4;
 const pollMs = 1_000;
 
-export interface Once<T> {
+export interface CallOnceSteps<T> {
   /** Looks for the result of an earlier call. */
   readonly find: (request: Request) => Promise<T | null | Refusal>;
   readonly prepare: (request: Request) => Promise<HostCall<T> | Refusal>;
@@ -21,7 +21,7 @@ export type CallResult<T> =
   | { readonly kind: "not-done" | "unknown" | "lost"; readonly message: string }
   | { readonly kind: "left" };
 
-export async function callOnce<T>(run: Run, step: CommitStep, steps: Once<T>): Promise<CallResult<T>> {
+export async function callOnce<T>(run: CommitRun, step: CommitStep, steps: CallOnceSteps<T>): Promise<CallResult<T>> {
   let lastFailure = "";
   for (let attempt = 1; ; attempt += 1) {
     const request = await storedRequest(run);
@@ -43,19 +43,19 @@ export async function callOnce<T>(run: Run, step: CommitStep, steps: Once<T>): P
 }
 
 const refusedResult = (refusal: Refusal): CallResult<never> => ({
-  kind: isLost(refusal) ? "lost" : "not-done",
+  kind: isRequestLost(refusal) ? "lost" : "not-done",
   message: `${refusal.message} ${refusal.hint}`,
 });
 
 /** Returns null if nothing has landed, and nothing can land any more. */
 async function findEarlierResult<T>(
-  run: Run,
+  run: CommitRun,
   { mustLeave }: CommitStep,
-  { request, find }: Pick<Once<T>, "find"> & { readonly request: Request },
+  { request, find }: Pick<CallOnceSteps<T>, "find"> & { readonly request: Request },
 ): Promise<CallResult<T> | null> {
   const progress = commitProgress(request);
   for (; !mustLeave(); await run.deps.clock.wait(pollMs)) {
-    const isFinalLookup = !isUnsettled(run, progress);
+    const isFinalLookup = !mayStillTakeEffect(run, progress);
     const found = await find(request);
     if (isRefusal(found)) {
       if (isFinalLookup) return { kind: progress.sentAt ? "unknown" : "not-done", message: found.message };

@@ -8,19 +8,19 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { findCommit } from "./find-commit.ts";
 import { isMerged, type MergedPullRequest } from "./merged.ts";
 import { type Entry, record } from "./record.ts";
-import { branchName, commitProgress, type Run } from "./run.ts";
-import { isUnsettled } from "./send.ts";
+import { branchName, type CommitRun, commitProgress } from "./run.ts";
+import { mayStillTakeEffect } from "./send.ts";
 
 type Result = "done" | "again" | Refusal;
 
 export async function cleanUp(
-  run: Run,
+  run: CommitRun,
   request: Request,
   onLateMerge: (pull: MergedPullRequest) => Promise<void>,
 ): Promise<Result> {
   const { repository } = run;
   const [progress, branch] = [commitProgress(request), branchName(run)];
-  const mayStillLand = isUnsettled(run, progress);
+  const mayStillLand = mayStillTakeEffect(run, progress);
   const pull = await readPullRequest(run, progress);
   if (isRefusal(pull)) return pull;
   if (mayStillLand && pull?.state !== "merged") return "again";
@@ -41,7 +41,7 @@ export async function cleanUp(
 
 /** The request may have ended after the call that opened it, and before the answer. */
 async function readPullRequest(
-  run: Run,
+  run: CommitRun,
   { commit, pullRequest }: CommitProgress,
 ): Promise<PullRequest | null | Refusal> {
   if (pullRequest !== undefined) return run.repository.pullRequest(pullRequest.number);
@@ -49,7 +49,10 @@ async function readPullRequest(
 }
 
 /** Somebody else may have taken the name. Gitea creates the branch before the commit, so it can still be at the parent. */
-async function isOwnBranch(run: Run, { commit, cleanUp, parent = "" }: CommitProgress): Promise<boolean | Refusal> {
+async function isOwnBranch(
+  run: CommitRun,
+  { commit, cleanUp, parent = "" }: CommitProgress,
+): Promise<boolean | Refusal> {
   if (commit !== undefined || cleanUp !== undefined) return true;
   const head = await run.repository.head(branchName(run));
   const botCommit = head === null || isRefusal(head) || head.commit === parent ? head : await findCommit(run, parent);
@@ -57,7 +60,7 @@ async function isOwnBranch(run: Run, { commit, cleanUp, parent = "" }: CommitPro
 }
 
 async function beginCleanUp(
-  run: Run,
+  run: CommitRun,
   { pullRequest }: CommitProgress,
   pull: PullRequest | null,
 ): Promise<Request | Refusal> {
@@ -74,7 +77,7 @@ async function beginCleanUp(
   );
 }
 
-async function finishCleanUp(run: Run, entry: Entry): Promise<Result> {
+async function finishCleanUp(run: CommitRun, entry: Entry): Promise<Result> {
   const recorded = await record(run, {
     ...entry,
     progress: { sentAt: null, cleanUp: "done" },

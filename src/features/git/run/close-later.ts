@@ -11,7 +11,7 @@ import { commitProgress } from "./run.ts";
  * Runs in the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch
  * locked.
  */
-export async function closeLater({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
+export async function queuePullRequestClose({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
   const change = findCommit(request.plan.changes);
   const { parent, pullRequest, sentAt, ...progress } = commitProgress(request);
   if (!isOver(request) || change?.delivery !== "pullRequest" || parent === undefined || progress.cleanUp) return;

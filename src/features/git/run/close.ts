@@ -8,10 +8,10 @@ import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { cardKey } from "../../../dispatch/request/card-key.ts";
 import { cleanUp } from "./clean-up.ts";
-import { freeBranch } from "./merge.ts";
-import { type MergedPullRequest, readMerged } from "./merged.ts";
+import { unlockBranch } from "./merge.ts";
+import { describeMerge, type MergedPullRequest } from "./merged.ts";
 import { record } from "./record.ts";
-import { branchName, commitProgress, createRun, type Run, storedRequest, toSubject } from "./run.ts";
+import { branchName, type CommitRun, commitProgress, createRun, storedRequest, toSubject } from "./run.ts";
 
 const pollMs = 1_000;
 /** After this long, the requester is told that the pull request is still open. */
@@ -28,7 +28,7 @@ export async function closePullRequest(
   const run = createRun(subject);
   const result = isRefusal(run) ? run : await cleanUp(run, request, (pull) => recordLateMerge(run, pull));
   if (result === "done") return undefined;
-  const isFree = await freeBranch(subject);
+  const isFree = await unlockBranch(subject);
   const now = deps.clock.now();
   if (result === "again" || !isFree) return { againAt: now + pollMs };
   const ageMs = now - (request.endedAt ?? 0);
@@ -40,9 +40,9 @@ export async function closePullRequest(
   return { againAt: now + Math.min(hourMs, Math.max(pollMs, ageMs / 2)) };
 }
 
-async function recordLateMerge(run: Run, pull: MergedPullRequest): Promise<void> {
+async function recordLateMerge(run: CommitRun, pull: MergedPullRequest): Promise<void> {
   const request = await storedRequest(run);
-  const merged = readMerged(run, request, pull);
+  const merged = describeMerge(run, request, pull);
   if (request.says.includes(merged.message)) return;
   const text = `${merged.message} It was too late to close it, and the bot does not follow the change.`;
   await record(run, {

@@ -13,10 +13,10 @@ import { buildCommitText, type CommitText, privateCommitText } from "./message.t
 import { type Entry, record } from "./record.ts";
 import {
   branchName,
+  type CommitRun,
+  type CommitSubject,
   commitProgress,
   createRun,
-  type Run,
-  type Subject,
   shortId,
   storedRequest,
   toSubject,
@@ -58,7 +58,7 @@ export async function makeCommit(
   }
 }
 
-async function push(execution: ExecutionContext, run: Run, step: CommitStep): Promise<CommitOutcome> {
+async function push(execution: ExecutionContext, run: CommitRun, step: CommitStep): Promise<CommitOutcome> {
   const { deps, change, repository } = run;
   const result = await callOnce(run, step, {
     find: (request) => findCommit(run, commitProgress(request).parent ?? change.base),
@@ -78,7 +78,7 @@ async function push(execution: ExecutionContext, run: Run, step: CommitStep): Pr
 
 async function prepareCommit(
   execution: ExecutionContext,
-  run: Run,
+  run: CommitRun,
   request: Request,
 ): Promise<HostCall<CommitInfo> | Refusal> {
   const { change, repository } = run;
@@ -97,7 +97,7 @@ async function prepareCommit(
   };
 }
 
-async function openPullRequest(run: Run, step: CommitStep): Promise<CommitOutcome> {
+async function openPullRequest(run: CommitRun, step: CommitStep): Promise<CommitOutcome> {
   const { deps, change, repository } = run;
   const [branch, base] = [branchName(run), change.branch];
   const result = await callOnce<PullRequest>(run, step, {
@@ -119,19 +119,22 @@ async function openPullRequest(run: Run, step: CommitStep): Promise<CommitOutcom
   });
 }
 
-async function commitText({ deps }: Run, request: Request): Promise<CommitText> {
+async function commitText({ deps }: CommitRun, request: Request): Promise<CommitText> {
   return (await findPrivateIncident(deps.store, request)) === null
     ? buildCommitText(request)
     : privateCommitText(request);
 }
 
-async function recordStep(subject: Subject, entry: Entry): Promise<CommitOutcome> {
+async function recordStep(subject: CommitSubject, entry: Entry): Promise<CommitOutcome> {
   const request = await record(subject, entry);
   return isRefusal(request) ? { kind: "lost", message: request.message } : { kind: "stepped", request };
 }
 
 /** Records the failure. With a pull request the result is never unknown: nothing is merged, and a job deletes the branch. */
-async function stop(subject: Subject, result: Exclude<CallResult<never>, { kind: "done" }>): Promise<CommitOutcome> {
+async function stop(
+  subject: CommitSubject,
+  result: Exclude<CallResult<never>, { kind: "done" }>,
+): Promise<CommitOutcome> {
   if (result.kind === "left") return result;
   if (result.kind === "lost") return { kind: "lost", message: result.message };
   const { repository, branch, delivery } = subject.change;

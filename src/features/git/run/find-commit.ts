@@ -6,10 +6,10 @@ import type { CommitInfo } from "../../../core/ports/git.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { hashOf } from "./approved.ts";
 import { requestTrailer } from "./message.ts";
-import { branchName, type Run, shortId } from "./run.ts";
+import { branchName, type CommitRun, shortId } from "./run.ts";
 
 /** `since` is the head on which the commit was sent. Returns null only if the branch certainly does not have it. */
-export async function findCommit(run: Run, since: string): Promise<CommitInfo | null | Refusal> {
+export async function findCommit(run: CommitRun, since: string): Promise<CommitInfo | null | Refusal> {
   const { change, repository, id } = run;
   const head = await repository.head(change.delivery === "commit" ? change.branch : branchName(run));
   if (head === null || isRefusal(head)) return head;
@@ -25,7 +25,7 @@ export async function findCommit(run: Run, since: string): Promise<CommitInfo | 
 }
 
 /** Compares whole trees, because the bot would merge any other change in a commit that it mistakes for its own. */
-async function makesOnlyTheChange({ change, repository }: Run, commit: CommitInfo): Promise<boolean | Refusal> {
+async function makesOnlyTheChange({ change, repository }: CommitRun, commit: CommitInfo): Promise<boolean | Refusal> {
   const [parent, other] = commit.parents;
   if (parent === undefined || other !== undefined) return false;
   const before = await repository.withTree(parent, readHashes);

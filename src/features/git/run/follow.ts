@@ -4,7 +4,7 @@ import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
 import { awaitsMerge } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { interrupt } from "../../../dispatch/execute/execute.ts";
+import { stopEarlierWatches } from "../../../dispatch/execute/execute.ts";
 import type { FeatureGoals, GoalWatcher } from "../../../dispatch/feature.ts";
 import { awaitMerge } from "./await-merge.ts";
 import { awaitSync } from "./await-sync.ts";
@@ -20,7 +20,7 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (executio
   const step = merged.execution?.steps.find(({ index }) => index === run.index);
   if (step?.state === "changed") return { kind: "failed", message: step.says };
   if (signal.aborted) return { kind: "aborted", message: merged.says };
-  if (merged.undoes !== undefined) await interrupt(execution, merged);
+  if (merged.undoes !== undefined) await stopEarlierWatches(execution, merged);
   goal.startTimer();
   if (awaitsMerge(request) && merged.afterChange !== undefined) execution.checks.start(merged, signal);
   const syncFailure = await awaitSync(execution, run, signal);

@@ -5,15 +5,15 @@ import { isOver } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
 import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";
-import { actAs } from "../../../dispatch/execute/context.ts";
+import { contextAsRequester } from "../../../dispatch/execute/context.ts";
 import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
 import { approvedHead } from "./approved.ts";
-import { readMerged } from "./merged.ts";
-import { isLost, record } from "./record.ts";
-import { commitProgress, type Run, type Subject, shortId, storedRequest } from "./run.ts";
-import { type HostCall, isUnsettled, sendToHost } from "./send.ts";
+import { describeMerge } from "./merged.ts";
+import { isRequestLost, record } from "./record.ts";
+import { type CommitRun, type CommitSubject, commitProgress, shortId, storedRequest } from "./run.ts";
+import { type HostCall, mayStillTakeEffect, sendToHost } from "./send.ts";
 
 export type MergeAnswer =
   | { readonly kind: "done" }
@@ -23,25 +23,25 @@ export type MergeAnswer =
   | { readonly kind: "denied"; readonly refusal: Refusal };
 
 /** The caller frees the lock. */
-export async function merge(execution: ExecutionContext, run: Run, pull: PullRequest): Promise<MergeAnswer> {
+export async function merge(execution: ExecutionContext, run: CommitRun, pull: PullRequest): Promise<MergeAnswer> {
   const call = (await lockBranch(run)) ?? (await prepareMerge(execution, run, pull));
   if (isRefusal(call)) return { kind: "denied", refusal: call };
   const answer = await sendToHost(run, call);
   if (answer.kind === "refused") return { kind: "not-merged", message: answer.refusal.message };
   if (answer.kind !== "done") return { kind: "not-merged", message: answer.message };
-  const { entry, message } = readMerged(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
+  const { entry, message } = describeMerge(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
   return isRefusal(await record(run, { ...entry, says: "" })) ? { kind: "not-merged", message } : { kind: "done" };
 }
 
 async function prepareMerge(
   earlierContext: ExecutionContext,
-  run: Run,
+  run: CommitRun,
   pull: PullRequest,
 ): Promise<HostCall<string> | Refusal> {
   const { deps, repository, change } = run;
   const request = await storedRequest(run);
   refreshIdentities(deps, request);
-  const execution = await actAs(earlierContext, request);
+  const execution = await contextAsRequester(earlierContext, request);
   if (isRefusal(execution)) return execution;
   const approved = await approvedHead(execution, run, request);
   if (isRefusal(approved)) return approved;
@@ -65,7 +65,11 @@ async function prepareMerge(
 }
 
 /** A host's merge call checks only the pull request's head. So everything else is read last, after the slow checks. */
-async function checkBranches({ repository, change }: Run, pull: PullRequest, planned: string): Promise<Refusal | null> {
+async function checkBranches(
+  { repository, change }: CommitRun,
+  pull: PullRequest,
+  planned: string,
+): Promise<Refusal | null> {
   const added = await repository.commitsBetween(planned, pull.head);
   if (isRefusal(added)) return added;
   if (added.commits.length !== 1)
@@ -83,7 +87,7 @@ async function checkBranches({ repository, change }: Run, pull: PullRequest, pla
 }
 
 /** Takes the same locks as a commit, so that the bot writes nothing to the branch between the checks and the merge. */
-async function lockBranch(run: Run): Promise<Refusal | null> {
+async function lockBranch(run: CommitRun): Promise<Refusal | null> {
   const locked = await record(run, {
     async also(tx, { id, plan }) {
       const other = await tx.locks.take(lockKeys(plan), id);
@@ -93,16 +97,16 @@ async function lockBranch(run: Run): Promise<Refusal | null> {
     },
   });
   if (!isRefusal(locked)) return null;
-  return isLost(locked) ? { ...locked, code: "busy" } : locked;
+  return isRequestLost(locked) ? { ...locked, code: "busy" } : locked;
 }
 
 /** Keeps the lock and returns false while a merge may still land. After the request ends, its clean-up job owns the lock. */
-export function freeBranch(run: Subject): Promise<boolean> {
+export function unlockBranch(run: CommitSubject): Promise<boolean> {
   return run.deps.store.transact(async (tx) => {
     const request = await tx.requests.get(run.id);
     const ownsLock =
       request !== null && (run.holder === null || (!isOver(request) && request.execution?.fence === run.holder.fence));
-    if (!ownsLock || isUnsettled(run, commitProgress(request))) return false;
+    if (!ownsLock || mayStillTakeEffect(run, commitProgress(request))) return false;
     await tx.locks.free(run.id);
     return true;
   });

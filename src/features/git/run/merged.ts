@@ -4,7 +4,7 @@ import type { PullRequest } from "../../../core/ports/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { Entry } from "./record.ts";
-import { commitProgress, type Run, shortId } from "./run.ts";
+import { type CommitRun, commitProgress, shortId } from "./run.ts";
 
 export type MergedPullRequest = PullRequest & { readonly mergedAs: string };
 
@@ -15,7 +15,7 @@ interface MergeRecord {
   readonly entry: Entry;
 }
 
-export function readMerged(run: Run, request: Request, pull: MergedPullRequest): MergeRecord {
+export function describeMerge(run: CommitRun, request: Request, pull: MergedPullRequest): MergeRecord {
   const { commit, sentAt, pullRequest } = commitProgress(request);
   const { number, base, head, mergedAs: id } = pull;
   const isInBranch = base === run.change.branch;

@@ -11,11 +11,11 @@ import { argoSources, comparedRevision } from "../../../kubernetes/gitops/argo-h
 import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { readIfPossible } from "../../../kubernetes/live/owners.ts";
-import { followedBy, isOnBranch } from "../plan/follows.ts";
-import { type AppState, argoState, type Contains, fluxState, parseCommit } from "./app-state.ts";
-import type { Run } from "./run.ts";
+import { followedSources, isOnBranch } from "../plan/follows.ts";
+import { type AppState, argoState, type ContainsCommit, fluxState, parseCommit } from "./app-state.ts";
+import type { CommitRun } from "./run.ts";
 
-export interface SeenApp extends Live {
+export interface ObservedApp extends Live {
   readonly state: AppState;
   /** For Argo CD: whether each source follows the commit's branch. */
   readonly follows: readonly boolean[];
@@ -25,10 +25,10 @@ export interface SeenApp extends Live {
   readonly hasFetched: () => Promise<boolean>;
 }
 
-export type ReadApp = (ref: ObjectRef) => Promise<SeenApp | Refusal>;
+export type ReadApp = (ref: ObjectRef) => Promise<ObservedApp | Refusal>;
 
 /** `clusters` are the requester's. The host's answers are kept, since an app is read again and again. */
-export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp {
+export function appReader(run: CommitRun, clusters: Clusters, commit: string): ReadApp {
   const { repository, change, id: token } = run;
   const cache = new Map([[commit, true]]);
   let defaultBranch: string | undefined;
@@ -42,13 +42,13 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
     const [cluster, sourceRef] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceName(object)];
     const related = cluster && sourceRef && (await readIfPossible(cluster, { ...sourceRef, group: sourceGroup }));
     const branch = { repository, commit, branch: change.branch, isDefault: defaultBranch === change.branch };
-    const followed = followedBy({ object, related: related ? [related.object] : [] }, [repository])
+    const followed = followedSources({ object, related: related ? [related.object] : [] }, [repository])
       .filter(({ revision }) => isOnBranch(branch, revision))
       .map(({ index }) => index);
     const follows = argoSources(object.spec).map((_, index) => followed.includes(index));
     const source = followed.length > 0 ? related : null;
     const hostErrors: Refusal[] = [];
-    const contains: Contains = async (revision) => {
+    const contains: ContainsCommit = async (revision) => {
       if (!/^[0-9a-f]{7,64}$/.test(revision)) return false;
       const missing = cache.has(revision) ? null : await repository.commitsBetween(revision, commit);
       if (!isRefusal(missing)) cache.set(revision, cache.get(revision) ?? missing?.commits.length === 0);

@@ -19,7 +19,7 @@ import type { InTransition } from "../../../dispatch/feature.ts";
 import { buildCard } from "../../../dispatch/request/messages.ts";
 import { haltFor, haltSetting } from "../../../dispatch/request/on-hold.ts";
 import { writeEffects } from "../../../dispatch/request/transition.ts";
-import type { Subject } from "./run.ts";
+import type { CommitSubject } from "./run.ts";
 
 export interface Entry {
   readonly event?: {
@@ -41,7 +41,7 @@ export interface Entry {
 }
 
 /** Only the replica that holds a running request may record. Recording an intent also needs a valid lease and no halt. */
-export async function record(subject: Subject, entry: Entry): Promise<Request | Refusal> {
+export async function record(subject: CommitSubject, entry: Entry): Promise<Request | Refusal> {
   const { deps, id, holder } = subject;
   const recorded = await deps.store.transact(async (tx): Promise<Request | Refusal> => {
     const request = await tx.requests.get(id);
@@ -71,14 +71,18 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
 }
 
 /** Whether `record` was refused because the request has ended, or belongs to another replica. */
-export const isLost = ({ code }: Refusal): boolean => code === "request-over";
+export const isRequestLost = ({ code }: Refusal): boolean => code === "request-over";
 
 /** Shows on the card what the request waits for. */
-export async function showWait(subject: Subject, request: Request, message: string): Promise<void> {
+export async function showWait(subject: CommitSubject, request: Request, message: string): Promise<void> {
   if (request.says !== message) await record(subject, { says: message });
 }
 
-function withEntry({ index, change }: Subject, request: Request & { execution: Execution }, entry: Entry): Request {
+function withEntry(
+  { index, change }: CommitSubject,
+  request: Request & { execution: Execution },
+  entry: Entry,
+): Request {
   const { step: state, afterChange, as, says = request.says } = entry;
   const { steps, commit } = request.execution;
   const step = { index, object: changeView(change).name, says: entry.event?.says ?? says };
@@ -98,7 +102,7 @@ function withEntry({ index, change }: Subject, request: Request & { execution: E
 }
 
 function buildEvent(
-  { index, change, holder }: Subject,
+  { index, change, holder }: CommitSubject,
   request: Request,
   { code, ...rest }: NonNullable<Entry["event"]>,
 ) {

@@ -10,7 +10,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isTransient } from "../../../dispatch/execute/execute.ts";
 
-export interface Subject {
+export interface CommitSubject {
   readonly deps: Deps;
   readonly id: RequestId;
   readonly change: CommitChange;
@@ -20,11 +20,11 @@ export interface Subject {
   readonly holder: Holder | null;
 }
 
-export interface Run extends Subject {
+export interface CommitRun extends CommitSubject {
   readonly repository: GitRepository;
 }
 
-export function toSubject(deps: Deps, request: Request): Subject {
+export function toSubject(deps: Deps, request: Request): CommitSubject {
   const { id, plan, execution, endedAt } = request;
   const change = findCommit(plan.changes);
   if (change === undefined || execution === null) throw new Error(`${id} runs no commit`);
@@ -33,7 +33,7 @@ export function toSubject(deps: Deps, request: Request): Subject {
 }
 
 /** An approval holds only for the server that its plan names. */
-export function createRun(subject: Subject): Run | Refusal {
+export function createRun(subject: CommitSubject): CommitRun | Refusal {
   const { deps, change } = subject;
   const repository = deps.systems
     .repositories()
@@ -47,7 +47,7 @@ export function createRun(subject: Subject): Run | Refusal {
 }
 
 /** Each step starts from the stored request, so it does the same after a crash. */
-export async function storedRequest({ deps, id }: Subject): Promise<Request> {
+export async function storedRequest({ deps, id }: CommitSubject): Promise<Request> {
   const request = await deps.store.requests.get(id);
   if (request === null) throw new Error(`request ${id} is gone`);
   return request;
@@ -55,11 +55,11 @@ export async function storedRequest({ deps, id }: Subject): Promise<Request> {
 
 export const commitProgress = ({ execution }: Request): CommitProgress => execution?.commit ?? {};
 
-export const branchName = ({ id }: Pick<Subject, "id">): string => `countersign/${id}`;
+export const branchName = ({ id }: Pick<CommitSubject, "id">): string => `countersign/${id}`;
 
 export const shortId = (commit: string): string => commit.slice(0, 7);
 
 /** Whether it is worth waiting for the refusal to end. */
-export const mayPass = (refusal: Refusal): boolean =>
+export const isWorthWaiting = (refusal: Refusal): boolean =>
   isTransient(refusal) ||
   ["target-unreachable", "slow-manifest", "starting-anew", "audit-unavailable"].includes(refusal.code);

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
 import { type Entry, record } from "./record.ts";
-import type { Subject } from "./run.ts";
+import type { CommitSubject } from "./run.ts";
 
 /** A host takes several requests for one commit. */
 const hostDeadlineMs = 15_000;
@@ -17,10 +17,10 @@ const sendWithinMs = 5_000;
 const settleMs = sendWithinMs + 2 * hostDeadlineMs;
 
 /** Whether a call without an answer may still take effect. */
-export const isUnsettled = ({ deps }: Subject, { sentAt }: CommitProgress): boolean =>
+export const mayStillTakeEffect = ({ deps }: CommitSubject, { sentAt }: CommitProgress): boolean =>
   typeof sentAt === "number" && deps.clock.now() < sentAt + settleMs;
 
-export const checkNotStopped = ({ deps }: Subject, request: Request): Promise<Refusal | null> =>
+export const checkNotStopped = ({ deps }: CommitSubject, request: Request): Promise<Refusal | null> =>
   checkMayWrite(deps, request, { throughFreezes: goesThroughFreezes(deps, request) });
 
 export interface HostCall<T> {
@@ -32,7 +32,10 @@ export interface HostCall<T> {
 }
 
 /** Records every answer but `done`, which the caller records with what follows from it. */
-export async function sendToHost<T>(subject: Subject, { message, entry, send }: HostCall<T>): Promise<HostAnswer<T>> {
+export async function sendToHost<T>(
+  subject: CommitSubject,
+  { message, entry, send }: HostCall<T>,
+): Promise<HostAnswer<T>> {
   const { clock } = subject.deps;
   const sentAt = clock.now();
   const progress = { ...entry.progress, sentAt };

@@ -16,13 +16,13 @@ import { requestedAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts"
 import { withoutLastOperation } from "../../../kubernetes/gitops/operation.ts";
 import { buildOperation } from "../../../kubernetes/gitops/sync-operation.ts";
 import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
-import type { SeenApp } from "./read-app.ts";
+import type { ObservedApp } from "./read-app.ts";
 import { type Entry, record } from "./record.ts";
-import { commitProgress, type Run, shortId, storedRequest } from "./run.ts";
+import { type CommitRun, commitProgress, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 
 /** Asks once, and only with the rights of the typed verb. Otherwise the controller finds the commit at its next poll. */
-export async function askToRefresh({ clusters }: ExecutionContext, run: Run, app: SeenApp): Promise<void> {
+export async function askToRefresh({ clusters }: ExecutionContext, run: CommitRun, app: ObservedApp): Promise<void> {
   const cluster = clusters.get(app.ref.cluster);
   const isRelease = app.object.kind === "HelmRelease";
   const targets = isArgo(app.object)
@@ -47,13 +47,17 @@ export async function askToRefresh({ clusters }: ExecutionContext, run: Run, app
 const lastOperationDigest = (app: JsonObject): string => digestOf(at(app, "status", "operationState") ?? null);
 
 /** A sync that arrives replaces the app's last operation, so an unanswered sync is resent only if that is unchanged. */
-export function isSyncDue(request: Request, { ref, object }: SeenApp): boolean {
+export function isSyncDue(request: Request, { ref, object }: ObservedApp): boolean {
   const sent = commitProgress(request).syncs?.find(({ app }) => fullName(app) === fullName(ref));
   return sent === undefined || (!sent.isAnswered && sent.after === lastOperationDigest(object));
 }
 
 /** The app's version guards the call, so it replaces no operation that has begun since the app was read. */
-export async function syncToCommit(execution: ExecutionContext, run: Run, app: SeenApp): Promise<Refusal | null> {
+export async function syncToCommit(
+  execution: ExecutionContext,
+  run: CommitRun,
+  app: ObservedApp,
+): Promise<Refusal | null> {
   const { requester } = execution;
   if (isRefusal(requester)) return requester;
   const cluster = requireCluster(clustersAs(run.deps.clusters, requester, "sync"), app.ref.cluster);
@@ -76,7 +80,7 @@ export async function syncToCommit(execution: ExecutionContext, run: Run, app: S
 }
 
 /** A source in another repository stays at the revision that it has deployed: nobody approved a newer one. */
-function appRevisions({ object, ref, follows }: SeenApp, commit: string): readonly string[] | Refusal {
+function appRevisions({ object, ref, follows }: ObservedApp, commit: string): readonly string[] | Refusal {
   const last = listAt(object, "status", "history").at(-1);
   const revisions = argoSources(object.spec).map((source, index) => {
     const [target, before] = [textAt(source, "targetRevision"), argoSources(last)[index]];
@@ -106,7 +110,7 @@ function buildPatchCall({ target, body }: Patch) {
 
 /** Returns `stale` if nothing was written and the call can be tried again. */
 async function sendPatch(
-  run: Run,
+  run: CommitRun,
   cluster: Cluster,
   patch: Patch & { readonly entry: Entry },
 ): Promise<"written" | "stale" | "unknown" | Refusal> {

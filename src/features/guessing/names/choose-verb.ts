@@ -6,11 +6,11 @@ import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { choicesByVerb, kindTitles, type VerbChoice } from "./by-kind.ts";
-import type { Found } from "./find-named.ts";
-import type { Named } from "./name.ts";
-import { relatedTo } from "./related.ts";
+import type { NameMatches } from "./find-named.ts";
+import type { NamedTarget } from "./name.ts";
+import { findRelatedTargets } from "./related.ts";
 import { type Asker, type Reading, toReading } from "./resolution.ts";
-import { findSlot, takes, withName } from "./slots.ts";
+import { findSlot, slotAccepts, withName } from "./slots.ts";
 
 /** A verb choice, and the line as that verb parses it. `parsed` is null if the verb can't parse the line. */
 export interface Option {
@@ -22,7 +22,7 @@ export interface Option {
 }
 
 interface Candidate extends Option {
-  readonly named: Named;
+  readonly named: NamedTarget;
   readonly command: Parsed;
 }
 
@@ -30,7 +30,7 @@ interface Candidate extends Option {
 export async function chooseVerb(
   asker: Asker,
   { verb, options }: { readonly verb: string; readonly options: readonly Option[] },
-  found: Found,
+  found: NameMatches,
 ): Promise<Reading | Refusal | null> {
   const matching = found.names.flatMap((named) =>
     options.filter((option) => acceptsName(option, named)).map((option) => ({ ...option, named })),
@@ -61,14 +61,14 @@ export async function chooseVerb(
   );
 }
 
-function acceptsName({ way, action }: Option, named: Named): boolean {
+function acceptsName({ way, action }: Option, named: NamedTarget): boolean {
   const slot = findSlot(action);
-  return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || takes(slot, named));
+  return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || slotAccepts(slot, named));
 }
 
 async function candidateCommands(
   asker: Asker,
-  option: Option & { readonly named: Named },
+  option: Option & { readonly named: NamedTarget },
 ): Promise<readonly Candidate[]> {
   const { way, action, parsed, named, isOwn } = option;
   if (parsed === null || (way.needs !== undefined && parsed.typed[way.needs] === undefined)) return [];
@@ -78,7 +78,7 @@ async function candidateCommands(
   const commands =
     way.of === "nothing"
       ? [{ ...parsed, typed: others }]
-      : (await relatedTo(asker, named, way.of)).map((related) => withName(withSwitch, key, related));
+      : (await findRelatedTargets(asker, named, way.of)).map((related) => withName(withSwitch, key, related));
   // The verb's own form or refusal asks for what is missing.
   const paramsToCheck = Object.entries(action.params).filter(([name]) => !isOwn || parsed.typed[name] !== undefined);
   return commands
@@ -111,7 +111,7 @@ function formatNotes(verb: string, chosen: readonly Candidate[]): string {
   return [...new Set(notes), ...(verb === "stop" ? stopNote(chosen[0]?.named) : [])].join(" ");
 }
 
-function stopNote(named: Named | undefined): readonly string[] {
+function stopNote(named: NamedTarget | undefined): readonly string[] {
   if (named?.kind === "workload" || named?.kind === "rollout")
     return ["“stop” never takes pods away: that is “scale”. To take a release back, use “rollback”."];
   if (named?.kind === "job") return ["“stop” never deletes, and only “delete” ends a Job."];
@@ -119,7 +119,7 @@ function stopNote(named: Named | undefined): readonly string[] {
   return named?.kind === "namespace" || named?.kind === "cluster" ? ["To stop changes there, use “freeze”."] : [];
 }
 
-function refuseNoVerb(verb: string, names: readonly Named[], way: VerbChoice | undefined): Refusal | null {
+function refuseNoVerb(verb: string, names: readonly NamedTarget[], way: VerbChoice | undefined): Refusal | null {
   const [named] = names;
   const kind = named?.kind === "dataset" ? "cronjob" : named?.kind;
   const isSingleName = names.every(({ name }) => name === named?.name);

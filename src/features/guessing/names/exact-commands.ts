@@ -16,10 +16,10 @@ import { chooseVerb, nameParam, type Option } from "./choose-verb.ts";
 import { withExactDurations, withFlags } from "./filler-words.ts";
 import { findNamed } from "./find-named.ts";
 import { nameKinds } from "./name.ts";
-import { placeIn, withExactPlaces, withPlaceFlags } from "./places.ts";
+import { placeFlagValue, withExactPlaces, withPlaceFlags } from "./places.ts";
 import { type Asker, type Reading, toReading } from "./resolution.ts";
 import { findSlot, slotWord } from "./slots.ts";
-import { metricsReading, silencesReading, tracesOfService } from "./workload-readings.ts";
+import { metricsReading, silencesReading, tracesReading } from "./workload-readings.ts";
 
 /** A line, taken apart as far as it can be without knowing what its name is. */
 interface Line {
@@ -91,7 +91,7 @@ async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
 }
 
 /** Returns the verb that a line begins with. It need not be a real verb, like `rerun`. */
-export function typedVerbIn(slackText: string, verbs: Verbs): string {
+export function typedVerb(slackText: string, verbs: Verbs): string {
   const tokens = tokenize(commandLine(slackText, verbs));
   return splitVerb(isRefusal(tokens) ? [] : withoutProgram(tokens), verbs).verb;
 }
@@ -107,7 +107,7 @@ function splitVerb(
 
 function inSamePlace(parsed: Parsed | null, placed: Parsed): Parsed | null {
   if (parsed === null) return null;
-  const [cluster, namespace] = [placeIn(placed, "cluster"), placeIn(placed, "namespace")];
+  const [cluster, namespace] = [placeFlagValue(placed, "cluster"), placeFlagValue(placed, "namespace")];
   const typedFlags = Object.entries({ cluster, namespace }).filter(([flag]) => parsed.typed[flag] !== undefined);
   return {
     ...parsed,
@@ -144,7 +144,7 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
       : chosen;
   }
   if (!isOwn) return null;
-  const other = line.verb === "metrics" ? await metricsReading(asker, first) : tracesOfService(asker, first);
+  const other = line.verb === "metrics" ? await metricsReading(asker, first) : tracesReading(asker, first);
   // No button is offered for a target that does not exist.
   return other ?? (line.isExact || first.action.kind === "read" ? unchanged : null);
 }
@@ -153,7 +153,7 @@ async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Readi
 function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly string[] {
   const { action } = parsed;
   const slot = findSlot(action);
-  const isElsewhere = placeIn(parsed, "cluster") !== null || placeIn(parsed, "namespace") !== null;
+  const isElsewhere = placeFlagValue(parsed, "cluster") !== null || placeFlagValue(parsed, "namespace") !== null;
   if (service === undefined || slot === null || isElsewhere || action.kind === "own") return [];
   return slot.isPath || action.params[slot.key]?.optional ? [] : [service, service.replace(/:.*\//, ":")];
 }
@@ -163,7 +163,7 @@ const allKinds = [...nameKinds, "resource", "request"] as const;
 
 function hasNeededNamespace(parsed: Parsed, { context }: Asker): boolean {
   const takesNamespace = "namespace" in parsed.action.params && parsed.action.params.namespace?.isTypedOnly !== true;
-  return !takesNamespace || (placeIn(parsed, "namespace") ?? context.namespace) !== null;
+  return !takesNamespace || (placeFlagValue(parsed, "namespace") ?? context.namespace) !== null;
 }
 
 /**

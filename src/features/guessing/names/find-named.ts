@@ -2,13 +2,13 @@
 
 import { isBuiltInKind, meansNamespace } from "../../../dispatch/parse/kind-names.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
-import { type AnyKind, isKindWord, matchNames, type Named } from "./name.ts";
-import { placeIn } from "./places.ts";
-import { namedById } from "./related.ts";
-import { type Asker, lookUp, mayBePrefix } from "./resolution.ts";
+import { type AnyKind, isKindWord, matchNames, type NamedTarget } from "./name.ts";
+import { placeFlagValue } from "./places.ts";
+import { findTargetById } from "./related.ts";
+import { type Asker, lookUpAskerNames, mayBePrefix } from "./resolution.ts";
 
-export interface Found {
-  readonly names: readonly Named[];
+export interface NameMatches {
+  readonly names: readonly NamedTarget[];
   /** The word is their whole name, in the same letter case, and every list was read. */
   readonly isExact: boolean;
 }
@@ -21,8 +21,8 @@ interface NameQuery {
   readonly parsed: Parsed;
 }
 
-export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed }: NameQuery): Promise<Found> {
-  const byId = kinds.includes("request") ? await namedById(asker, word) : null;
+export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed }: NameQuery): Promise<NameMatches> {
+  const byId = kinds.includes("request") ? await findTargetById(asker, word) : null;
   if (byId !== null) return { names: [byId], isExact: true };
   const lower = word.toLowerCase();
   const [, cluster = "", path = ""] = /^([^:/]+:)?(.*)$/s.exec(lower) ?? [];
@@ -30,7 +30,7 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
   const prefix = parts.findLast((part) => part !== "") ?? "";
   if (parts.length > 3 || !/^[\w.:-]*$/.test(prefix)) return { names: [], isExact: false };
   const middle = parts.at(-1) === "" ? undefined : parts.at(-2);
-  const { names: all, isComplete } = await lookUp(asker, {
+  const { names: all, isComplete } = await lookUpAskerNames(asker, {
     kinds: prefix === "" ? ["cluster"] : [...kinds, "cluster"],
     kindAliases: middle === undefined ? kindAliases : [...kindAliases, middle],
     prefix,
@@ -42,10 +42,10 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
   const typedName = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
   // Match against all names, since `prod:` and `shop/` must mean the same whatever else matches.
   const matches = matchNames(filterByPlace(hasKind ? kindMatches : all, parsed, asker, typedName), typedName);
-  const isWholeName = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
+  const isWholeName = ({ kind, name }: NamedTarget): boolean => kind === "cluster" || name.toLowerCase() === prefix;
   const plausible = matches.filter((match) => mayBePrefix(prefix) || isWholeName(match));
   const names = preferChannelNamespace(withoutGenerated(plausible), asker);
-  const isSpelledOut = (named: Named): boolean =>
+  const isSpelledOut = (named: NamedTarget): boolean =>
     named.name === prefix &&
     [cluster, ""].includes(cluster && `${named.cluster}:`) &&
     (parts.length === (hasKind ? 2 : 1) || parts[0] === named.namespace);
@@ -53,9 +53,14 @@ export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed
 }
 
 /** Keeps the names in the typed place, and in the channel's cluster unless the word may name another cluster. */
-function filterByPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word: string): readonly Named[] {
-  const cluster = placeIn(parsed, "cluster") ?? (/[:/]/.test(word) ? null : context.cluster);
-  const namespace = placeIn(parsed, "namespace");
+function filterByPlace(
+  all: readonly NamedTarget[],
+  parsed: Parsed,
+  { context }: Asker,
+  word: string,
+): readonly NamedTarget[] {
+  const cluster = placeFlagValue(parsed, "cluster") ?? (/[:/]/.test(word) ? null : context.cluster);
+  const namespace = placeFlagValue(parsed, "namespace");
   const { workspace } = parsed.typed;
   return all.filter(
     (named) =>
@@ -67,14 +72,14 @@ function filterByPlace(all: readonly Named[], parsed: Parsed, { context }: Asker
 }
 
 /** Drops generated names: the Jobs and pods of `checkout` all begin with `checkout-`. */
-function withoutGenerated(names: readonly Named[]): readonly Named[] {
+function withoutGenerated(names: readonly NamedTarget[]): readonly NamedTarget[] {
   const owners = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
-  const hasOwnerPrefix = (named: Named): boolean => owners.some(({ name }) => named.name.startsWith(`${name}-`));
+  const hasOwnerPrefix = (named: NamedTarget): boolean => owners.some(({ name }) => named.name.startsWith(`${name}-`));
   return names.filter((name) => owners.includes(name) || !hasOwnerPrefix(name));
 }
 
 /** Prefers the names in the channel's namespace, if there are any. */
-function preferChannelNamespace(names: readonly Named[], { context }: Asker): readonly Named[] {
+function preferChannelNamespace(names: readonly NamedTarget[], { context }: Asker): readonly NamedTarget[] {
   const inNamespace = names.filter(
     ({ cluster, namespace }) => cluster === context.cluster && namespace === context.namespace,
   );

@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { mayRead, mayShow, type ObjectKind, objectKinds, type ReadContext } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
-import { type AnyKind, isKindWord, type KnownName, type Named, type NameKind, nameKinds } from "./name.ts";
+import { type AnyKind, isKindWord, type KnownName, type NamedTarget, type NameKind, nameKinds } from "./name.ts";
 
 export { type KnownName, matchNames, type NameKind } from "./name.ts";
 
@@ -39,14 +39,14 @@ interface NameQuery {
   readonly waitMs: number;
 }
 
-type Names = readonly Named[] | Refusal;
+type Names = readonly NamedTarget[] | Refusal;
 
 /** `isComplete` is false if a list took too long, or failed for another reason than the person's rights. */
 export async function lookUpNames(
   { deps }: LookupDeps,
   asker: Person,
   { kinds, kindAliases = [], prefix, waitMs }: NameQuery,
-): Promise<{ readonly names: readonly Named[]; readonly isComplete: boolean }> {
+): Promise<{ readonly names: readonly NamedTarget[]; readonly isComplete: boolean }> {
   const clusters = deps.clusters.as({ kind: "person", person: asker, role: null });
   const all = clusters.all().flatMap(({ name }) => clusters.get(name) ?? []);
   const context = { deps, asker, prefix, kindAliases };

@@ -27,7 +27,7 @@ export interface KnownName {
 /** Includes the kinds that only the resolver looks for: an operator's resource, a request's target, and any other object. */
 export type AnyKind = NameKind | "resource" | "request" | "run" | "schedule" | "canary" | "object";
 
-export interface Named extends Omit<KnownName, "kind"> {
+export interface NamedTarget extends Omit<KnownName, "kind"> {
   readonly kind: AnyKind;
   /** The flags that say where a resource is. */
   readonly args?: Readonly<Record<string, string>>;

@@ -9,16 +9,22 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { mayRead, mayShow } from "../../../dispatch/decide/may-read.ts";
 import { createLister } from "../../../kubernetes/live/list.ts";
 import type { VerbChoice } from "./by-kind.ts";
-import type { AnyKind, Named } from "./name.ts";
-import { type Asker, lookUp } from "./resolution.ts";
+import type { AnyKind, NamedTarget } from "./name.ts";
+import { type Asker, lookUpAskerNames } from "./resolution.ts";
 
-const idTarget = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
+const idTarget = (kind: AnyKind, id: string): NamedTarget => ({
+  kind,
+  name: id,
+  cluster: null,
+  namespace: null,
+  typed: id,
+});
 
 /**
  * Returns null if the word is not an id. A private request's subject is not revealed, because the verbs on requests
  * decide who sees it.
  */
-export async function namedById({ handling: { deps }, person }: Asker, word: string): Promise<Named | null> {
+export async function findTargetById({ handling: { deps }, person }: Asker, word: string): Promise<NamedTarget | null> {
   const [, first, number = ""] = /^(r-\w{7})(-\d+)?$/i.exec(word) ?? [];
   const id = first === undefined ? null : parseRequestId(first);
   if (id === null) return null;
@@ -36,7 +42,11 @@ export async function namedById({ handling: { deps }, person }: Asker, word: str
   return idTarget(temporary?.canary !== undefined && temporary.outcome === null ? "canary" : "request", id);
 }
 
-export async function relatedTo(asker: Asker, named: Named, relation: VerbChoice["of"]): Promise<readonly Named[]> {
+export async function findRelatedTargets(
+  asker: Asker,
+  named: NamedTarget,
+  relation: VerbChoice["of"],
+): Promise<readonly NamedTarget[]> {
   if (relation === "active runs") return activeRuns(asker, named.name);
   if (named.object === undefined || relation === undefined || relation === "nothing") return [named];
   return relation === "newest Job" ? newestJob(asker, named.object) : findCronJob(asker, named.object);
@@ -44,11 +54,11 @@ export async function relatedTo(asker: Asker, named: Named, relation: VerbChoice
 
 const maxActiveRuns = 50;
 
-async function activeRuns({ handling: { deps }, person }: Asker, runbook: string): Promise<readonly Named[]> {
+async function activeRuns({ handling: { deps }, person }: Asker, runbook: string): Promise<readonly NamedTarget[]> {
   if (!mayRead(deps, person, { verb: "runs", places: [] })) return [];
   const runs = await deps.store.runs.list({ states: activeRunStates, limit: maxActiveRuns });
   const privateRequests = await deps.store.incidents.privateIncidentsFor(runs.map(({ request }) => request));
-  const found: Named[] = [];
+  const found: NamedTarget[] = [];
   for (const run of runs.filter(({ request }) => !privateRequests.has(request))) {
     const request = await deps.store.requests.get(run.request);
     if (request !== null && findRunbookChange(request.plan)?.runbook?.name === runbook)
@@ -60,7 +70,7 @@ async function activeRuns({ handling: { deps }, person }: Asker, runbook: string
 const findCluster = ({ handling, person }: Asker, { cluster }: ObjectRef) =>
   handling.deps.clusters.as({ kind: "person", person, role: null }).get(cluster);
 
-async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Named[]> {
+async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly NamedTarget[]> {
   const cluster = findCluster(asker, cronJob);
   const list = cluster === null ? null : await createLister(cluster, cronJob.namespace);
   if (list === null || isRefusal(list)) return [];
@@ -76,11 +86,11 @@ async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Nam
     .map(({ ref }) => ({ ...ref, kind: "job", typed: typedName(ref), object: ref }));
 }
 
-async function findCronJob(asker: Asker, job: ObjectRef): Promise<readonly Named[]> {
+async function findCronJob(asker: Asker, job: ObjectRef): Promise<readonly NamedTarget[]> {
   const live = (await findCluster(asker, job)?.read(job)) ?? null;
   const owners = live === null || isRefusal(live) ? [] : listAt(live, "metadata", "ownerReferences");
   const owner = owners.find((ownerRef) => textAt(ownerRef, "kind") === "CronJob");
   if (owner === undefined) return [];
-  const { names } = await lookUp(asker, { kinds: ["cronjob"], prefix: textAt(owner, "name") });
+  const { names } = await lookUpAskerNames(asker, { kinds: ["cronjob"], prefix: textAt(owner, "name") });
   return names.filter(({ object }) => object?.uid === textAt(owner, "uid") && object.cluster === job.cluster);
 }

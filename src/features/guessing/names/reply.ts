@@ -10,10 +10,10 @@ import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { replyToGuess, toChoices } from "../reply.ts";
-import { exactCommands, typedVerbIn } from "./exact-commands.ts";
+import { exactCommands, typedVerb } from "./exact-commands.ts";
 import { withExactDurations } from "./filler-words.ts";
-import { placeIn } from "./places.ts";
-import { askerAt, formatParsed, type Reading } from "./resolution.ts";
+import { placeFlagValue } from "./places.ts";
+import { findAsker, formatParsed, type Reading } from "./resolution.ts";
 import { mayBeName } from "./workload-readings.ts";
 
 /**
@@ -34,7 +34,7 @@ export function looksInexact(parsed: Parsed): boolean {
   if (parsed.action.name === "delegate")
     return withExactDurations(parsed.typed.terms ?? "") !== (parsed.typed.terms ?? "");
   if (parsed.action.name === "silence" && mayBeName(parsed.typed.matchers)) return true;
-  return /[A-Z]/.test(placeIn(parsed, "namespace") ?? "");
+  return /[A-Z]/.test(placeFlagValue(parsed, "namespace") ?? "");
 }
 
 interface FailedLine {
@@ -52,7 +52,7 @@ export async function replyByNames(commandDeps: CommandDeps, failed: FailedLine)
   const { input, parsed, code, run } = failed;
   const { verbs } = commandDeps.deps;
   if (!mayGuess(input) || input.document !== null || !guessableCodes.has(code)) return null;
-  const asker = await askerAt(commandDeps, input.origin);
+  const asker = await findAsker(commandDeps, input.origin);
   const reading = asker === null ? null : await exactCommands(asker, input.text);
   if (reading === null) return null;
   // The first refusal is more helpful, unless it called a known name unknown.
@@ -67,7 +67,7 @@ export async function replyByNames(commandDeps: CommandDeps, failed: FailedLine)
   if (reading.isMenu) return { kind: "refusal", refusal: menuRefusal(reading) };
   // An object that the person may not list could have the same name.
   if (reading.isExact && code !== "cluster-forbids" && guessed.action.kind !== "read") {
-    const reply = await run({ ...input, text }, { ...guessed, typedWord: typedVerbIn(input.text, verbs) });
+    const reply = await run({ ...input, text }, { ...guessed, typedWord: typedVerb(input.text, verbs) });
     return reply.kind === "message" ? { ...reply, ran: command } : reply;
   }
   const context = { verbs, input, code, run };

@@ -22,7 +22,7 @@ export interface Asker {
 }
 
 /** Returns null for a non-member, and in a channel in which the bot takes no commands. */
-export async function askerAt(commandDeps: Asker["handling"], origin: Origin): Promise<Asker | null> {
+export async function findAsker(commandDeps: Asker["handling"], origin: Origin): Promise<Asker | null> {
   const { deps } = commandDeps;
   const person = await deps.people.person(origin.account.userId);
   const channel = isRefusal(person) ? person : await deps.people.channel(origin.channelId);
@@ -46,7 +46,7 @@ export interface Reading extends Guess {
 /** The command is already acknowledged, so no Slack deadline limits the wait. */
 const waitMs = 10_000;
 
-export const lookUp = (
+export const lookUpAskerNames = (
   { handling, person }: Asker,
   query: { readonly kinds: readonly AnyKind[]; readonly prefix: string; readonly kindAliases?: readonly string[] },
 ): ReturnType<typeof lookUpNames> => lookUpNames(handling, person, { ...query, waitMs });

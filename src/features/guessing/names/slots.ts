@@ -6,7 +6,7 @@ import { kindOfResource } from "../../../dispatch/decide/may-read.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { fitsWithKind } from "../../../dispatch/parse/resolve.ts";
 import { rolloutResource, takesRollouts } from "../../../kubernetes/argo-rollout.ts";
-import type { AnyKind, Named } from "./name.ts";
+import type { AnyKind, NamedTarget } from "./name.ts";
 
 export interface Slot {
   readonly key: string;
@@ -61,11 +61,11 @@ function targetSlot({ name }: AnyAction, key: string, spec: TargetSpec): Slot {
 export const slotWord = ({ typed }: Parsed, { key, isPath }: Slot): string | undefined =>
   isPath ? typed[key]?.split(" ")[0] : typed[key];
 
-export const takes = ({ spec }: Slot, { object }: Named): boolean =>
+export const slotAccepts = ({ spec }: Slot, { object }: NamedTarget): boolean =>
   spec === undefined || object === undefined || fitsWithKind(object, spec);
 
 /** The command with the exact spelling of this name. */
-export function withName(parsed: Parsed, key: string, named: Named): Parsed {
+export function withName(parsed: Parsed, key: string, named: NamedTarget): Parsed {
   const { params } = parsed.action;
   const slot = findSlot(parsed.action);
   const { cluster, namespace, name } = named;

@@ -7,7 +7,7 @@ import { readableSystems } from "../../../dispatch/decide/readable-systems.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { podNamePattern } from "../../../kubernetes/pod-names.ts";
 import { findNamed } from "./find-named.ts";
-import type { AnyKind, Named } from "./name.ts";
+import type { AnyKind, NamedTarget } from "./name.ts";
 import { type Asker, type Reading, toReading } from "./resolution.ts";
 
 /** Alerts are named in camel case, and metrics with underscores. */
@@ -19,14 +19,14 @@ async function findWorkloads(
   parsed: Parsed,
   word: string,
   extraKinds: readonly AnyKind[],
-): Promise<readonly Named[]> {
+): Promise<readonly NamedTarget[]> {
   const kinds: readonly AnyKind[] = ["workload", "rollout", "cronjob", ...extraKinds];
   const { names } = await findNamed(asker, { word, kinds, kindAliases: [], parsed });
   return names.filter(({ kind }) => kind !== "cluster");
 }
 
 /** The trace system may know a service that is not a workload. */
-export function tracesOfService({ context: { service } }: Asker, parsed: Parsed): Reading | null {
+export function tracesReading({ context: { service } }: Asker, parsed: Parsed): Reading | null {
   if (parsed.action.name !== "traces" || parsed.typed.service !== undefined || service === undefined) return null;
   return toReading([{ ...parsed, typed: { ...parsed.typed, service: service.replace(/^.*[:/]/, "") } }]);
 }
@@ -40,7 +40,7 @@ export async function metricsReading(asker: Asker, parsed: Parsed): Promise<Read
   const all = mayBeName(query) ? await findWorkloads(asker, parsed, query, ["namespace"]) : [];
   if (isServiceQuery && !all.some(({ name }) => name === query))
     return toReading([{ ...parsed, typed: { ...parsed.typed, target: service } }]);
-  const commandFor = (name: string, workload: Named): Parsed => ({
+  const commandFor = (name: string, workload: NamedTarget): Parsed => ({
     ...parsed,
     typed: { ...parsed.typed, query: name, target: workload.typed },
   });
@@ -59,7 +59,8 @@ export async function silencesReading(asker: Asker, parsed: Parsed): Promise<Rea
   const { matchers: word = asker.context.service } = parsed.typed;
   if (!mayBeName(word)) return null;
   // `Disk` is more likely an alert than the beginning of a workload's name.
-  const matchesWord = ({ name }: Named): boolean => word === word.toLowerCase() || word.toLowerCase().endsWith(name);
+  const matchesWord = ({ name }: NamedTarget): boolean =>
+    word === word.toLowerCase() || word.toLowerCase().endsWith(name);
   const objects = (await findWorkloads(asker, parsed, word, []))
     .filter(matchesWord)
     .flatMap(({ object }) => object ?? []);

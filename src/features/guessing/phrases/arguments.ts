@@ -2,7 +2,7 @@
 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Param } from "../../../core/verbs/params.ts";
-import type { Named } from "./choose-name.ts";
+import type { ChosenName } from "./choose-name.ts";
 import { type Intent, isListable } from "./samples.ts";
 import { isAlertName, type Word } from "./sentence.ts";
 import type { ValueKind } from "./values.ts";
@@ -11,7 +11,7 @@ import { fillers } from "./vocabulary.ts";
 interface PhraseInput {
   /** The words that may give values, in their order. */
   readonly words: readonly Word[];
-  readonly named: Named;
+  readonly named: ChosenName;
   /** The images that the target runs now. */
   readonly images: readonly string[];
 }

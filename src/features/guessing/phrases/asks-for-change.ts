@@ -40,7 +40,7 @@ export function classifyPhrase(
       words.filter((_, index) => !/^(?:to|until|till)$/.test(words[index - 1]?.text ?? "")),
       conditions,
     ) ||
-    isTakenBack(nonCueWords(words).filter((word) => word.from >= end))
+    isRetracted(nonCueWords(words).filter((word) => word.from >= end))
   )
     return "nothing";
   if (isStatement) return containsAny(clause, pastMarkers) ? "nothing" : "change";
@@ -63,7 +63,7 @@ const pastMarkers: ReadonlySet<string> = new Set(
 );
 
 /** Whether later words retract the command, as in “restart checkout. no, wait”. */
-export function isTakenBack(later: readonly Word[]): boolean {
+export function isRetracted(later: readonly Word[]): boolean {
   const text = later.map((word) => `${word.text || "#"}${word.mark === "" ? "" : " ."}`).join(" ");
   return /(?:^|\. |actually |but )(?:no|nope|not|do not|never mind|nevermind|nvm|jk)(?: \.|$| actually| wait| yet| now| really)|\b(?:no|mean|meant|or|rather|sorry|actually|make that)(?: \.)? #|kidding|scratch that|bad idea/.test(
     text,

@@ -3,7 +3,7 @@
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
 import type { PhraseKind } from "./asks-for-change.ts";
-import type { Named } from "./choose-name.ts";
+import type { ChosenName } from "./choose-name.ts";
 import type { Mention } from "./mentions.ts";
 import type { Match } from "./samples.ts";
 import type { Sentence, Word } from "./sentence.ts";
@@ -18,6 +18,6 @@ export interface Phrase extends Sentence {
 export interface Candidate {
   readonly match: Match;
   readonly phrase: Phrase;
-  readonly named: Named;
+  readonly named: ChosenName;
   readonly asked: Exclude<PhraseKind, "nothing"> | "read";
 }

@@ -7,7 +7,7 @@ import type { KnownName } from "../names/name.ts";
 import { isEnvironment, type Mention } from "./mentions.ts";
 import type { Intent } from "./samples.ts";
 
-export interface Named {
+export interface ChosenName {
   /** Parameter → text. */
   readonly typed: Readonly<Record<string, string>>;
   readonly cluster: string | null;
@@ -36,7 +36,7 @@ export const proseKey = ({ parsed }: Intent): string | undefined =>
   Object.entries(parsed.action.params).find(([, { isProse, place }]) => isProse === true && place === "rest")?.[0];
 
 /** One choice for each object that may be meant. `mentions` come in the order in which they are preferred. */
-export function chooseNames(intent: Intent, mentions: readonly Mention[]): readonly Named[] {
+export function chooseNames(intent: Intent, mentions: readonly Mention[]): readonly ChosenName[] {
   const [key, param] = nameParam(intent) ?? [];
   const acceptedNames = (mention: Mention): readonly KnownName[] =>
     param === undefined ? [] : mention.names.filter((name) => acceptsName(name, intent, param));
@@ -113,7 +113,7 @@ function findPlace(mentions: readonly Mention[], target: Mention | null) {
   };
 }
 
-function chooseOnlyPlace(intent: Intent, mentions: readonly Mention[]): Named {
+function chooseOnlyPlace(intent: Intent, mentions: readonly Mention[]): ChosenName {
   const { params } = intent.parsed.action;
   const [key, param] = nameParam(intent) ?? [];
   const { cluster, namespace, mentions: used } = findPlace(mentions, null);

@@ -2,7 +2,7 @@
 
 import type { Candidate } from "./candidate.ts";
 import { proseKey } from "./choose-name.ts";
-import { leftOver } from "./left-over.ts";
+import { findUnexplainedWords } from "./left-over.ts";
 import type { Word } from "./sentence.ts";
 
 export interface FreeText {
@@ -16,7 +16,7 @@ const noFreeText: FreeText = { typed: {}, words: [], isGuessed: false };
 
 const searchWords = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|match|say)\w*)$/;
 
-export function freeText(candidate: Candidate, explained: readonly Word[]): FreeText {
+export function chooseFreeText(candidate: Candidate, explained: readonly Word[]): FreeText {
   const { match, phrase, named } = candidate;
   const prose = proseKey(match.intent);
   if (prose !== undefined) return findFreeText(candidate, prose, explained);
@@ -31,7 +31,7 @@ export function freeText(candidate: Candidate, explained: readonly Word[]): Free
   const upperCase = phrase.words.filter(
     (word) => !isName && /^[A-Z]{3,}$/.test(word.typed) && !explained.includes(word) && /[a-z]/.test(phrase.text),
   );
-  const unexplained = (upperCase.length === 1 ? upperCase : leftOver(candidate, explained)).filter(
+  const unexplained = (upperCase.length === 1 ? upperCase : findUnexplainedWords(candidate, explained)).filter(
     (word) => isName || !phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word)),
   );
   const [first, last] = [unexplained[0], unexplained.at(-1)];

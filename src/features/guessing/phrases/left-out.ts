@@ -25,7 +25,7 @@ const leadingWords =
   /^(?:the|an?|in|on|at|to|of|for|from|by|up|down|with|without|since|before|after|until|last|past|this|not|no|but|except|excluding|other|than|apart|besides|instead|rather|only|over|under|more|less|namespace|ns|cluster|container)$/;
 const trailingWords = /^(?:container|namespace|cluster|ago|more|percentile|only)$/;
 
-export function leftOut(candidate: Candidate, usage: WordUsage): readonly string[] {
+export function findLeftOut(candidate: Candidate, usage: WordUsage): readonly string[] {
   const { words, text, reason, mentions } = candidate.phrase;
   if (usage.command.startsWith("help")) return [];
   const droppedWords = new Set(words.filter((word) => isDropped(word, candidate, usage)));

@@ -26,7 +26,10 @@ const kindAliases: Readonly<Record<string, string>> = {
   node: "node machine host",
 };
 
-export function leftOver({ phrase, named, match, asked }: Candidate, explained: readonly Word[]): readonly Word[] {
+export function findUnexplainedWords(
+  { phrase, named, match, asked }: Candidate,
+  explained: readonly Word[],
+): readonly Word[] {
   const { context = "" } = match.intent;
   const targetKindWords = named.target?.names.map(({ kind }) => kindAliases[kind] ?? "") ?? [];
   const expected = new Set([...targetKindWords, context].join(" ").split(" ").map(stem));

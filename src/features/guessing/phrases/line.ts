@@ -2,23 +2,23 @@
 
 import { reasonAfter } from "../../../core/verbs/reason.ts";
 import { timeInReason } from "../../../dispatch/parse/reason-time.ts";
-import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/times.ts";
+import { findTimes, type TimePhrase, withoutTimes } from "../../../dispatch/parse/times.ts";
 import { withDaysOfRanges, withLimits, withUntil } from "./ranges.ts";
 import { isChange, readPart } from "./read-part.ts";
 import { splitDryRun } from "./sentence.ts";
 import type { PhraseContext } from "./understand.ts";
 
-export interface Line {
+export interface SplitLine {
   /** The text, with spaces in place of `waits`. */
   readonly text: string;
-  readonly waits: readonly Timed[];
+  readonly waits: readonly TimePhrase[];
   readonly reason: string | null;
   /** The text after `because` named a time. */
   readonly isReasonTimed: boolean;
   readonly isDryRun: boolean;
 }
 
-export function splitLine(phrase: string, context: PhraseContext): Line {
+export function splitLine(phrase: string, context: PhraseContext): SplitLine {
   const [, commandPart = "", reasonPart = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
   const { rest, isDryRun } = splitDryRun(commandPart);
   const typedReason = reasonAfter(reasonPart.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
@@ -47,7 +47,7 @@ const withPlainLists = (text: string): string =>
     );
 
 /** Without a comma, a condition at the start ends where the command begins: “once it is green promote ranking”. */
-function trimCondition(timed: Timed, line: string, context: PhraseContext): Timed {
+function trimCondition(timed: TimePhrase, line: string, context: PhraseContext): TimePhrase {
   if (
     timed.kind !== "condition" ||
     /\w/.test(withoutTimes(line, [timed]).replace(/\b(?:ok|so|please|pls|hey)\b/gi, ""))

@@ -1,15 +1,15 @@
 // Reads sentences that name people without a mention: a list of people to audit, or access for somebody else.
 
 import { type Part, readPart } from "./read-part.ts";
-import type { Scanned, Segment } from "./segments.ts";
+import type { ScannedSentence, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
 import { type PhraseContext, understand } from "./understand.ts";
 
-const isKnownName = (word: Word, { mentions }: Scanned): boolean =>
+const isKnownName = (word: Word, { mentions }: ScannedSentence): boolean =>
   mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
 
 /** Returns one `audit` for each person in “what did ben and finn change”. Empty for any other sentence. */
-export function auditOfEach(scanned: Scanned, context: PhraseContext): readonly Part[] {
+export function auditPerPerson(scanned: ScannedSentence, context: PhraseContext): readonly Part[] {
   const { words, text } = scanned;
   const lead = words.findIndex((word) => /^(?:did|has|have|had|by|audit)$/.test(word.text));
   const listed: Word[] = [];
@@ -35,7 +35,11 @@ const nonNamePattern =
   /^(?:me|my|myself|i|a|an|the|some|to|in|on|for|into|access|permissions?|rights|temporary|read|write|admin|full|logs?|debug|kubectl|\w+-[\w-]+|)$/;
 
 /** Returns the name in “give ben access”. Without a mention, the grant would go to the person who typed it. */
-export function plainGrantee(scanned: Scanned, segments: readonly Segment[], context: PhraseContext): string | null {
+export function findUnmentionedGrantee(
+  scanned: ScannedSentence,
+  segments: readonly Segment[],
+  context: PhraseContext,
+): string | null {
   const { words, text } = scanned;
   const isForSelf = /\b(?:give|grant|let) me\b|\bgimme\b/i.test(text);
   const names = words.filter((word, index) => {

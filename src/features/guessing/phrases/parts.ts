@@ -2,16 +2,16 @@
 
 import { findException } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
-import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
-import { isTakenBack } from "./asks-for-change.ts";
-import { type Line, splitLine } from "./line.ts";
-import { auditOfEach, plainGrantee } from "./named-people.ts";
+import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
+import { isRetracted } from "./asks-for-change.ts";
+import { type SplitLine, splitLine } from "./line.ts";
+import { auditPerPerson, findUnmentionedGrantee } from "./named-people.ts";
 import { isChange, type Part, readPart } from "./read-part.ts";
 import { withClasses } from "./samples.ts";
-import { type Scanned, type Segment, splitSegments } from "./segments.ts";
+import { type ScannedSentence, type Segment, splitSegments } from "./segments.ts";
 import { readWords, type Word } from "./sentence.ts";
-import { joinWords, type Simple, simpleSentences } from "./simple-sentences.ts";
-import { timesOfEach } from "./times-of-each.ts";
+import { joinWords, type SimpleSentence, simpleSentences } from "./simple-sentences.ts";
+import { assignTimes } from "./times-of-each.ts";
 import { type PhraseContext, scan, understand } from "./understand.ts";
 import { hasUndo, splitUndo, withUndo } from "./undo.ts";
 import { fillers } from "./vocabulary.ts";
@@ -52,19 +52,19 @@ function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boole
   if (exception !== null) return { kind: "exception", said: exception };
   const scanned = scanAll(text, context);
   const segments = splitSegments(scanned);
-  const grantee = plainGrantee(scanned, segments, context);
+  const grantee = findUnmentionedGrantee(scanned, segments, context);
   if (grantee !== null) return { kind: "plain-name", said: grantee };
   // The times stay in the text, as the period of each audit.
-  const audits = auditOfEach(waits.length === 0 ? scanned : scanAll(phrase, context), context);
+  const audits = auditPerPerson(waits.length === 0 ? scanned : scanAll(phrase, context), context);
   if (audits.length > 0) return { kind: "parts", parts: audits, leftOut: [], isOrdered: false };
   const isSimple = segments.length < 2 && waits.length + scanned.times.length === 0;
-  if ((isSimple && !allowsSingle) || isTakenBack(scanned.words.slice(1))) return null;
+  if ((isSimple && !allowsSingle) || isRetracted(scanned.words.slice(1))) return null;
   if (segments.length > maxSegments) return null;
   const lists = simpleSentences(segments, scanned, context);
   if (lists === null)
     return isChange(readPart(joinWords(segments[0]?.words ?? [], scanned), context)) ? { kind: "unpaired" } : null;
   const requests = findRequests(lists);
-  const findWaits = timesOfEach(waits, segments, requests);
+  const findWaits = assignTimes(waits, segments, requests);
   const parts = distinctParts(requests.flatMap((sentence) => toParts(sentence, findWaits(sentence), context)));
   const isList = lists.some((list) => list.length > 1 && list.some((sentence) => requests.includes(sentence)));
   const isDelayed = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
@@ -96,7 +96,7 @@ function splitPhrase(phrase: string, context: PhraseContext, allowsSingle: boole
   };
 }
 
-const scanAll = (text: string, context: PhraseContext): Scanned => ({
+const scanAll = (text: string, context: PhraseContext): ScannedSentence => ({
   ...scan(readWords(text), context),
   text,
   times: findTimes(text),
@@ -109,7 +109,7 @@ const distinctParts = (parts: readonly Part[]): readonly Part[] => [
 ];
 
 /** The reason and a dry run apply to each change. A command without a dry run is not offered for one. */
-function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: readonly string[]) {
+function withReason(all: readonly Part[], { reason, isDryRun }: SplitLine, leftOut: readonly string[]) {
   const isPlanned = ({ parsed }: Part): boolean => parsed.action.kind === "change";
   const parts = all.filter(({ parsed }) => !isDryRun || parsed.action.kind !== "own");
   return {
@@ -140,7 +140,11 @@ function findExceptionToAll(text: string, context: PhraseContext): string | null
 }
 
 /** A read does not wait: its time is a period, or is left out. */
-function toParts({ command, text }: Simple, waitsFor: readonly Timed[], context: PhraseContext): readonly Part[] {
+function toParts(
+  { command, text }: SimpleSentence,
+  waitsFor: readonly TimePhrase[],
+  context: PhraseContext,
+): readonly Part[] {
   if (command === null) return [];
   if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
   const times = waitsFor.map((wait) => wait.text);
@@ -172,8 +176,8 @@ function usesTimeAsArgument(phrase: string, context: PhraseContext): boolean {
  * Separates the parts of a sentence that ask for something from mere remarks. `lists` has one list for each verb. Empty if
  * the sentence must be read as a whole.
  */
-function findRequests(lists: readonly (readonly Simple[])[]): readonly Simple[] {
-  const isAsked = (list: readonly Simple[]): boolean =>
+function findRequests(lists: readonly (readonly SimpleSentence[])[]): readonly SimpleSentence[] {
+  const isAsked = (list: readonly SimpleSentence[]): boolean =>
     (lists.length === 1 && list.length > 1) || list.some(({ command }) => command?.isAsked);
   const requests = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));
   const { action, typed = {} } = requests[0]?.command?.parsed ?? {};
@@ -190,7 +194,7 @@ function findRequests(lists: readonly (readonly Simple[])[]): readonly Simple[] 
 const isChangeWord = ({ stem }: Word): boolean => withClasses(stem).includes("CHANGED");
 
 /** In “I will restart a and drain b”, the second verb is a report too, like the first. */
-function continuesReport([first]: readonly Simple[], before: readonly Simple[]): boolean {
+function continuesReport([first]: readonly SimpleSentence[], before: readonly SimpleSentence[]): boolean {
   const head = before[0]?.item.head ?? [];
   const isReport = head.findIndex(isChangeWord) > 0 && !before.some(({ command }) => isChange(command));
   return isReport && first !== undefined && isChange(first.command) && /^(?:and|or)$/.test(first.item.segment.joiner);

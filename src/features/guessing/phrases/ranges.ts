@@ -1,7 +1,7 @@
 // Finds the parts of a start time that are written apart from it: the day after a range, and the limits of a repetition.
 
 import { dayMs, parseDuration } from "../../../core/time/duration.ts";
-import type { Timed } from "../../../dispatch/parse/times.ts";
+import type { TimePhrase } from "../../../dispatch/parse/times.ts";
 import { readValue } from "./values.ts";
 
 const clock = String.raw`(?:\d\d?(?::\d\d)? ?[ap]m|\d\d?:\d\d|noon|midday|midnight)`;
@@ -24,8 +24,8 @@ export function parseHour(text: string): number {
 }
 
 /** In “from 18:00 until 22:00 on Friday”, the day also applies to the start. */
-export function withDaysOfRanges(times: readonly Timed[], line: string): readonly Timed[] {
-  return times.flatMap((end, index): readonly Timed[] => {
+export function withDaysOfRanges(times: readonly TimePhrase[], line: string): readonly TimePhrase[] {
+  return times.flatMap((end, index): readonly TimePhrase[] => {
     const start = times[index - 1];
     const [, first] = (start?.kind === "time" ? bareStartPattern.exec(start.text) : null) ?? [];
     const [, until = "", last = "", day] = endWithDay.exec(end.text) ?? [];
@@ -56,13 +56,13 @@ export function limitFlag(text: string): string | null {
 }
 
 /** Treats the limits of a repeating time, such as “except holidays”, as parts of that time. */
-export function withLimits(times: readonly Timed[], line: string): readonly Timed[] {
+export function withLimits(times: readonly TimePhrase[], line: string): readonly TimePhrase[] {
   if (!times.some(({ kind, text }) => kind === "time" && repetitionPattern.test(text))) return times;
   const found = holidays.exec(line);
-  const except: readonly Timed[] =
+  const except: readonly TimePhrase[] =
     found === null ? [] : [{ kind: "time", text: found[0], from: found.index, to: found.index + found[0].length }];
   const ends = times.map(
-    (time): Timed =>
+    (time): TimePhrase =>
       time.kind === "end" && limitFlag(time.text)?.startsWith("--ends") ? { ...time, kind: "time" } : time,
   );
   return [...ends, ...except].toSorted((a, b) => a.from - b.from);

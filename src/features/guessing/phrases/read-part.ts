@@ -5,7 +5,7 @@ import { escapedText } from "../../../core/verbs/command-text.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
-import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/times.ts";
+import { findTimes, type TimePhrase, withoutTimes } from "../../../dispatch/parse/times.ts";
 import { tokenize } from "../../../dispatch/parse/tokens.ts";
 import { translate } from "../../../dispatch/parse/tools/translate.ts";
 import { type PhraseContext, understand } from "./understand.ts";
@@ -23,7 +23,7 @@ export interface Part extends Command {
   /** The words that it was read from. */
   readonly said: string;
   /** The times and conditions that delay it. Empty if it is meant to run at once. */
-  readonly waitsFor: readonly Timed[];
+  readonly waitsFor: readonly TimePhrase[];
 }
 
 export function readPart(text: string, context: PhraseContext): Command | null {

@@ -10,9 +10,9 @@ import { readArguments } from "./arguments.ts";
 import { classifyPhrase } from "./asks-for-change.ts";
 import type { Candidate, Phrase } from "./candidate.ts";
 import { chooseNames, nameParam, proseKey } from "./choose-name.ts";
-import { freeText } from "./free-text.ts";
-import { leftOut } from "./left-out.ts";
-import { leavesDoubt, leftOver } from "./left-over.ts";
+import { chooseFreeText } from "./free-text.ts";
+import { findLeftOut } from "./left-out.ts";
+import { findUnexplainedWords, leavesDoubt } from "./left-over.ts";
 import type { Mention } from "./mentions.ts";
 import { detectMood } from "./mood.ts";
 import { isListable, type Match, withClasses } from "./samples.ts";
@@ -80,8 +80,8 @@ function toReading(candidate: Candidate): Reading | null {
     words: argumentTokens(candidate).filter((word) => !nameTokens.includes(word)),
   });
   const explained = [...cues, ...nameTokens, ...values.words];
-  const text = freeText(candidate, explained);
-  const left = leftOver(candidate, [...explained, ...text.words]);
+  const text = chooseFreeText(candidate, explained);
+  const left = findUnexplainedWords(candidate, [...explained, ...text.words]);
   if (asked === "change" && leavesDoubt(candidate, left)) return null;
   const typed = { ...values.typed, ...text.typed };
   const command = formatCommand(candidate, typed);
@@ -111,7 +111,7 @@ function toReading(candidate: Candidate): Reading | null {
       left.length <= (named.known === null || match.weight < 0.5 ? 0 : 1) &&
       !left.some((word) => isTopic(word, phrase)),
     isExplained: left.length === 0,
-    leftOut: leftOut(candidate, { command, values: values.words, text: text.words, left }),
+    leftOut: findLeftOut(candidate, { command, values: values.words, text: text.words, left }),
     isAsked: asked !== "read" || asksToSee(candidate),
     cues: cues.map(({ text }) => text),
     isComplete: missing.length === 0,

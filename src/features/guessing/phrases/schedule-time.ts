@@ -9,7 +9,7 @@ import { readSpokenDuration, readSpokenNumber } from "../../../core/time/spoken.
 import { weekdays } from "../../../core/time/weekdays.ts";
 import { isZone, wallTimeAt } from "../../../core/time/zone.ts";
 
-export interface Here {
+export interface TimeContext {
   readonly now: number;
   readonly zone: string;
 }
@@ -25,7 +25,7 @@ export interface ScheduleTime {
 }
 
 /** Returns two times if the hour may be a.m. or p.m., and none if a word is not understood or the time has passed. */
-export function scheduleTimes(text: string, context: Here): readonly ScheduleTime[] {
+export function scheduleTimes(text: string, context: TimeContext): readonly ScheduleTime[] {
   const { spelled, isExample } = toScheduleSyntax(text, context);
   return spelled
     .flatMap((when) => toScheduleTime(when, context) ?? [])
@@ -34,7 +34,7 @@ export function scheduleTimes(text: string, context: Here): readonly ScheduleTim
 }
 
 /** Uses the parser of `schedule` itself, so that no offer is refused for its time. */
-export function toScheduleTime(when: string, context: Here): ScheduleTime | undefined {
+export function toScheduleTime(when: string, context: TimeContext): ScheduleTime | undefined {
   const timing = readTiming(when, context);
   const firstAt = isRefusal(timing) ? null : nextTime(timing, context.now);
   return isRefusal(timing) || firstAt === null ? undefined : { when, words: timing.words, firstAt, isExample: false };
@@ -55,7 +55,7 @@ const noTimes = { spelled: [], isExample: false };
 
 function toScheduleSyntax(
   text: string,
-  context: Here,
+  context: TimeContext,
 ): { readonly spelled: readonly string[]; readonly isExample: boolean } {
   const delayed = readDelay(text.toLowerCase(), context);
   if (delayed !== null) return { spelled: [delayed], isExample: false };
@@ -152,7 +152,7 @@ function parseDay(
 }
 
 /** Reads “in 10 minutes”, rounded up to a whole minute. A delay of whole days keeps the current time of day. */
-function readDelay(text: string, { now, zone }: Here): string | null {
+function readDelay(text: string, { now, zone }: TimeContext): string | null {
   const [, ahead, behind] =
     /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(text) ?? [];
   const words = (ahead ?? behind ?? "").split(" ");

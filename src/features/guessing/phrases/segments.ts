@@ -1,6 +1,6 @@
 // Cuts a sentence at its commas and conjunctions, and finds the target and the values of each piece.
 
-import type { Timed } from "../../../dispatch/parse/times.ts";
+import type { TimePhrase } from "../../../dispatch/parse/times.ts";
 import { isEnvironment, type Mention } from "./mentions.ts";
 import { withClasses } from "./samples.ts";
 import type { Word } from "./sentence.ts";
@@ -21,17 +21,17 @@ export interface Segment {
   readonly isItem: boolean;
 }
 
-export interface Scanned {
+export interface ScannedSentence {
   readonly text: string;
   readonly words: readonly Word[];
   readonly mentions: readonly Mention[];
-  readonly times: readonly Timed[];
+  readonly times: readonly TimePhrase[];
   readonly isKnownWord: (word: Word) => boolean;
 }
 
 const conjunction = /^(?:and|or|then|also|plus|but)$/;
 
-export function splitSegments(scanned: Scanned): readonly Segment[] {
+export function splitSegments(scanned: ScannedSentence): readonly Segment[] {
   const pieces: { joiner: string; words: Word[] }[] = [];
   let joiner = "";
   for (const [index, word] of scanned.words.entries()) {
@@ -58,7 +58,11 @@ export function splitSegments(scanned: Scanned): readonly Segment[] {
 }
 
 /** In “why are cart and payments slow”, the words after the last name apply to both. */
-const endsList = ({ words, target, joiner }: Segment, before: Segment | undefined, { isKnownWord }: Scanned): boolean =>
+const endsList = (
+  { words, target, joiner }: Segment,
+  before: Segment | undefined,
+  { isKnownWord }: ScannedSentence,
+): boolean =>
   /^(?:and|or)$/.test(joiner) &&
   words[0] === target[0] &&
   // A name that is also a verb begins a new command in “and search for errors”.
@@ -69,11 +73,11 @@ const endsList = ({ words, target, joiner }: Segment, before: Segment | undefine
 const isDescription = ({ stem, text }: Word): boolean =>
   /^(?:back|logs?|status|not)$/.test(text) || withClasses(stem).some((name) => name === "BROKEN" || name === "WELL");
 
-const isFlag = (word: Word | undefined, { text }: Scanned): boolean =>
+const isFlag = (word: Word | undefined, { text }: ScannedSentence): boolean =>
   word !== undefined && /^--?[a-z]/i.test(text.slice(word.from));
 
 /** Whether the word is a flag, a flag's value, or part of a time such as “until payments is back”. */
-function isFlagOrTime(word: Word, scanned: Scanned): boolean {
+function isFlagOrTime(word: Word, scanned: ScannedSentence): boolean {
   const before = scanned.words[scanned.words.indexOf(word) - 1];
   const isValue = isFlag(before, scanned) && !/^(?:force|now|full|previous|p|f|yaml)$/.test(before?.text ?? "");
   return isFlag(word, scanned) || isValue || scanned.times.some(({ from, to }) => word.from >= from && word.from < to);
@@ -84,13 +88,13 @@ const isPlace = (mention: Mention): boolean =>
     ? isEnvironment(mention)
     : mention.names.every(({ kind }) => kind === "namespace" || kind === "cluster");
 
-const findNames = (words: readonly Word[], scanned: Scanned): readonly Mention[] =>
+const findNames = (words: readonly Word[], scanned: ScannedSentence): readonly Mention[] =>
   scanned.mentions.filter(
     ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isFlagOrTime(word, scanned),
   );
 
 /** Splits a list that has no conjunction, such as “cart 3 payments 5”. */
-function splitAtTargets(words: readonly Word[], scanned: Scanned): readonly (readonly Word[])[] {
+function splitAtTargets(words: readonly Word[], scanned: ScannedSentence): readonly (readonly Word[])[] {
   const targets = findNames(words, scanned).filter(
     (mention) =>
       !isPlace(mention) &&
@@ -126,7 +130,7 @@ const fillerWords: ReadonlySet<string> = new Set(
 
 const isFiller = ({ text }: Word): boolean => fillerWords.has(text);
 
-function toSegment(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
+function toSegment(words: readonly Word[], joiner: string, scanned: ScannedSentence): Segment {
   const names = findNames(words, scanned);
   const nameWords = names.flatMap((name) => name.words);
   const others = words.filter(

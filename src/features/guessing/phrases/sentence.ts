@@ -1,9 +1,9 @@
 // Splits a phrase into words and clauses, and sets its flags and its reason aside.
 
 import { stem } from "../../../core/text/stem.ts";
-import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
+import { findTimes, type TimePhrase } from "../../../dispatch/parse/times.ts";
 import { readValue, type Value } from "./values.ts";
-import { endings, expansions } from "./vocabulary.ts";
+import { contractionEndings, expansions } from "./vocabulary.ts";
 
 export interface Word {
   /** The word as typed, without punctuation. */
@@ -24,7 +24,7 @@ export interface Sentence {
   /** The sentence without its flags. */
   readonly text: string;
   readonly words: readonly Word[];
-  readonly times: readonly Timed[];
+  readonly times: readonly TimePhrase[];
   readonly flags: string;
   readonly reason: string | null;
 }
@@ -97,7 +97,7 @@ function splitWords({ 0: token, 2: quoted, index: from, input }: RegExpExecArray
     /^ (?:not|been|still|so|just|all|a|\w+ing|stuck|broken|down|dead|slow|hung|bad|fine)\b/i.test(input.slice(word.to));
   const expanded =
     (isItIs ? "it is" : expansions.get(lower)) ??
-    endings.reduce((text, [ending, long]) => text.replace(ending, long), lower);
+    contractionEndings.reduce((text, [ending, long]) => text.replace(ending, long), lower);
   const parts = expanded.split(" ");
   return parts.map((text, at) => ({
     ...word,

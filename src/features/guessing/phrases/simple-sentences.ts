@@ -5,11 +5,11 @@ import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
 import { type Item, listItems } from "./lists.ts";
 import { isEnvironment } from "./mentions.ts";
 import { type Command, isChange, readPart } from "./read-part.ts";
-import type { Scanned, Segment } from "./segments.ts";
+import type { ScannedSentence, Segment } from "./segments.ts";
 import type { Word } from "./sentence.ts";
 import type { PhraseContext } from "./understand.ts";
 
-export interface Simple {
+export interface SimpleSentence {
   readonly item: Item;
   /** The text as it was read. */
   readonly text: string;
@@ -18,7 +18,7 @@ export interface Simple {
 }
 
 /** Joins the words as they were typed, without the commas between them. */
-export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
+export const joinWords = (words: readonly Word[], { text }: Pick<ScannedSentence, "text">): string =>
   words
     .filter((word, index) => word.from !== words[index - 1]?.from && word.text !== "respectively")
     .map(({ from, to }) => text.slice(from, to).replace(/[,;:.!?]+$/, ""))
@@ -27,13 +27,13 @@ export const joinWords = (words: readonly Word[], { text }: Pick<Scanned, "text"
 /** Returns one list for each verb, or null if a value's target is unclear. */
 export function simpleSentences(
   segments: readonly Segment[],
-  scanned: Scanned,
+  scanned: ScannedSentence,
   context: PhraseContext,
-): Simple[][] | null {
+): SimpleSentence[][] | null {
   const starts = segments.flatMap(({ isItem }, index) => (isItem ? [] : [index]));
   const lists = starts.map((from, index) => listItems(segments.slice(from, starts[index + 1])));
   if (!lists.every((items) => items !== null)) return null;
-  const sentences: Simple[][] = [];
+  const sentences: SimpleSentence[][] = [];
   for (const [index, items] of lists.entries()) {
     // A polite question that has asked for one change asks for the others too.
     const isOrder = sentences.flat().some(({ command }) => isChange(command));
@@ -53,13 +53,13 @@ export function simpleSentences(
 const hasTarget = ({ target }: Item): boolean => target.length > 0;
 
 interface Reader {
-  readonly scanned: Scanned;
+  readonly scanned: ScannedSentence;
   readonly known: PhraseContext;
   readonly mark: string;
 }
 
-function readItems(items: readonly Item[], reader: Reader): Simple[] {
-  const sentences: Simple[] = [];
+function readItems(items: readonly Item[], reader: Reader): SimpleSentence[] {
+  const sentences: SimpleSentence[] = [];
   for (const item of items) {
     const itemWords = [...item.before, ...item.target, ...item.after];
     const [first] = sentences;
@@ -101,7 +101,7 @@ function withInheritedTargets(
   [item, ...others]: readonly Item[],
   neighbours: readonly Item[],
   reader: Reader,
-): Simple[] | null {
+): SimpleSentence[] | null {
   if (item === undefined || others.length > 0 || hasTarget(item) || neighbours.length === 0) return null;
   const words = [...item.head, ...item.after];
   const { parsed: withoutTarget, leftOut = [] } = readWords(item, words, reader).command ?? {};
@@ -116,7 +116,7 @@ function withInheritedTargets(
   const lacksTarget = withoutTarget === undefined || !hasValidArgs(withoutTarget.action, withoutTarget.typed);
   // A short read shares the next one's target, as in “cpu and memory of cart”.
   const isShort = withoutTarget?.action.kind === "read" && words.length <= 2;
-  const isPlausible = ({ command }: Simple): boolean =>
+  const isPlausible = ({ command }: SimpleSentence): boolean =>
     command?.leftOut.every((phrase) => leftOut.includes(phrase)) === true &&
     (withoutTarget === undefined
       ? isChange(command)
@@ -124,7 +124,7 @@ function withInheritedTargets(
   return (pronoun !== -1 || lacksTarget || isShort) && sentences.every(isPlausible) ? sentences : null;
 }
 
-function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): Simple {
+function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): SimpleSentence {
   // If a sentence names one cluster, all its commands use it: none may run in another by default.
   const clusters = scanned.mentions.filter(
     (mention) =>

@@ -1,21 +1,21 @@
 // Says which of a sentence's times and conditions belong to which of its commands.
 
-import type { Timed } from "../../../dispatch/parse/times.ts";
+import type { TimePhrase } from "../../../dispatch/parse/times.ts";
 import { parseHour } from "./ranges.ts";
 import { withClasses } from "./samples.ts";
 import type { Segment } from "./segments.ts";
-import type { Simple } from "./simple-sentences.ts";
+import type { SimpleSentence } from "./simple-sentences.ts";
 import { reportMarkers } from "./vocabulary.ts";
 
 /**
  * A condition applies to all commands. A command without its own time takes the previous command's, or else the next one's,
  * unless it says “now” or the next follows “then”. So nothing that was meant for later is offered to run at once.
  */
-export function timesOfEach(
-  waits: readonly Timed[],
+export function assignTimes(
+  waits: readonly TimePhrase[],
   segments: readonly Segment[],
-  requests: readonly Simple[],
-): (simple: Simple) => readonly Timed[] {
+  requests: readonly SimpleSentence[],
+): (simple: SimpleSentence) => readonly TimePhrase[] {
   const conditions = waits.filter(({ kind }) => kind !== "time");
   const ordered = segments.filter((segment) => requests.some(({ item }) => item.segment === segment));
   const placed = waits.flatMap((time) =>
@@ -26,12 +26,12 @@ export function timesOfEach(
   const timesByCommand = ordered.map((_, position) => {
     const times = placed.filter((entry) => entry.at === position).map(({ time }) => time);
     const isAfterTimed = placed.some((entry) => entry.at !== -1 && stepNumber(entry.at) < stepNumber(position));
-    const followsOther = ({ text }: Timed): boolean =>
+    const followsOther = ({ text }: TimePhrase): boolean =>
       (position > 0 && delayPattern.test(text)) ||
       (stepNumber(position) > 0 && /^after /i.test(text)) ||
       (isAfterTimed && /^in \S+ /i.test(text));
     // The delay counts from another change, and nobody knows when that will be approved.
-    return times.map((time): Timed => (followsOther(time) ? { ...time, kind: "condition" } : time));
+    return times.map((time): TimePhrase => (followsOther(time) ? { ...time, kind: "condition" } : time));
   });
   return ({ item }) => {
     const position = ordered.indexOf(item.segment);
@@ -54,7 +54,7 @@ const delayPattern =
   /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
 
 /** The index in `ordered` of the command that the time belongs to, or -1. */
-function findOwnerIndex(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
+function findOwnerIndex(time: TimePhrase, segments: readonly Segment[], ordered: readonly Segment[]): number {
   const segment = segments.findLast(({ from }) => from < time.from) ?? segments[0];
   if (segment === undefined) return -1;
   const last = segment.words.at(-1);
@@ -88,12 +88,12 @@ const isReport = ({ words }: Segment): boolean =>
 const bareClockPattern = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
 
 /** Returns NaN unless the times begin with a time of day. */
-function startHour([time]: readonly Timed[]): number {
+function startHour([time]: readonly TimePhrase[]): number {
   const [, clock] = /^(?:at |from |around )?(\d\d?(?![\d-]).*)/i.exec(time?.text ?? "") ?? [];
   return clock === undefined ? Number.NaN : parseHour(clock);
 }
 
-const findDay = (times: readonly Timed[]): string =>
+const findDay = (times: readonly TimePhrase[]): string =>
   times
     .map(({ text }) =>
       text.replace(/\b(?:at |around |from )\d[\d:.]*(?: ?[ap]m)?|\b\d\d?(?::\d\d| ?[ap]m)\w*/i, "").trim(),
@@ -102,7 +102,10 @@ const findDay = (times: readonly Timed[]): string =>
     .trim();
 
 /** Shares the day in “a tomorrow at 9:00 and b at 10:00”. `others` are in order of preference. */
-function withInheritedDay(others: readonly (readonly Timed[])[], ownTimes: readonly Timed[]): readonly Timed[] {
+function withInheritedDay(
+  others: readonly (readonly TimePhrase[])[],
+  ownTimes: readonly TimePhrase[],
+): readonly TimePhrase[] {
   const day = others.map(findDay).find((text) => text !== "" && !/^in /i.test(text) && !delayPattern.test(text));
   const [time, ...more] = ownTimes;
   const lacksDay = time !== undefined && more.length === 0 && bareClockPattern.test(time.text) && day !== undefined;

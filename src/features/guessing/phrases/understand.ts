@@ -57,11 +57,11 @@ export interface PhraseContext {
 
 export function understand(text: string, context: PhraseContext): Understood {
   // A quotation is somebody else's words.
-  if (text.startsWith(">")) return nothing;
+  if (text.startsWith(">")) return noMatch;
   const readings = rankReadings(text, context);
   const [best, next] = readings;
-  if (best === undefined) return nothing;
-  if (isTypoOfChange(best)) return { ...nothing, ifTypo: best.isWhole && best.isComplete ? best.command : null };
+  if (best === undefined) return noMatch;
+  if (isTypoOfChange(best)) return { ...noMatch, ifTypo: best.isWhole && best.isComplete ? best.command : null };
   const contenders = readings.filter(
     (reading) => !isTypoOfChange(reading) && best.score - reading.score <= maxScoreGap,
   );
@@ -82,7 +82,7 @@ export function understand(text: string, context: PhraseContext): Understood {
   };
 }
 
-export const nothing: Understood = {
+export const noMatch: Understood = {
   commands: [],
   leftOut: [],
   isChange: false,

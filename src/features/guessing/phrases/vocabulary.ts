@@ -85,7 +85,7 @@ export const expansions: ReadonlyMap<string, string> = new Map(
     .map((pair) => [pair.split(":")[0] ?? "", (pair.split(":")[1] ?? "").replaceAll("+", " ")]),
 );
 
-export const endings: readonly (readonly [RegExp, string])[] = [
+export const contractionEndings: readonly (readonly [RegExp, string])[] = [
   [/n't$/, " not"],
   [/(?<=^(?:what|who|how|where|when|why|it|that|there|he|she|everything))'s$/, " is"],
   [/'re$/, " are"],

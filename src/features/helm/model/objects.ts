@@ -24,7 +24,10 @@ interface ManifestPair {
 
 type OldAndNext = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects" | "isServerSide">>>;
 
-export async function touchedBy(found: FoundRelease, sides: OldAndNext): Promise<readonly TouchedObject[] | Refusal> {
+export async function previewTouchedObjects(
+  found: FoundRelease,
+  sides: OldAndNext,
+): Promise<readonly TouchedObject[] | Refusal> {
   const pairs = new Map<string, ManifestPair>();
   for (const side of ["old", "next"] as const)
     for (const content of sides[side].objects) {

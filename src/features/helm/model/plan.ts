@@ -12,10 +12,10 @@ import type { Draft, Goal, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { previewChange, type TouchedObject, toObjectRef, touchedBy } from "./objects.ts";
+import { previewChange, previewTouchedObjects, type TouchedObject, toObjectRef } from "./objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, releaseSecretRef } from "./release.ts";
-import { placesTouched, sameAs } from "./same-as.ts";
+import { equivalentHelmCommands, placesTouched } from "./same-as.ts";
 
 /** A chart may hold any kind, so the admin lists the allowed kinds. Secrets are allowed only if they are listed. */
 export const helmAccess: readonly AccessRule[] = [
@@ -26,7 +26,7 @@ export interface ChangeableRelease extends FoundRelease {
   readonly current: ReleaseContent;
 }
 
-export async function findChangeable(ports: HelmPorts, args: ReleaseArgs): Promise<ChangeableRelease | Refusal> {
+export async function findChangeableRelease(ports: HelmPorts, args: ReleaseArgs): Promise<ChangeableRelease | Refusal> {
   const found = await findRelease(ports, args);
   if (isRefusal(found)) return found;
   const current = checkNotPending(found) ?? (await found.helm.content(found.newest));
@@ -47,7 +47,7 @@ interface ReleaseSpec extends Pick<ReleaseChange, "action" | "base" | "set" | "a
 
 export async function planRelease(found: ChangeableRelease, spec: ReleaseSpec): Promise<Draft | Refusal> {
   const { action, next, title } = spec;
-  const all = action === "test" ? [] : await touchedBy(found, { old: found.current, next });
+  const all = action === "test" ? [] : await previewTouchedObjects(found, { old: found.current, next });
   if (isRefusal(all)) return all;
   const hooks = await releaseHooks(found, spec);
   if (isRefusal(hooks)) return hooks;
@@ -120,7 +120,7 @@ function releaseChange(
     hooks: hooks.map(withShown),
     unchanged: all.filter((touched) => !changed.includes(touched)).map(({ change }) => change.object),
     places: places.some((place) => place.namespace === namespace) ? places : [...places, secretPlace],
-    sameAs: sameAs(spec.action, [...changed, ...hookObjects], environment),
+    sameAs: equivalentHelmCommands(spec.action, [...changed, ...hookObjects], environment),
   };
 }
 

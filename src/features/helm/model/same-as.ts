@@ -15,7 +15,7 @@ export function placesTouched({ change, liveLabels }: TouchedObject, environment
   return states.flatMap((state) => placesOfChange(state, environment));
 }
 
-export function sameAs(
+export function equivalentHelmCommands(
   action: ReleaseChange["action"],
   changed: readonly TouchedObject[],
   environment: string,

@@ -113,7 +113,7 @@ export function hideUnchecked(text: string): string {
   return shown.join(",");
 }
 
-export interface Merged {
+export interface MergedSettings {
   readonly assignments: readonly Assignment[];
   readonly applied: readonly Setting[];
   /** The settings that a later setting replaces. */
@@ -121,7 +121,7 @@ export interface Merged {
 }
 
 /** Helm applies each `--set` in order, then each `--set-string`, so pass them in that order. */
-export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
+export function mergeSettings(all: readonly Setting[]): MergedSettings | Refusal {
   let applied: readonly Setting[] = [];
   let values: JsonObject = {};
   for (const next of all) {

@@ -9,9 +9,9 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { chartHighlights, chartRisks } from "./chart-version.ts";
 import { type ChangeableRelease, checkDeployed, planRelease } from "./plan.ts";
-import { checkNoCredential, type Merged, type Setting } from "./set-values.ts";
+import { checkNoCredential, type MergedSettings, type Setting } from "./set-values.ts";
 
-export interface Upgrade extends Merged {
+export interface Upgrade extends MergedSettings {
   /** All settings, including the overridden ones. */
   readonly settings: readonly Setting[];
   /** The arguments of `helm upgrade` that name the release, and `version`. */
@@ -23,7 +23,7 @@ export interface Upgrade extends Merged {
 }
 
 /** A request for the stored chart keeps it, even if a repository was configured meanwhile. */
-export function repositoriesFor(
+export function upgradeRepositories(
   systems: Systems,
   { cluster, newest }: ChangeableRelease,
   approved: readonly Change[],

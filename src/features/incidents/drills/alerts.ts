@@ -7,7 +7,7 @@ import type { TemporaryChange } from "../../../core/records/temporary-change.ts"
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { actionContext, announcementChannel } from "../declare.ts";
-import { findRealIncident, settleMs } from "../model/drill.ts";
+import { drillSettleMs, findRealIncident } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
 import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 
@@ -19,7 +19,7 @@ export async function handOverAlerts(
 ): Promise<boolean> {
   if (endedAt === null) return false;
   if (alerts.firing === 0) return true;
-  if (deps.clock.now() < endedAt + settleMs) return false;
+  if (deps.clock.now() < endedAt + drillSettleMs) return false;
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);
   const context = actionContext(deps, account === undefined ? as.person : accountPerson(account, config.timeZone));

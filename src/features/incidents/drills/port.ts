@@ -10,7 +10,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { checkNoTemporaryChange } from "../../../dispatch/temporary/record.ts";
 import { endDrillStep, findRealIncident } from "../model/drill.ts";
 import type { Drills } from "../model/drills-port.ts";
-import { findToChange } from "../record/find.ts";
+import { findIncidentToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 
 /** `drills` searches this many of the newest incidents. */
@@ -54,7 +54,7 @@ async function findDrill(
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
   if (typedId !== undefined || commandContext.incident?.isDrill === true)
-    return findToChange(deps, typedId, commandContext);
+    return findIncidentToChange(deps, typedId, commandContext);
   const running = (await ongoingIncidents(deps.store)).filter(isPublicDrill);
   const [first] = running;
   if (first === undefined) return refuse("no-such-incident", "No drill is running.", "List past drills: `/ops drills`");

@@ -11,22 +11,26 @@ import { actionContext } from "../declare.ts";
 import { followUpId } from "../model/follow-ups/format.ts";
 import { actOnFollowUp, addFollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
-import { findIncident, findToChange } from "../record/find.ts";
+import { findIncident, findIncidentToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
-import { asIncidentStep, followUpIn } from "./store.ts";
+import { applyFollowUpStep, findFollowUp } from "./store.ts";
 
 const maxIncidents = 500;
 
 export function followUpsPort(deps: Deps): FollowUps {
   return {
     async add(id, newFollowUp, commandContext) {
-      const found = await checkOwnerAccess(deps, await findToChange(deps, id, commandContext), newFollowUp.owner);
+      const found = await checkOwnerAccess(
+        deps,
+        await findIncidentToChange(deps, id, commandContext),
+        newFollowUp.owner,
+      );
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
         const step = addFollowUpStep(incident, newFollowUp, actionContext(deps, commandContext.person));
-        return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
+        return isRefusal(step) ? step : applyFollowUpStep(deps, tx, incident, step);
       });
-      return isRefusal(stored) ? stored : followUpIn(stored, stored.followUps?.length ?? 0);
+      return isRefusal(stored) ? stored : findFollowUp(stored, stored.followUps?.length ?? 0);
     },
     async act({ incident: id, number }, act, commandContext) {
       const found = await checkOwnerAccess(
@@ -36,11 +40,11 @@ export function followUpsPort(deps: Deps): FollowUps {
       );
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
-        const entry = followUpIn(incident, number);
+        const entry = findFollowUp(incident, number);
         const step = isRefusal(entry) ? entry : actOnFollowUp(entry, act, actionContext(deps, commandContext.person));
-        return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
+        return isRefusal(step) ? step : applyFollowUpStep(deps, tx, incident, step);
       });
-      return isRefusal(stored) ? stored : followUpIn(stored, number);
+      return isRefusal(stored) ? stored : findFollowUp(stored, number);
     },
     list: (scope, commandContext) => listFollowUps(deps, scope, commandContext),
   };

@@ -14,7 +14,7 @@ import { ownerMessage } from "../model/follow-ups/format.ts";
 import type { FollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import type { IncidentStep } from "../model/step.ts";
 
-export function followUpIn(incident: Incident, number: number): IncidentFollowUp | Refusal {
+export function findFollowUp(incident: Incident, number: number): IncidentFollowUp | Refusal {
   const followUp = incident.followUps?.find((item) => item.number === number);
   return followUp === undefined
     ? refuse(
@@ -32,7 +32,7 @@ export function parseFollowUpJob({ id }: Job): { readonly number: number; readon
 }
 
 /** Call this inside the transaction of `changeIncident`. */
-export async function asIncidentStep(
+export async function applyFollowUpStep(
   deps: Deps,
   tx: Tx,
   before: Incident,

@@ -10,10 +10,10 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { followUpId, ticketDraft } from "../model/follow-ups/format.ts";
-import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
+import { type FollowUpStep, ticketSettleMs } from "../model/follow-ups/lifecycle.ts";
 import { auditTimelineEntry, changeIncident } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
-import { asIncidentStep, parseFollowUpJob } from "./store.ts";
+import { applyFollowUpStep, parseFollowUpJob } from "./store.ts";
 
 const pollMs = 15 * minuteMs;
 
@@ -64,7 +64,7 @@ async function advanceTicket(task: TicketTask): Promise<number> {
   );
   if (isRefusal(found)) return handleRefusal(task, found);
   if (found !== null) return recordFiled(task, found);
-  if (sent !== null && now < sent.at + settleMs) return minuteMs;
+  if (sent !== null && now < sent.at + ticketSettleMs) return minuteMs;
   if (sent === null || !server.tracker.searchLags) return createTicket(task);
   return recordProblem(
     task,
@@ -164,7 +164,7 @@ async function updateFiling(
         ? await decide({ incident, followUp }, tx)
         : null;
     stored = step === null ? null : { incident, followUp: step.followUp };
-    return step === null ? null : asIncidentStep(deps, tx, incident, step);
+    return step === null ? null : applyFollowUpStep(deps, tx, incident, step);
   });
   return stored;
 }

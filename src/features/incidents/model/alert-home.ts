@@ -5,13 +5,13 @@ import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { incidentSubject } from "./alerts.ts";
-import { schedulesFor } from "./due.ts";
-import { isAboutTheSame, maxIncidentTitleLength } from "./open.ts";
+import { escalationSchedules } from "./due.ts";
+import { hasSameSubject, maxIncidentTitleLength } from "./open.ts";
 
-export type AlertHome = Pick<Incident, "title" | "service"> & Partial<Pick<Incident, "alert">>;
+export type IncidentForAlert = Pick<Incident, "title" | "service"> & Partial<Pick<Incident, "alert">>;
 
 /** Alerts with the same key go to the same incident. */
-export function homeKey(alert: FiredAlert): string {
+export function alertGroupingKey(alert: FiredAlert): string {
   const { cluster, unknownCluster, namespace, exporterNamespace = "", workload, name, object } = alert;
   const subject = workload ?? (object?.kind === "Address" ? object.name : name);
   return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${subject} ${exporterNamespace}`;
@@ -19,30 +19,30 @@ export function homeKey(alert: FiredAlert): string {
 
 /** Alerts of machines have no namespace, but their exporters may be those of different teams. Each team must be called. */
 export function hasSameSchedules(
-  { service, alert: first }: AlertHome,
+  { service, alert: first }: IncidentForAlert,
   alert: FiredAlert,
   config: IncidentsConfig,
 ): boolean {
   if (!first || service?.namespace !== null) return true;
   const [firstSchedules, newSchedules] = [first, alert].map((fired) =>
-    schedulesFor({ service, alert: fired }, config).join(),
+    escalationSchedules({ service, alert: fired }, config).join(),
   );
   return firstSchedules === newSchedules;
 }
 
-export function takesAlert(incident: AlertHome, alert: FiredAlert): boolean {
+export function takesAlert(incident: IncidentForAlert, alert: FiredAlert): boolean {
   const subject = incidentSubject(alert);
   const [a, b] = [incident.service, subject.service];
   if (a === null || b === null) return a === b && incident.title === subject.title;
   if (a.cluster !== b.cluster) return false;
-  if (a.name !== null) return a.name === b.name && isAboutTheSame(incident, subject);
+  if (a.name !== null) return a.name === b.name && hasSameSubject(incident, subject);
   if (matchesOldGrouping(incident, alert)) return true;
   const isSameTitle = incident.title === oneLine(subject.title, maxIncidentTitleLength);
   return b.name === null && a.namespace === b.namespace && (isSameTitle || matchesTitle(incident.title, alert));
 }
 
 /** Older versions grouped by the alert's name and the `namespace` label if they knew no workload. */
-function matchesOldGrouping({ alert: first, title, service }: AlertHome, alert: FiredAlert): boolean {
+function matchesOldGrouping({ alert: first, title, service }: IncidentForAlert, alert: FiredAlert): boolean {
   if (!first || first.object !== undefined || title !== alert.name) return false;
   return service?.namespace === (alert.exporterNamespace ?? alert.namespace);
 }

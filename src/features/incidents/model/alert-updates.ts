@@ -9,7 +9,7 @@ import type { Flapping, Incident } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { hourMs } from "../../../core/time/duration.ts";
-import { alertMessage, formatFirst } from "./alerts.ts";
+import { alertMessage, formatFirstFive } from "./alerts.ts";
 import { commandButton } from "./message-parts.ts";
 
 /** After this long without a change, the next change is announced again. */
@@ -55,7 +55,7 @@ function joinedMessage(newAlerts: ReadonlyMap<string, FiredAlert>): readonly Mes
   const [first, second] = newAlerts.values();
   if (first === undefined) return [];
   if (second === undefined) return [alertMessage(first)];
-  return [notice("warn", [`${newAlerts.size} more alerts began to fire: ${formatFirst([...newAlerts.keys()])}.`])];
+  return [notice("warn", [`${newAlerts.size} more alerts began to fire: ${formatFirstFive([...newAlerts.keys()])}.`])];
 }
 
 function countRefires({ flapping }: Incident, refired: readonly JoiningAlert[], now: number): Flapping {
@@ -93,14 +93,14 @@ const hasNoFiringAlerts = ({ alerts, truncatedGroups = [] }: Incident): boolean 
 
 const resolveButton = ({ id }: Incident) => commandButton("Resolve", `incident resolve ${id}`);
 
-export function allClear(incident: Incident): readonly Message[] {
+export function allClearMessages(incident: Incident): readonly Message[] {
   if (!hasNoFiringAlerts(incident) || !isOngoing(incident)) return [];
   return [notice("ok", [`No alert of ${incident.id} fires any more.`], [resolveButton(incident)])];
 }
 
 /** This message is edited at each change. */
 export function flappingMessage(incident: Incident, { since, alerts }: Flapping): Message {
-  const counts = formatFirst(
+  const counts = formatFirstFive(
     alerts.map(({ says, returns }) => `${says} came back ${counted(returns, "time", "times")}`),
   );
   const { id, alerts: count } = incident;

@@ -78,7 +78,7 @@ const severityAlertName = (source: SeveritySource): string | null =>
   source.kind === "alert" && source.hasStopped !== true ? source.name : null;
 
 /** An alert raises the severity. It never lowers it, and never overrules a person. */
-export function withWorst(incident: Incident, worst: RatedAlert, now: number): IncidentStep {
+export function withWorstAlert(incident: Incident, worst: RatedAlert, now: number): IncidentStep {
   const next = { ...incident, alert: incident.alert ?? worst.alert };
   if (incident.severityBy.kind === "person" || severityRank(worst) >= severityRank(incident)) return { incident: next };
   const text = `Alert ${worst.alert.name} ${worst.severityBy.kind === "alert" ? "sets" : "proposes"} the severity ${worst.severity}.`;
@@ -89,7 +89,11 @@ export function withWorst(incident: Incident, worst: RatedAlert, now: number): I
  * Counts the firing alerts that set the severity. `serviceAlerts` are new alerts about the incident's own service. One alert
  * name can fire once for each pod.
  */
-export function withSettingAlerts(before: Incident, after: Incident, serviceAlerts: readonly FiredAlert[]): Incident {
+export function withSeverityAlertCount(
+  before: Incident,
+  after: Incident,
+  serviceAlerts: readonly FiredAlert[],
+): Incident {
   const name = severityAlertName(after.severityBy);
   if (name === null) return after;
   const earlier = name === severityAlertName(before.severityBy) ? (before.settingAlerts ?? 0) : 0;
@@ -117,22 +121,22 @@ export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAler
 }
 
 /** Formats alerts as `Alerts HighErrorRate (3), PodDown`. */
-export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string {
+export function formatAlertNames(alerts: readonly Pick<FiredAlert, "name">[]): string {
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
   );
-  return `${plural(alerts.length, "Alert")} ${formatFirst(names)}`;
+  return `${plural(alerts.length, "Alert")} ${formatFirstFive(names)}`;
 }
 
 /** Returns ` for node a, node b`. Empty if the alerts name only a service, which the incident already names. */
-export function alertObjects(alerts: readonly Pick<FiredAlert, "object">[]): string {
+export function formatAlertObjects(alerts: readonly Pick<FiredAlert, "object">[]): string {
   const objectNames = alerts.flatMap(({ object }) =>
     object && !["Service", "Workload"].includes(object.kind) ? [formatAlertObject(object)] : [],
   );
-  return objectNames.length === 0 ? "" : ` for ${formatFirst([...new Set(objectNames)])}`;
+  return objectNames.length === 0 ? "" : ` for ${formatFirstFive([...new Set(objectNames)])}`;
 }
 
-export const formatFirst = (texts: readonly string[]): string =>
+export const formatFirstFive = (texts: readonly string[]): string =>
   `${texts.slice(0, 5).join(", ")}${texts.length > 5 ? ` and ${texts.length - 5} more` : ""}`;
 
 export function alertBookmarks(alert: FiredAlert | null): readonly Bookmark[] {
@@ -152,7 +156,7 @@ export function plottedQuery(rule: string): { readonly query: string; readonly b
 
 export function alertMessage(alert: FiredAlert): Message {
   const links = alertBookmarks(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
-  const text = `${alertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
+  const text = `${formatAlertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
   return message(`Alert ${alert.name}${text}`, [
     { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), text] },
     ...(alert.description === undefined ? [] : [{ kind: "text", text: [alert.description] } as const]),

@@ -9,15 +9,15 @@ import { incidentSubject } from "./alerts.ts";
 import { candidateNames } from "./open.ts";
 
 /** Whether the incident's service is still the one that its alert names. It is not once somebody has set another. */
-export const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
+export const hasAlertService = ({ alert, service }: Incident): boolean =>
   alert !== null && isDeepStrictEqual(incidentSubject(alert).service, service);
 
 export function incidentObject(incident: Incident): AlertObject | null {
-  return isOfOwnAlert(incident) ? (incident.alert?.object ?? null) : null;
+  return hasAlertService(incident) ? (incident.alert?.object ?? null) : null;
 }
 
 /** A node's diagnosis also includes the faults of its pods. A fault of the node itself contains the node's name. */
-export function isOtherCause(incident: Incident, cause: string | null): boolean {
+export function isCauseOfOtherObject(incident: Incident, cause: string | null): boolean {
   const object = incidentObject(incident);
   return (
     cause !== null &&
@@ -32,7 +32,8 @@ export function diagnosedTargets(incident: Incident): readonly string[] | null {
   const object = incidentObject(incident);
   if (service === null) return null;
   // An alert that names nothing at all is about one part of the cluster, and the bot can't tell which.
-  if (service.name === null && object === null) return isOfOwnAlert(incident) && service.namespace === null ? [] : null;
+  if (service.name === null && object === null)
+    return hasAlertService(incident) && service.namespace === null ? [] : null;
   const serviceTargets = service.name === null ? [] : [serviceText(service)];
   if (object === null || !isClusterObject(object)) return serviceTargets;
   const targetWithKind = (kind: string, name: string | null) =>

@@ -9,16 +9,16 @@ import type { Request } from "../../../core/records/request.ts";
 import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { drillResults, drillTimes } from "./drill-messages.ts";
-import { isAboutTheSame } from "./open.ts";
+import { hasSameSubject } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
 /** After a drill, pods get this long to become ready and alerts to stop. It is twice Alertmanager's default group_interval. */
-export const settleMs = 10 * minuteMs;
+export const drillSettleMs = 10 * minuteMs;
 
 export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Service => ({ cluster, namespace, name });
 
 export function findRealIncident(open: readonly Incident[], object: ObjectRef): Incident | undefined {
-  return open.find((item) => !item.isDrill && isAboutTheSame(item, { title: "", service: serviceOfObject(object) }));
+  return open.find((item) => !item.isDrill && hasSameSubject(item, { title: "", service: serviceOfObject(object) }));
 }
 
 /** The bot's own diagnosis is instant and shows nothing about the team, so the team's first proposed change counts instead. */
@@ -48,7 +48,7 @@ export function drillStep(stored: Incident, { ending, outcome, isReady }: Fault,
   const drill = { ...before, mendedAt, recoveredAt: before.recoveredAt ?? (isReady ? now : null) };
   const measured = { ...stored, drill };
   const step = ending !== null && isOngoing(stored) ? endDrillStep(measured, ending.why, now) : { incident: measured };
-  if (ending === null || outcome === null || (!isReady && now < outcome.at + settleMs))
+  if (ending === null || outcome === null || (!isReady && now < outcome.at + drillSettleMs))
     return JSON.stringify(step.incident) === JSON.stringify(stored) ? null : step;
   const result = `${outcome.says} ${isReady ? "Its pods are ready." : "Its pods are NOT confirmed ready. Check the service."}`;
   const incident = { ...step.incident, drill: { ...drill, result } };

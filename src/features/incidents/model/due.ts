@@ -5,7 +5,7 @@ import { isOngoing } from "../../../core/records/incident-status.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { firstMomentAt, toZonedTime } from "../../../core/time/zone.ts";
 
-export function schedulesFor(
+export function escalationSchedules(
   { service, alert }: Pick<Incident, "service" | "alert">,
   { escalation }: IncidentsConfig,
 ): readonly string[] {
@@ -34,7 +34,8 @@ export function escalationDue(incident: Incident, config: IncidentsConfig): numb
   const { steps, at } = incident.escalation;
   if (!isOngoing(incident)) return null;
   if (steps === 0) return at;
-  if (incident.roles.lead !== undefined || steps > Math.max(1, schedulesFor(incident, config).length)) return null;
+  if (incident.roles.lead !== undefined || steps > Math.max(1, escalationSchedules(incident, config).length))
+    return null;
   return responseDue(at, incident.severity, config);
 }
 

@@ -6,21 +6,21 @@ import { serviceText } from "../../../core/records/incident-status.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { momentText } from "../../../core/time/zone.ts";
 
-export interface Times {
+export interface ResponseTimes {
   readonly count: number;
   /** Medians, counted from the declaration; null if no incident got that far. */
   readonly acknowledgeMs: number | null;
   readonly resolveMs: number | null;
 }
 
-export interface Figure extends Times {
+export interface Figure extends ResponseTimes {
   /** Such as `2026-12`. */
   readonly month: string;
   readonly service: string;
 }
 
 /** Private incidents are left out of totals too, because their times could be worked out from the others. */
-export const isCounted = ({ isDrill, isPrivate, state }: Incident): boolean =>
+export const countsInFigures = ({ isDrill, isPrivate, state }: Incident): boolean =>
   !isDrill && !isPrivate && state !== "merged";
 
 function median(values: readonly number[]): number | null {
@@ -29,7 +29,7 @@ function median(values: readonly number[]): number | null {
   return low === undefined || high === undefined ? null : (low + high) / 2;
 }
 
-export function responseTimes(incidents: readonly Incident[]): Times {
+export function responseTimes(incidents: readonly Incident[]): ResponseTimes {
   const medianTimeTo = (key: "acknowledgedAt" | "endedAt") =>
     median(incidents.flatMap((incident) => (incident[key] === null ? [] : [incident[key] - incident.declaredAt])));
   return { count: incidents.length, acknowledgeMs: medianTimeTo("acknowledgedAt"), resolveMs: medianTimeTo("endedAt") };

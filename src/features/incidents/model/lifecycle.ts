@@ -8,13 +8,13 @@ import { isOngoing, serviceText } from "../../../core/records/incident-status.ts
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { tickManually, withChecklist } from "./checklist.ts";
-import { schedulesFor } from "./due.ts";
-import { leadButton, lengthText, updateButton } from "./message-parts.ts";
+import { escalationSchedules } from "./due.ts";
+import { formatRoundedDuration, leadButton, updateButton } from "./message-parts.ts";
 import { inNewChannel } from "./open.ts";
 import type { IncidentAct } from "./port.ts";
 import type { IncidentActionContext, IncidentStep, NewTimelineEntry } from "./step.ts";
 import { withPeople } from "./step.ts";
-import { openWork } from "./summary.ts";
+import { handOverParts } from "./summary.ts";
 
 export function applyAct(incident: Incident, act: IncidentAct, context: IncidentActionContext): IncidentStep | Refusal {
   if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))
@@ -85,7 +85,7 @@ export function applyAct(incident: Incident, act: IncidentAct, context: Incident
 
 /** Restarts the escalation at its first schedule if the escalation path changed. */
 function withEscalationReset(next: Incident, before: Incident, { config, now }: IncidentActionContext): Incident {
-  const isSame = schedulesFor(next, config).join() === schedulesFor(before, config).join();
+  const isSame = escalationSchedules(next, config).join() === escalationSchedules(before, config).join();
   return isSame ? next : { ...next, escalation: { steps: 0, at: now } };
 }
 
@@ -125,7 +125,7 @@ function assignRoleStep(
   const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
   const notified = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
   const announcement = notice("info", [...notified.flatMap(({ userId }) => [person(userId), " "]), text]);
-  const handOver = before === undefined ? [] : openWork(next);
+  const handOver = before === undefined ? [] : handOverParts(next);
   return {
     incident: next,
     happened: [{ kind: "role", text }],
@@ -135,7 +135,7 @@ function assignRoleStep(
 
 function resolveStep(incident: Incident, comment: string, { by, now, config }: IncidentActionContext): IncidentStep {
   const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
-  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, comment);
+  const text = withComment(`${by.name} resolved it after ${formatRoundedDuration(now - incident.startedAt)}`, comment);
   const resolved = notice("ok", [text], [updateButton(next)]);
   const { firing } = incident.alerts;
   const footnote: Text = [
@@ -144,7 +144,7 @@ function resolveStep(incident: Incident, comment: string, { by, now, config }: I
       : `Alerts that still fire: ${firing}. ${incident.isDrill ? "If they go on, they open a real incident" : "They open no new incident"}. `,
     ...(incident.room.channelId === null
       ? []
-      : [`This channel will be archived in ${lengthText(config.archiveAfterMs)}. `]),
+      : [`This channel will be archived in ${formatRoundedDuration(config.archiveAfterMs)}. `]),
     "If the trouble is back: ",
     code(incident.isDrill ? "/ops incident" : `/ops incident reopen ${incident.id}`),
   ];

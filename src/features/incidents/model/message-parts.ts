@@ -47,7 +47,7 @@ export function channelTopic(incident: Incident): string {
 }
 
 /** Formats a duration. Seconds are shown only in the first minute. */
-export const lengthText = (ms: number): string =>
+export const formatRoundedDuration = (ms: number): string =>
   formatDuration(ms < 60_000 ? ms : Math.floor(ms / minuteMs) * minuteMs);
 
 export function entryText({ kind, by, text, editedAt, isDeleted }: TimelineEntry): string {

@@ -89,7 +89,7 @@ function newChannelRecord(
 }
 
 /** Compares the services, and falls back on the titles if a service is not known. */
-export function isAboutTheSame(
+export function hasSameSubject(
   first: Pick<Incident, "title" | "service">,
   second: Pick<Incident, "title" | "service">,
 ): boolean {

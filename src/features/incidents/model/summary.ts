@@ -7,20 +7,20 @@ import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { formatFirst } from "./alerts.ts";
+import { formatFirstFive } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
-import { impactText, pastText } from "./impact/text.ts";
+import { impactText, worstImpactText } from "./impact/text.ts";
 import {
   commandButton,
   entryText,
+  formatRoundedDuration,
   headline,
   incidentChannelSpan,
   incidentIcon,
   joinButton,
   leadButton,
   leadName,
-  lengthText,
   looksRecovered,
   updateButton,
   zonedText,
@@ -45,7 +45,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
         bold(headline(incident)),
         endedAt === null ? " since " : " from ",
         time(startedAt),
-        endedAt === null ? "" : `, for ${lengthText(endedAt - startedAt)}`,
+        endedAt === null ? "" : `, for ${formatRoundedDuration(endedAt - startedAt)}`,
       ],
     },
     ...drillParts(incident),
@@ -60,7 +60,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
           ? `${alerts.firing} of the ${alerts.all} delivered firing; Alertmanager left more out`
           : `${alerts.firing} of ${alerts.all} firing`,
     ),
-    ...(toldAlerts.length > 1 ? [{ kind: "small", text: [`So far: ${formatFirst(toldAlerts)}`] } as const] : []),
+    ...(toldAlerts.length > 1 ? [{ kind: "small", text: [`So far: ${formatFirstFive(toldAlerts)}`] } as const] : []),
     ...line("Next update", isOngoing(incident) ? ["due ", time(updateDue(incident, config))] : null),
     ...buttonRow(summaryButtons(incident)),
     { kind: "small", text: footer(incident) },
@@ -85,7 +85,7 @@ function impactLines(incident: Incident): readonly Part[] {
   const lineUnlessInTitle = (label: string, text: string | null) => line(label, isInTitle(title, text) ? null : text);
   if (measured === undefined) return lineUnlessInTitle(hasRecovered(incident) ? "Earlier impact" : "Impact", impact);
   // Nothing is measured after the end.
-  if (!isOngoing(incident)) return lineUnlessInTitle("Earlier impact", pastText(measured) ?? impact);
+  if (!isOngoing(incident)) return lineUnlessInTitle("Earlier impact", worstImpactText(measured) ?? impact);
   return [
     ...lineUnlessInTitle("Impact", impactText(measured)),
     ...(measured.metric === null ? lineUnlessInTitle("Earlier impact", impact) : []),
@@ -175,7 +175,7 @@ export function callMessage(incident: Incident, text: string): Message {
 }
 
 /** The findings, last update and open checklist items, for a person who takes over or joins late. */
-export function openWork(incident: Incident): readonly Part[] {
+export function handOverParts(incident: Incident): readonly Part[] {
   const open = (incident.checklist?.items ?? [])
     .filter(({ tickedBy }) => tickedBy === undefined)
     .map(({ title }) => title);
@@ -186,12 +186,12 @@ export function openWork(incident: Incident): readonly Part[] {
   ];
 }
 
-export function catchUp(incident: Incident, recent: readonly TimelineEntry[], now: number): Message {
-  const first = `You come in after ${lengthText(now - incident.startedAt)}: ${headline(incident)}`;
+export function catchUpMessage(incident: Incident, recent: readonly TimelineEntry[], now: number): Message {
+  const first = `You come in after ${formatRoundedDuration(now - incident.startedAt)}: ${headline(incident)}`;
   return message(first, [
     { kind: "text", icon: "info", text: [bold(first)] },
     ...line("Lead", incident.roles.lead?.name ?? "nobody yet"),
-    ...openWork(incident),
+    ...handOverParts(incident),
     ...recent.map((entry): Part => ({ kind: "small", text: [time(entry.at), ` ${oneLine(entryText(entry), 300)}`] })),
     ...buttonRow([commandButton("Timeline", `incident timeline ${incident.id}`)]),
   ]);
@@ -202,8 +202,8 @@ export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): 
   const { state, latest, startedAt, endedAt, measured } = incident;
   const began = zonedText(startedAt, timeZone);
   if (endedAt !== null) {
-    const past = measured === undefined ? null : pastText(measured);
-    return `This is resolved. It lasted ${lengthText(endedAt - startedAt)}, from ${began}.${past === null ? "" : ` ${past}.`}`;
+    const past = measured === undefined ? null : worstImpactText(measured);
+    return `This is resolved. It lasted ${formatRoundedDuration(endedAt - startedAt)}, from ${began}.${past === null ? "" : ` ${past}.`}`;
   }
   const impact = measured === undefined ? (hasRecovered(incident) ? null : incident.impact) : impactText(measured);
   const figures = impact === null ? "" : ` ${looksRecovered(incident) ? "" : "Impact: "}${impact}.`;
@@ -216,7 +216,7 @@ export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): 
 /** Tells the recipients of the last update that the incident has ended or was reopened, because that update is now wrong. */
 export function stateUpdate(incident: Incident): Message {
   const { id, startedAt, endedAt, mergedInto } = incident;
-  const ended = `It is resolved after ${lengthText((endedAt ?? startedAt) - startedAt)}.`;
+  const ended = `It is resolved after ${formatRoundedDuration((endedAt ?? startedAt) - startedAt)}.`;
   const message = endedAt === null ? "It is open again." : mergedInto === null ? ended : `It goes on in ${mergedInto}.`;
   const icon = mergedInto === null ? incidentIcon(incident) : "info";
   const update = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${message}`]);

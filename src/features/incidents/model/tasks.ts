@@ -92,7 +92,7 @@ export function evidenceKey({ room, openedAt, service }: Incident): string {
 }
 
 /** The id includes the revision, because a job that is stored while one with the same id runs would be lost. */
-export function jobsAfter(
+export function jobsForChange(
   before: Incident | null,
   after: Incident,
   { config, now }: Omit<IncidentActionContext, "by">,

@@ -43,7 +43,7 @@ export async function listAlerts(
 }
 
 /** Only the Alertmanager that listed an alert can confirm its end, because the webhook may have other senders. */
-export function hasEnded(alert: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
+export function hasAlertEnded(alert: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
   const [server = "", listedSince] = alert.listedBy.split(" ");
   const since = startedAt.get(server);
   if (since === undefined || firing.has(fingerprintOf(alert))) return false;

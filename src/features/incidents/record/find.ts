@@ -42,7 +42,7 @@ export async function findIncident(
 }
 
 /** Finds an incident to change. Refuses in another incident's channel, so that text never lands in the wrong one. */
-export async function findToChange(
+export async function findIncidentToChange(
   deps: Deps,
   typedId: string | undefined,
   commandContext: CommandContext,

@@ -21,7 +21,7 @@ import { flappingMessage } from "../model/alert-updates.ts";
 import { checklistMessage } from "../model/checklist.ts";
 import type { IncidentStep, NewTimelineEntry } from "../model/step.ts";
 import { announcement, callMessage, stateUpdate, summaryMessage } from "../model/summary.ts";
-import { jobsAfter } from "../model/tasks.ts";
+import { jobsForChange } from "../model/tasks.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
 
@@ -80,7 +80,7 @@ export async function storeIncidentStep(
   for (const post of stateUpdates(before, incident)) await tx.outbox.put(post);
   await callIfRaised(deps, tx, before, incident);
   for (const job of boundJobs(deps, before, incident)) await tx.jobs.put(job);
-  for (const job of jobsAfter(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
+  for (const job of jobsForChange(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
   return incident;
 }
 

@@ -14,7 +14,7 @@ import { summaryLines } from "../model/report/summary.ts";
 import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
-import { reportFacts, wholePlot } from "./gather.ts";
+import { readFullPlot, reportFacts } from "./gather.ts";
 import { addVersion, checkVersionLimit, newestReport, newestVersion, storedText } from "./versions.ts";
 
 async function readStored({ store }: Deps, before: Incident) {
@@ -46,7 +46,7 @@ async function redraft(commandDeps: CommandDeps, before: Incident, actor: Person
   const earlierPlot = report?.plots.find(({ source }) => "metric" in source) ?? null;
   if (actor === null && buildDraft(facts, earlierPlot).markdown === report?.markdown) return true;
   const keepsPlot = earlierPlot !== null && isPlotComplete(earlierPlot, incident, deps.clock.now());
-  const draft = buildDraft(facts, (keepsPlot ? null : await wholePlot(commandDeps, incident)) ?? earlierPlot);
+  const draft = buildDraft(facts, (keepsPlot ? null : await readFullPlot(commandDeps, incident)) ?? earlierPlot);
   let isStillNewest = true;
   await changeIncident(deps, { id: incident.id, actor }, async (current, tx) => {
     isStillNewest = newestVersion(current) === newestVersion(incident);

@@ -113,7 +113,7 @@ function reportedChange(request: Request, { service, drill }: Incident): Pick<Re
 }
 
 /** Returns the plot of the whole incident, or null if no metric can be read. */
-export async function wholePlot(commandDeps: CommandDeps, incident: Incident): Promise<Plot | null> {
+export async function readFullPlot(commandDeps: CommandDeps, incident: Incident): Promise<Plot | null> {
   const { systems, clock } = commandDeps.deps;
   if (systems.gauges().length === 0) return null;
   const minutes = Math.ceil((clock.now() - incident.startedAt + marginMs) / minuteMs);

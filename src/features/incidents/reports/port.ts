@@ -11,7 +11,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { commandButton } from "../model/message-parts.ts";
 import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
-import { findIncident, findToChange } from "../record/find.ts";
+import { findIncident, findIncidentToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { currentReport } from "./draft.ts";
@@ -43,7 +43,7 @@ export function incidentReportsPort(commandDeps: CommandDeps): IncidentReports {
       );
     },
     async draft(id, commandContext) {
-      const found = await findToChange(deps, id, commandContext);
+      const found = await findIncidentToChange(deps, id, commandContext);
       return isRefusal(found)
         ? found
         : (checkNotMerged(found) ??
@@ -51,7 +51,7 @@ export function incidentReportsPort(commandDeps: CommandDeps): IncidentReports {
             currentReport(commandDeps, found, commandContext.person));
     },
     async save(id, markdown, commandContext) {
-      const found = await findToChange(deps, id, commandContext);
+      const found = await findIncidentToChange(deps, id, commandContext);
       return isRefusal(found)
         ? found
         : (checkNotMerged(found) ??

@@ -7,7 +7,7 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { channelOf } from "../../../core/records/incident.ts";
 import { filesAsTextKey, postTo } from "../../../core/records/outbox.ts";
 import { hourMs } from "../../../core/time/duration.ts";
-import { isFirst } from "../../../dispatch/dedupe.ts";
+import { markDelivery } from "../../../dispatch/dedupe.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { reportMessage } from "../model/report/messages.ts";
 import type { ShownReport } from "../model/reports-port.ts";
@@ -55,7 +55,7 @@ export async function postReport(commandDeps: CommandDeps, incident: Incident): 
   await changeIncident(deps, { id, actor: null }, async (current, tx) =>
     current.endedAt === endedAt &&
     channelOf(current) !== null &&
-    (await isFirst(tx, `report:${current.room.name}:${endedAt}`, deps.clock))
+    (await markDelivery(tx, `report:${current.room.name}:${endedAt}`, deps.clock))
       ? { incident: current, says: message }
       : null,
   );

@@ -8,7 +8,7 @@ import { maxReportVersions, type Report, type ReportState } from "../../../core/
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { tidy } from "../model/report/markdown.ts";
+import { normalizeReportText } from "../model/report/markdown.ts";
 import { originText } from "../model/report/messages.ts";
 import { auditTimelineEntry } from "../record/store-step.ts";
 
@@ -24,7 +24,7 @@ export const withReport = (incident: Incident, state: ReportState): Incident => 
   report: { ...incident.report, ...state },
 });
 
-export const storedText = (markdown: string): string => redact(tidy(markdown));
+export const storedText = (markdown: string): string => redact(normalizeReportText(markdown));
 
 export function checkVersionLimit(incident: Incident): Refusal | null {
   if (newestVersion(incident) < maxReportVersions) return null;

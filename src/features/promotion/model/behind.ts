@@ -5,7 +5,7 @@ import { environmentBefore, type PromotionConfig, translateNamespace } from "../
 import { formatVersion, parseImage } from "../../../kubernetes/images.ts";
 import { isOneVersion, type RunningVersion } from "../../../kubernetes/versions.ts";
 
-export interface Behind {
+export interface OutdatedWorkload {
   /** Such as `production:shop/deployment/checkout`. */
   readonly target: string;
   readonly name: string;
@@ -23,7 +23,7 @@ export function workloadsBehind(
   running: readonly RunningVersion[],
   order: PromotionConfig,
   clusters: readonly ClusterInfo[],
-): readonly Behind[] {
+): readonly OutdatedWorkload[] {
   const containers = running.flatMap((entry) => {
     const [, namespace = "", kind, name = "", container = name] = workloadPattern.exec(entry.what) ?? [];
     const environment = clusters.find((info) => info.name === entry.cluster)?.environment ?? "";

@@ -24,7 +24,10 @@ export interface RunningImages {
 }
 
 /** Refuses with `not-promotable` unless the rollout is over, and every pod is ready and runs the same images. */
-export async function readRunning(clusters: Clusters, live: WorkloadWithRollouts): Promise<RunningImages | Refusal> {
+export async function readRunningImages(
+  clusters: Clusters,
+  live: WorkloadWithRollouts,
+): Promise<RunningImages | Refusal> {
   const { referred: holder = live, rollouts } = live;
   if (isRefusal(holder)) return holder;
   const runner = rollouts[0] ?? live;

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { isSameImage } from "../../../kubernetes/images.ts";
 import { readWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
-import { type RunningImages, readRunning } from "./running.ts";
+import { type RunningImages, readRunningImages } from "./running.ts";
 
 export interface SourceQuery {
   readonly order: PromotionConfig;
@@ -68,7 +68,7 @@ async function readInCluster(
     if (kind === undefined) continue;
     const ref = { cluster: cluster.info.name, kind, namespace, name, uid: "" };
     const live = checkReadable?.(ref) ?? (await readWithRollouts(clusters, ref));
-    if (!isRefusal(live)) return readRunning(clusters, live);
+    if (!isRefusal(live)) return readRunningImages(clusters, live);
     if (live.code !== "no-such-target") return live;
   }
   return null;

@@ -61,7 +61,7 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
  * Reads the held CronJobs, even those that lost their label. Refuses if one can't be read, since it would stay
  * suspended for good.
  */
-export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
+export async function readHeldCronJobs(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
   const cluster = requireCluster(clusters, dataset.ref.cluster);
   if (isRefusal(cluster)) return cluster;
   const read = await mapConcurrently(heldNames(dataset), 4, async (text): Promise<readonly Live[] | Refusal> => {

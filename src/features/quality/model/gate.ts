@@ -6,7 +6,7 @@ import { formatKubectlAge } from "../../../core/time/format-age.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
 import { datasetAnnotation, isQuarantined, maxAgeAnnotation, quoted } from "./dataset.ts";
 import type { Dataset, Validations } from "./port.ts";
-import { slackMs } from "./readers/read-log.ts";
+import { clockToleranceMs } from "./readers/read-log.ts";
 
 /** The worst first. */
 export const gateStates = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;
@@ -68,7 +68,8 @@ function checkFreshness(dataset: Dataset, last: Validation, now: number): Gate |
       state: "unknown",
       message: `${maxAgeAnnotation} is ${quoted(maxAge)}, not a duration like 90m, 6h or 7d.`,
     };
-  if (last.at > now + slackMs) return { state: "unknown", message: "The last validation is dated in the future." };
+  if (last.at > now + clockToleranceMs)
+    return { state: "unknown", message: "The last validation is dated in the future." };
   if (now - last.at <= ms) return null;
   return {
     state: "stale",

@@ -1,7 +1,7 @@
 // Tracks which CronJobs a dataset's quarantine suspends, in annotations.
 // Both sides keep a list, so that a release restores only what the quarantine changed.
 
-import { boundTo, patchChange } from "../../../changes/drafts/change.ts";
+import { patchChange, withBoundFields } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
@@ -48,7 +48,7 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
       metadata: { annotations },
       ...(suspend === undefined ? {} : { spec: { suspend } }),
     });
-    return suspend === false ? boundTo(change, "spec.jobTemplate", "spec.schedule") : change;
+    return suspend === false ? withBoundFields(change, "spec.jobTemplate", "spec.schedule") : change;
   };
   const noRelated = { autoscalers: [], disruptionBudgets: [] };
   return {

@@ -23,7 +23,7 @@ export interface JobReadContext {
 }
 
 /** A refusal means that the result could not be read this time. It is not the Job's result, and a later try may succeed. */
-export async function readJob(context: JobReadContext, job: Live): Promise<Validation | Refusal> {
+export async function readJobResult(context: JobReadContext, job: Live): Promise<Validation | Refusal> {
   const pod = await lastPod(context.cluster, job);
   if (isRefusal(pod)) return pod;
   const result =

@@ -14,7 +14,7 @@ interface RunbookArgs {
   readonly values?: string | undefined;
 }
 
-export function runbookNamed(runbooks: readonly Runbook[], typed: string): Runbook | Refusal {
+export function findRunbook(runbooks: readonly Runbook[], typed: string): Runbook | Refusal {
   const name = typed.toLowerCase();
   const found = runbooks.find((runbook) => runbook.name === name);
   if (found !== undefined) return found;
@@ -36,7 +36,7 @@ export function chosenRunbook(
   runbooks: readonly Runbook[],
   args: RunbookArgs,
 ): { runbook: Runbook; values: Readonly<Record<string, string>> } | Refusal {
-  const runbook = runbookNamed(runbooks, args.runbook ?? "");
+  const runbook = findRunbook(runbooks, args.runbook ?? "");
   if (isRefusal(runbook)) return runbook;
   const given = parsePairs(args.values ?? "", runbook);
   const values = isRefusal(given) ? given : readValues(runbook, Object.fromEntries(given));

@@ -11,7 +11,7 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { field, flag } from "../../../core/verbs/params.ts";
 import { approvalStepVerb } from "../../../core/verbs/verb-names.ts";
-import { hasEnd } from "../../../kubernetes/completion.ts";
+import { canComplete } from "../../../kubernetes/completion.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 
 /** An upper bound. The run stops watching at the step's own deadline. */
@@ -62,7 +62,7 @@ export const createStep = defineChange({
     return draft({
       title: `${isJobKind(kind) ? "Run" : "Create"} ${kindTitle(kind)} ${formatObjectInProse(object)}`,
       changes: [{ kind: "object", object, operation: "create", call, before: null }],
-      goals: [{ kind: hasEnd(kind) ? "complete" : "present", object }],
+      goals: [{ kind: canComplete(kind) ? "complete" : "present", object }],
       undo: isJobKind(kind)
         ? { kind: "none", because: "what a Job did can't be taken back." }
         : {

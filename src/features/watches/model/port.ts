@@ -3,7 +3,7 @@ import type { Message } from "../../../core/messages/message.ts";
 import type { Notice, Watch, WatchScope, WatchTopic } from "../../../core/records/watch.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
-export interface WantedWatch {
+export interface WatchRequest {
   readonly channelId: string;
   /** One for each cluster. */
   readonly scopes: readonly WatchScope[];
@@ -22,7 +22,7 @@ interface WatchList {
 
 export interface Watches {
   /** Starts all of the watches or none, and notifies the channel. An existing watch is updated. */
-  begin(wanted: WantedWatch): Promise<Message | Refusal>;
+  begin(wanted: WatchRequest): Promise<Message | Refusal>;
   /** The person gets one direct message for each scope. */
   untilHealthy(scopes: readonly WatchScope[], forMs: number): Promise<Message | Refusal>;
   list(channelId: string): Promise<WatchList>;

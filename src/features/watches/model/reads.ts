@@ -46,7 +46,7 @@ export const topicReads: Readonly<Record<WatchTopic, TopicReads>> = {
   },
 };
 
-export function accessTo(text: string, namespace: string | null): Access {
+export function resourceAccess(text: string, namespace: string | null): Access {
   const [kind = "", subresource] = text.split("/");
   const [resource = "", ...group] = kind.split(".");
   const where = { group: group.join("."), resource, namespace };

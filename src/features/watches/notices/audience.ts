@@ -7,25 +7,25 @@ import type { WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { Access } from "./access.ts";
-import type { Draft } from "./next.ts";
+import type { NoticeDraft } from "./next.ts";
 
 export interface Audience {
   /** Returns `unknown` for an incident that began or changed after the check. */
-  accessFor(incident: Incident, draft: Draft): Access;
+  accessFor(incident: Incident, draft: NoticeDraft): Access;
   /** The channels that other organisations may read. */
   readonly shared: ReadonlySet<string>;
 }
 
 export interface Question {
-  readonly draft: Draft;
+  readonly draft: NoticeDraft;
   /** The incidents that the notice may move to or stay in. */
   readonly incidents: readonly Incident[];
 }
 
 /** Returns the ongoing incidents, and the ended ones in which these notices are still shown. */
-export async function incidentsFor(
+export async function listNoticeIncidents(
   { incidents }: Pick<Store, "incidents">,
-  notices: readonly Pick<Draft, "place">[],
+  notices: readonly Pick<NoticeDraft, "place">[],
 ): Promise<readonly Incident[]> {
   const all = [...(await incidents.list({ states: ongoingStates, limit: maxOngoingIncidents }))];
   for (const id of new Set(notices.flatMap(({ place }) => (place?.kind === "incident" ? place.incident : [])))) {
@@ -35,7 +35,7 @@ export async function incidentsFor(
   return all;
 }
 
-export async function askAudience(
+export async function checkAudience(
   { people }: Pick<Deps, "people">,
   questions: readonly Question[],
   checkAccess: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
@@ -68,7 +68,7 @@ export async function askAudience(
  * An object without a namespace, such as a node, needs rights in the whole cluster. The right to read Rollouts is
  * checked only if one is named.
  */
-function noticeScopes({ about, cluster }: Draft): readonly WatchScope[] {
+function noticeScopes({ about, cluster }: NoticeDraft): readonly WatchScope[] {
   if (about.length === 0) return [{ cluster, namespace: null }];
   return [...Map.groupBy(about, ({ namespace }) => namespace)].map(([namespace, objects]) => {
     const workload = objects.find(({ kind }) => kind === "Rollout");
@@ -76,5 +76,5 @@ function noticeScopes({ about, cluster }: Draft): readonly WatchScope[] {
   });
 }
 
-const incidentKey = (incident: Incident, draft: Draft): string =>
+const incidentKey = (incident: Incident, draft: NoticeDraft): string =>
   JSON.stringify([incident.id, incident.readAs, channelOf(incident), noticeScopes(draft)]);

@@ -19,7 +19,7 @@ export interface NewsVerdict {
   readonly notified: NotifiedState;
 }
 
-export const firstNotified = (
+export const initialNotifiedState = (
   { causes, level = 0, expectedLevel = level, count = 0 }: Impact,
   now: number,
 ): NotifiedState => ({
@@ -32,7 +32,7 @@ export const firstNotified = (
 
 /** Judges an open observation of a notice that already has a message. */
 export function judgeNews(before: Notice, impact: Impact, now: number): NewsVerdict {
-  const current = firstNotified(impact, now);
+  const current = initialNotifiedState(impact, now);
   const isOpen = before.state === "open";
   const notified = before.notified;
   // Earlier versions of the bot did not store `notified`. A problem that returns may have any cause, so it gets a new message.

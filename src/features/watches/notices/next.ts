@@ -8,7 +8,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Task } from "../loop/tasks.ts";
 import type { Observation } from "../topic.ts";
-import { firstNotified, judgeNews } from "./needs-new-message.ts";
+import { initialNotifiedState, judgeNews } from "./needs-new-message.ts";
 
 /** A problem that returns within this time reuses its message. That covers a crash every hour. */
 const reopenWithinMs = 2 * hourMs;
@@ -17,7 +17,7 @@ const maxTitleLength = 200;
 const maxAffectedObjects = 200;
 
 /** A notice that has no place yet gets a new message. */
-export type Draft = Omit<Notice, "place"> & {
+export type NoticeDraft = Omit<Notice, "place"> & {
   readonly place: Notice["place"] | null;
   /** The notice gets a new message in the same place as its earlier one. */
   readonly isNews?: true;
@@ -29,7 +29,12 @@ export const noticeId = (task: string, key: string): string =>
 export const isMuted = ({ muted }: Pick<Notice, "muted">, now: number): boolean => muted !== null && muted.until > now;
 
 /** Returns null if nothing changes. */
-export function nextNotice(task: Task, before: Notice | null, observation: Observation, now: number): Draft | null {
+export function nextNotice(
+  task: Task,
+  before: Notice | null,
+  observation: Observation,
+  now: number,
+): NoticeDraft | null {
   const isOpen = observation.state === "open";
   const message = observation.message === undefined ? null : mapMessage(observation.message, redact);
   if (isOpen && message === null) throw new Error(`the open observation ${observation.key} has no message`);
@@ -48,7 +53,8 @@ export function nextNotice(task: Task, before: Notice | null, observation: Obser
     const { id, channelId, cluster, topic } = task;
     const { key, state, since } = observation;
     const place = { id: noticeId(id, key), task: id, channelId, cluster, topic: topic.name, key, place: null };
-    const notified = isOpen && observation.impact !== undefined && { notified: firstNotified(observation.impact, now) };
+    const notified = isOpen &&
+      observation.impact !== undefined && { notified: initialNotifiedState(observation.impact, now) };
     return { ...place, ...content, ...notified, state, since, firstSince: since, endedAt, times: 1, muted: null };
   }
   if (before.state === "unwatched") return null;
@@ -59,7 +65,7 @@ export function nextNotice(task: Task, before: Notice | null, observation: Obser
 }
 
 /** Applies an open observation to a notice that is open, or that ended recently. */
-function updateOrReopen(notice: Notice, observation: Observation, now: number): Draft {
+function updateOrReopen(notice: Notice, observation: Observation, now: number): NoticeDraft {
   const verdict = observation.impact === undefined ? null : judgeNews(notice, observation.impact, now);
   const updated = { ...notice, ...(verdict && { notified: verdict.notified }) };
   // A mute applies only to what its message reported.

@@ -10,12 +10,12 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import type { Task, Tasks } from "../loop/tasks.ts";
 import type { ActiveWatch, TopicContext, TopicResult } from "../topic.ts";
 import type { Access } from "./access.ts";
-import { type Audience, askAudience, incidentsFor } from "./audience.ts";
-import { type Draft, nextNotice, noticeId } from "./next.ts";
-import { candidatesFor, choosePlace, placeNotice } from "./place.ts";
+import { type Audience, checkAudience, listNoticeIncidents } from "./audience.ts";
+import { type NoticeDraft, nextNotice, noticeId } from "./next.ts";
+import { candidateIncidents, choosePlace, placeNotice } from "./place.ts";
 import { digestMessage, movedMessage } from "./render.ts";
-import { putLiving, putNotice, putShared } from "./show.ts";
-import { keptNotice, noticesToRemove } from "./upkeep.ts";
+import { putLiving, putNotice, putSharedMessage } from "./show.ts";
+import { maintainedNotice, noticesToRemove } from "./upkeep.ts";
 
 const upkeepEveryMs = 15_000;
 /** A mute is stored by the replica that got the command. This replica rereads it only to notice when it ends. */
@@ -26,7 +26,7 @@ const auditedForMs = 3 * dayMs;
 interface Edit {
   readonly id: string;
   readonly channelId: string;
-  readonly next: (before: Notice | null, incidents: readonly Incident[]) => Draft | null;
+  readonly next: (before: Notice | null, incidents: readonly Incident[]) => NoticeDraft | null;
 }
 
 export interface Rights {
@@ -125,15 +125,15 @@ export class Notices {
       );
     });
     const open = this.#all().filter((notice) => isFollowed(tasks.get(notice.task), notice));
-    const incidents = open.length === 0 ? [] : await incidentsFor(this.#deps.store, []);
-    const due = open.filter((notice) => keptNotice(notice, incidents, now) !== null);
+    const incidents = open.length === 0 ? [] : await listNoticeIncidents(this.#deps.store, []);
+    const due = open.filter((notice) => maintainedNotice(notice, incidents, now) !== null);
     return [...new Set(due.flatMap((notice) => tasks.get(notice.task) ?? []))];
   }
 
   /** Updates notices as incidents, mutes and time change. That may post, so it needs the same rights as an observation. */
   async follow(task: Task, isCurrent: () => boolean): Promise<void> {
     const now = this.#deps.clock.now();
-    const next: Edit["next"] = (before, incidents) => before && keptNotice(before, incidents, now);
+    const next: Edit["next"] = (before, incidents) => before && maintainedNotice(before, incidents, now);
     const edits = [...this.#channelNotices(task.channelId).values()]
       .filter((notice) => notice.task === task.id && isFollowed(task, notice))
       .map(({ id, channelId }) => ({ id, channelId, next }));
@@ -195,12 +195,12 @@ export class Notices {
   async #prepareEdits(task: Task | null, edits: readonly Edit[]) {
     const existing = edits.map((edit) => ({ edit, before: this.#channelNotices(edit.channelId).get(edit.id) ?? null }));
     const stored = existing.flatMap(({ before }) => before ?? []);
-    const incidents = edits.length === 0 ? [] : await incidentsFor(this.#deps.store, stored);
+    const incidents = edits.length === 0 ? [] : await listNoticeIncidents(this.#deps.store, stored);
     const drafts = existing.flatMap(({ edit, before }) => {
       const draft = edit.next(before, incidents);
-      return draft === null ? [] : [{ draft, before, incidents: candidatesFor(draft, before, incidents) }];
+      return draft === null ? [] : [{ draft, before, incidents: candidateIncidents(draft, before, incidents) }];
     });
-    const audience = await askAudience(this.#deps, drafts, async (incident, scopes) =>
+    const audience = await checkAudience(this.#deps, drafts, async (incident, scopes) =>
       task === null ? "unknown" : this.#rights.accessFor(task, incident, scopes),
     );
     return { audience, incidents, drafts };
@@ -211,7 +211,7 @@ export class Notices {
     const now = clock.now();
     const written = await this.#transact(async (tx) => {
       const existing = edits.flatMap(({ id, channelId }) => this.#channelNotices(channelId).get(id) ?? []);
-      const incidents = edits.length === 0 ? [] : await incidentsFor(tx, existing);
+      const incidents = edits.length === 0 ? [] : await listNoticeIncidents(tx, existing);
       const placing = { incidents, audience, limit: inForce().watches.limit, now };
       const channels = new Map<string, Map<string, Notice>>();
       /** The messages that several notices share: their channel by their key. */
@@ -255,7 +255,7 @@ export class Notices {
       }
       for (const [key, channelId] of inIncidents) {
         const after = channelNotices(new Map([...this.#channels, ...channels]));
-        await putShared(tx, { key, channelId, before: this.#all(), after }, now);
+        await putSharedMessage(tx, { key, channelId, before: this.#all(), after }, now);
       }
       await also?.(tx);
       return channels;

@@ -4,7 +4,7 @@ import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Notice, NoticePlace, WatchTopic } from "../../../core/records/watch.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Audience } from "./audience.ts";
-import { type Draft, noticeId } from "./next.ts";
+import { type NoticeDraft, noticeId } from "./next.ts";
 
 export const limitWindowMs = 10 * minuteMs;
 
@@ -25,8 +25,8 @@ export interface PlacementContext {
 }
 
 /** Returns the incidents that the notice may move to or stay in, best first. */
-export function candidatesFor(
-  draft: Draft,
+export function candidateIncidents(
+  draft: NoticeDraft,
   before: Notice | null,
   incidents: readonly Incident[],
 ): readonly Incident[] {
@@ -47,7 +47,7 @@ export function candidatesFor(
 
 /** Returns the notice with the place that was chosen for it. */
 export function placeNotice(
-  draft: Draft,
+  draft: NoticeDraft,
   before: Notice | null,
   placing: PlacementContext & { readonly posted: ReadonlySet<string> },
 ): Notice {
@@ -59,14 +59,14 @@ export function placeNotice(
 }
 
 /** A release is routine until it fails. */
-const isProblem = ({ state, topic, notified }: Draft): boolean =>
+const isProblem = ({ state, topic, notified }: NoticeDraft): boolean =>
   state === "open" && (!routineTopics.includes(topic) || (notified?.causes.length ?? 0) > 0);
 
-export function choosePlace(draft: Draft, before: Notice | null, context: PlacementContext): NoticePlace {
+export function choosePlace(draft: NoticeDraft, before: Notice | null, context: PlacementContext): NoticePlace {
   const { place, state } = draft;
   if (place !== null && state === "unwatched") return place;
   const current = place?.kind === "incident" ? place : null;
-  for (const incident of candidatesFor(draft, before, context.incidents)) {
+  for (const incident of candidateIncidents(draft, before, context.incidents)) {
     const access = context.audience.accessFor(incident, draft);
     if (access === "allowed") return incidentPlace(draft, incident);
     // If access is unknown, the notice stays in its incident.
@@ -79,7 +79,7 @@ export function choosePlace(draft: Draft, before: Notice | null, context: Placem
 }
 
 /** All channels that watch the object share this message, and share the next one too if they see the same change. */
-function incidentPlace(draft: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
+function incidentPlace(draft: NoticeDraft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
   const { cluster, topic, key, place, notified, isNews } = draft;
   const channelId = channelOf(incident) ?? "";
   const basePlace = { kind: "incident", incident: incident.id, channelId } as const;
@@ -92,7 +92,7 @@ function incidentPlace(draft: Draft, incident: Incident): Extract<NoticePlace, {
   return { ...basePlace, key: `watch:${channelId}:${noticeId(`${incident.id} ${cluster} ${topic}`, key + suffix)}` };
 }
 
-function channelOrDigestPlace(draft: Draft, { others, limit, now }: PlacementContext): NoticePlace {
+function channelOrDigestPlace(draft: NoticeDraft, { others, limit, now }: PlacementContext): NoticePlace {
   const recent = others
     .map(({ place }) => place)
     .filter((place) => place.kind !== "incident")

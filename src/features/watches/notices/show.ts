@@ -22,7 +22,7 @@ export async function putNotice(tx: Tx, notice: Notice, before: Notice | null, n
   await putLiving(tx, notice.channelId, place.key, rendered);
 }
 
-export interface Shared {
+export interface SharedMessage {
   readonly key: string;
   readonly channelId: string;
   /** All notices, before and after the write. */
@@ -31,7 +31,11 @@ export interface Shared {
 }
 
 /** Posts or edits the one message that the notices of several channels have in an incident. */
-export async function putShared(tx: Tx, { key, channelId, before, after }: Shared, now: number): Promise<void> {
+export async function putSharedMessage(
+  tx: Tx,
+  { key, channelId, before, after }: SharedMessage,
+  now: number,
+): Promise<void> {
   const [previous, current] = [sharedNotice(key, before), sharedNotice(key, after)];
   if (current !== undefined) {
     const message = noticeMessage(current, now);

@@ -4,7 +4,7 @@ import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { lastingMs } from "../topic.ts";
-import { type Draft, isMuted } from "./next.ts";
+import { isMuted, type NoticeDraft } from "./next.ts";
 import { digestOpenMs, limitWindowMs, relatedIncidents } from "./place.ts";
 
 /** Notices are kept longer than the bot remembers changes, so that no change is posted twice. */
@@ -56,7 +56,7 @@ const endTime = ({ endedAt }: Notice): number => endedAt ?? 0;
 const latestFirst = (a: Notice, b: Notice): number => endTime(b) - endTime(a) || b.since - a.since;
 
 /** Returns null if nothing changes, and the notice itself if only its place must be chosen again. */
-export function keptNotice(notice: Notice, incidents: readonly Incident[], now: number): Draft | null {
+export function maintainedNotice(notice: Notice, incidents: readonly Incident[], now: number): NoticeDraft | null {
   if (notice.state !== "open") return null;
   const { place, incident: linked, ...rest } = notice;
   if (place.kind === "incident") {

@@ -5,9 +5,9 @@ import { watchesUserName } from "../../../core/kube/installation.ts";
 import type { Person } from "../../../core/person.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { readRule } from "../model/setup.ts";
+import { formatReadRule } from "../model/setup.ts";
 
-export function accountNamed({ inForce }: Deps, name: string | undefined): Person | null {
+export function findAccountPerson({ inForce }: Deps, name: string | undefined): Person | null {
   const { accounts, incidents } = inForce();
   const account = accounts.find((entry) => entry.name === name);
   return account === undefined ? null : accountPerson(account, incidents.timeZone);
@@ -48,7 +48,7 @@ const refuseNoAccount = ({ config }: Deps): Refusal => ({
       "The bot's admin must add:",
       `accounts: [{ name: watches, title: Watches, user: ${watchesUserName(config.installation)} }]`,
       "watches: { account: watches }",
-      `and the rule ${readRule("watches")}`,
+      `and the rule ${formatReadRule("watches")}`,
       "Then they apply the output of countersign rbac, and type `/ops policy apply because watches`",
     ].join("\n"),
   ),

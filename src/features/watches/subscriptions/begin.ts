@@ -8,19 +8,19 @@ import { sentence } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { formatArguments, formatScope, formatTopics } from "../model/format.ts";
-import type { WantedWatch } from "../model/port.ts";
-import { accessTo } from "../model/reads.ts";
-import { accountNamed, accountOfChannel } from "./account.ts";
+import type { WatchRequest } from "../model/port.ts";
+import { resourceAccess } from "../model/reads.ts";
+import { accountOfChannel, findAccountPerson } from "./account.ts";
 import { checkLimits } from "./limits.ts";
 import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts, type Readers } from "./rights.ts";
-import { notify, putWatch, watchesChanged, watchId } from "./stored.ts";
+import { notify, putWatch, signalWatchesChanged, watchId } from "./stored.ts";
 
-export async function beginWatches(deps: Deps, creator: Person, requested: WantedWatch): Promise<Message | Refusal> {
+export async function beginWatches(deps: Deps, creator: Person, requested: WatchRequest): Promise<Message | Refusal> {
   const { channelId, scopes, forMs } = requested;
   const name =
     deps.checkAuditWritable() ?? (await checkChannel(deps, channelId)) ?? (await accountOfChannel(deps, channelId));
   if (isRefusal(name)) return name;
-  const account = accountNamed(deps, name);
+  const account = findAccountPerson(deps, name);
   if (account === null) throw new Error(`the configuration has no account ${name}`);
   const now = deps.clock.now();
   const { digest: policy } = deps.policy();
@@ -63,13 +63,13 @@ export async function beginWatches(deps: Deps, creator: Person, requested: Wante
     await notify(deps, tx, channelId, announcement);
     return { ...announcement, repeats: channelId };
   });
-  watchesChanged(deps);
+  signalWatchesChanged(deps);
   return announcement;
 }
 
 async function mayReadNodes({ clusters }: Deps, person: Person, { cluster }: WatchScope): Promise<boolean> {
   const personCluster = clusters.as({ kind: "person", person, role: null }).get(cluster);
-  return (await personCluster?.mayRead(accessTo("nodes", null))) !== false;
+  return (await personCluster?.mayRead(resourceAccess("nodes", null))) !== false;
 }
 
 async function hasRollouts({ clusters }: Deps, { cluster }: WatchScope): Promise<boolean> {

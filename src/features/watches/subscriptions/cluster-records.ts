@@ -5,7 +5,7 @@ import type { Watch } from "../../../core/records/watch.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ClusterRecordHooks } from "../../../dispatch/feature.ts";
-import { putWatch, removeWatch, watchesChanged, watchId } from "./stored.ts";
+import { putWatch, removeWatch, signalWatchesChanged, watchId } from "./stored.ts";
 
 const isFromCommand = ({ source }: Watch): boolean => source === "command";
 
@@ -28,7 +28,7 @@ export const watchRecords: ClusterRecordHooks = {
       await putWatch(deps, tx, { ...watch, id: watchId("command", watch.channelId, scope), scope }, null);
     }
   },
-  afterRename: watchesChanged,
+  afterRename: signalWatchesChanged,
 };
 
 /** Whether this process lacks the watch's cluster, which may still turn up under this name or another. */

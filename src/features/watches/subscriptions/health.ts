@@ -5,7 +5,7 @@ import type { WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { rolloutResource, rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { repeatingIn } from "../../../kubernetes/health/signs.ts";
+import { repeatedFailures } from "../../../kubernetes/health/signs.ts";
 import { formatScope } from "../model/format.ts";
 
 export type Health =
@@ -38,7 +38,7 @@ function healthFromOverview(overview: Overview | null, { namespace, workload }: 
   if (overview === null || !overview.live) return { kind: "unknown" };
   const { workloads, troubled, pods } = overview;
   // A repeating problem counts as unhealthy, even though all pods are ready between two episodes.
-  const repeating = repeatingIn(overview, now);
+  const repeating = repeatedFailures(overview, now);
   if (workload === undefined) {
     if (workloads.length + pods.total === 0) return { kind: "gone" };
     // The pods of a failed Job stay until somebody deletes them.

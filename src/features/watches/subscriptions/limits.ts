@@ -2,7 +2,7 @@
 import type { Watch } from "../../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
-export const maxTyped = 2_000;
+export const maxFromCommands = 2_000;
 /** This limit also applies to one person's watches `until healthy`. */
 export const maxInChannel = 200;
 export const maxAnnotated = 2_000;
@@ -17,7 +17,7 @@ export function checkLimits(stored: readonly Watch[], wanted: readonly Watch[]):
   if (added.length === 0) return null;
   if (inChannel.length + added.length > maxInChannel)
     return refuse("too-many-watches", `A channel or a person can have at most ${maxInChannel} watches.`, hint);
-  if (fromCommands.length + added.length > maxTyped)
-    return refuse("too-many-watches", `Commands can begin at most ${maxTyped} watches in all.`, hint);
+  if (fromCommands.length + added.length > maxFromCommands)
+    return refuse("too-many-watches", `Commands can begin at most ${maxFromCommands} watches in all.`, hint);
   return null;
 }

@@ -4,11 +4,11 @@ import type { Notice, Watch } from "../../../core/records/watch.ts";
 import { judgeNews } from "../notices/needs-new-message.ts";
 import type { ActiveWatch, LoopDeps, Observation, TopicContext, TopicResult } from "../topic.ts";
 import { Wakeup } from "../wake.ts";
-import { accountNamed } from "./account.ts";
+import { findAccountPerson } from "./account.ts";
 import { Rechecks } from "./rechecks.ts";
 import { Reconciler } from "./reconcile.ts";
 import { stopWatch } from "./stop.ts";
-import { isUnchanged, watchesChanged, watchesRevision } from "./stored.ts";
+import { isUnchanged, signalWatchesChanged, watchesRevision } from "./stored.ts";
 import { HealthWaits } from "./until-healthy.ts";
 
 /** A watch that another replica began or ended takes effect within this time. */
@@ -74,7 +74,7 @@ export class Subscriptions {
 
   #toActiveWatch(watch: Watch): ActiveWatch | null {
     const { id, channelId, topics, scope, createdAt: since, suspended, hidesRollouts } = watch;
-    const account = accountNamed(this.#loop.handling.deps, watch.account);
+    const account = findAccountPerson(this.#loop.handling.deps, watch.account);
     if (account === null || suspended !== undefined) return null;
     const active = { id, channelId, account, topics, scope, since, ...(hidesRollouts && { hidesRollouts }) };
     return { ...active, ...(this.#rechecks.isPaused(watch) && { isPaused: true }) };
@@ -118,7 +118,7 @@ export class Subscriptions {
         if (await isUnchanged(tx, watch))
           await stopWatch(deps, tx, watch, { cause: "expiry", message: "Its time is over." });
       });
-      watchesChanged(deps);
+      signalWatchesChanged(deps);
     }
     return Math.min(...watches.map(expiryTime).filter((at) => at > now));
   }

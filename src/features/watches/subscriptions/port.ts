@@ -9,11 +9,11 @@ import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { formatScope } from "../model/format.ts";
 import type { Watches } from "../model/port.ts";
-import { accessTo, topicReads } from "../model/reads.ts";
+import { resourceAccess, topicReads } from "../model/reads.ts";
 import { canMute } from "../notices/render.ts";
 import { beginWatches } from "./begin.ts";
 import { scopeTarget } from "./rights.ts";
-import { notify, removeWatch, watchesChanged } from "./stored.ts";
+import { notify, removeWatch, signalWatchesChanged } from "./stored.ts";
 import { beginUntilHealthy } from "./until-healthy.ts";
 
 export function watchesPort(deps: Deps, person: Person): Watches {
@@ -55,7 +55,7 @@ function withPossibleTopics({ systems }: Deps, watch: Watch): Watch {
 async function maySee(deps: Deps, person: Person, { scope }: Watch): Promise<boolean> {
   const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(scope.cluster);
   if (cluster === null || !mayRead(deps, person, { verb: "describe", places: [scopeTarget(scope)] })) return false;
-  return (await cluster.mayRead(accessTo("deployments.apps", scope.namespace))) === true;
+  return (await cluster.mayRead(resourceAccess("deployments.apps", scope.namespace))) === true;
 }
 
 async function endWatches(deps: Deps, person: Person, watches: readonly Watch[]): Promise<Message | Refusal> {
@@ -83,6 +83,6 @@ async function endWatches(deps: Deps, person: Person, watches: readonly Watch[])
     await notify(deps, tx, first.channelId, announcement);
     return { ...announcement, repeats: first.channelId };
   });
-  watchesChanged(deps);
+  signalWatchesChanged(deps);
   return announcement;
 }

@@ -7,7 +7,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { formatScope } from "../model/format.ts";
 import type { LoopDeps } from "../topic.ts";
 import { stopWatch } from "./stop.ts";
-import { isUnchanged, notify, watchesChanged } from "./stored.ts";
+import { isUnchanged, notify, signalWatchesChanged } from "./stored.ts";
 import { judgeWatch, type Verdict } from "./verdict.ts";
 
 /** A watch posts without another check for this long. */
@@ -118,7 +118,7 @@ export class Rechecks {
         deps.log.warn("a watch's rights could not be checked", { watch: watch.id, error: String(error) });
     }
     this.#checked.set(watch.id, { at: deps.clock.now(), of, verdict });
-    if (wasPaused !== this.isPaused(watch)) watchesChanged(deps);
+    if (wasPaused !== this.isPaused(watch)) signalWatchesChanged(deps);
     return verdict;
   }
 
@@ -147,6 +147,6 @@ export class Rechecks {
       const resumedNotice = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
       if (suspended !== undefined) await notify(deps, tx, watch.channelId, resumedNotice);
     });
-    watchesChanged(deps);
+    signalWatchesChanged(deps);
   }
 }

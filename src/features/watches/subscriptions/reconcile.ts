@@ -7,7 +7,7 @@ import type { LoopDeps } from "../topic.ts";
 import { findChannel } from "./account.ts";
 import { Annotations } from "./annotations.ts";
 import { type DeclaredWatch, declaredWatches } from "./declared.ts";
-import { putWatch, removeWatch, watchesChanged } from "./stored.ts";
+import { putWatch, removeWatch, signalWatchesChanged } from "./stored.ts";
 
 const retryMs = 15_000;
 /** Looking for a channel that does not exist lists all channels of the workspace. */
@@ -92,7 +92,7 @@ export class Reconciler {
       }
       this.#isDue ||= count > maxWrites;
     });
-    watchesChanged(deps);
+    signalWatchesChanged(deps);
   }
 
   /** Annotations are followed only if the configuration lists a channel that they can name. */

@@ -17,8 +17,8 @@ import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { resolvePlaces } from "../../../kubernetes/live/places.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { formatScope, formatTarget } from "../model/format.ts";
-import { accessTo, topicReads } from "../model/reads.ts";
-import { readRule } from "../model/setup.ts";
+import { resourceAccess, topicReads } from "../model/reads.ts";
+import { formatReadRule } from "../model/setup.ts";
 
 /** Slack or the cluster did not answer, so nothing is known about any right. */
 export const isUnanswered = ({ code }: Refusal): boolean =>
@@ -76,7 +76,7 @@ async function forbiddenResources(
 ): Promise<readonly string[] | Refusal> {
   const cluster = clusters.as({ kind: "person", person, role: null }).get(name);
   if (cluster === null) return refuse("no-such-cluster", `The cluster ${name} is no longer configured.`, "");
-  const answers = await Promise.all(resources.map((resource) => cluster.mayRead(accessTo(resource, namespace))));
+  const answers = await Promise.all(resources.map((resource) => cluster.mayRead(resourceAccess(resource, namespace))));
   return answers.find(isRefusal) ?? resources.filter((_, index) => answers[index] !== true);
 }
 
@@ -87,7 +87,7 @@ function checkAccountPolicy(deps: Deps, account: Person, scope: WatchScope, topi
     return refuse("no-such-system", `The topic ${topic} needs ${system}, which is not configured.`, "Leave it out.");
   const verb = needs.verbs.find((name) => !policyAllows(deps, account, scope, { verb: name, system }));
   if (verb === undefined) return null;
-  const rule = readRule(account.account.userId.replace("account:", ""), system);
+  const rule = formatReadRule(account.account.userId.replace("account:", ""), system);
   return refuseForAdmin(
     "no-rule",
     `The policy does not let the account “${account.name}” use “${verb}” on ${formatScope(scope)}.`,

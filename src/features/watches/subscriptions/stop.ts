@@ -6,7 +6,7 @@ import type { Watch } from "../../../core/records/watch.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { formatArguments, formatScope } from "../model/format.ts";
-import { notify, removeWatch, watchesChanged } from "./stored.ts";
+import { notify, removeWatch, signalWatchesChanged } from "./stored.ts";
 
 export interface Stop {
   readonly message: string;
@@ -31,7 +31,7 @@ function stopNotice({ scope, channelId }: Watch, { message, cause }: Stop, ends:
   return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(message + restartHint)]);
 }
 
-export const closedChannel = {
+export const closedChannelMessages = {
   archived: "Its channel was archived.",
   "not-a-member": "The bot was removed from its channel.",
   gone: "Its channel was deleted, or the bot was removed from it.",
@@ -39,9 +39,9 @@ export const closedChannel = {
 
 /** Source: docs.slack.dev/reference/methods/chat.postMessage */
 const messagesByError: readonly (readonly [string, string])[] = [
-  ["is_archived", closedChannel.archived],
-  ["not_in_channel", closedChannel["not-a-member"]],
-  ["channel_not_found", closedChannel.gone],
+  ["is_archived", closedChannelMessages.archived],
+  ["not_in_channel", closedChannelMessages["not-a-member"]],
+  ["channel_not_found", closedChannelMessages.gone],
 ];
 
 /** Called when Slack has permanently refused a message. Most reasons concern only the message, and stop no watch. */
@@ -53,5 +53,5 @@ export async function stopInChannel(deps: Deps, channelId: string, reason: strin
     for (const watch of (await tx.watches.all()).filter(isInChannel))
       await stopWatch(deps, tx, watch, { message, cause: "channel" });
   });
-  watchesChanged(deps);
+  signalWatchesChanged(deps);
 }

@@ -64,7 +64,7 @@ const revisions = new WeakMap<Store, number>();
 export const watchesRevision = (store: Store): number => revisions.get(store) ?? 0;
 
 /** Call it after the transaction. */
-export function watchesChanged({ store, nudge }: Deps): void {
+export function signalWatchesChanged({ store, nudge }: Deps): void {
   revisions.set(store, watchesRevision(store) + 1);
   storeWakeup(store).wake();
   nudge();

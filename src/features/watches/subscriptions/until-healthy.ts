@@ -16,7 +16,7 @@ import { awaitsCluster } from "./cluster-records.ts";
 import { cachedHealth, type Health, readHealth } from "./health.ts";
 import { checkLimits } from "./limits.ts";
 import { checkMayWatch, isUnanswered, scopeTarget } from "./rights.ts";
-import { isUnchanged, notify, putWatch, removeWatch, watchesChanged, watchId } from "./stored.ts";
+import { isUnchanged, notify, putWatch, removeWatch, signalWatchesChanged, watchId } from "./stored.ts";
 
 /** A pod that crashes is ready for a moment after each start. */
 const steadyMs = 15_000;
@@ -59,7 +59,7 @@ export async function beginUntilHealthy(
       return tooMany;
     }));
   if (refusal !== null) return refusal;
-  watchesChanged(deps);
+  signalWatchesChanged(deps);
   const waited = formatScopes(watches.map(({ scope }) => scope));
   return notice("wait", ["You get a direct message when ", waited, " is healthy, or else at ", time(expiresAt), "."]);
 }
@@ -130,7 +130,7 @@ export class HealthWaits {
       await removeWatch(deps, tx, watch, { actor: null, message: summary });
       if (!isRefusal(person) || isUnanswered(person)) await notify(deps, tx, watch.channelId, message);
     });
-    watchesChanged(deps);
+    signalWatchesChanged(deps);
   }
 }
 

@@ -4,10 +4,10 @@ import type { Watch } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { formatScope } from "../model/format.ts";
-import { accountNamed, accountOfChannel } from "./account.ts";
+import { accountOfChannel, findAccountPerson } from "./account.ts";
 import { awaitsCluster } from "./cluster-records.ts";
 import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts } from "./rights.ts";
-import { closedChannel, type Stop } from "./stop.ts";
+import { closedChannelMessages, type Stop } from "./stop.ts";
 
 export type Verdict =
   | { readonly kind: "holds"; readonly account: string; readonly hidesRollouts?: true }
@@ -27,7 +27,7 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   // A watch without a creator uses the account of the configuration entry that gave it its channel.
   const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
   if (isRefusal(name)) return refusalVerdict(name);
-  const account = accountNamed(deps, name);
+  const account = findAccountPerson(deps, name);
   if (account === null || (await awaitsCluster(deps, watch))) return unknownVerdict;
   if (deps.clusters.get(scope.cluster) === null)
     return stopVerdict("rights", `The cluster ${scope.cluster} is no longer configured.`);
@@ -90,8 +90,8 @@ async function judgeChannel(
 ): Promise<Verdict | null> {
   const channel = await people.channel(channelId, isFresh ? 0 : undefined);
   if (!isRefusal(channel))
-    return channel.closed === undefined ? null : stopVerdict("channel", closedChannel[channel.closed]);
+    return channel.closed === undefined ? null : stopVerdict("channel", closedChannelMessages[channel.closed]);
   if (channel.code === "shared-channel") return stopVerdict("channel", channel.message);
   const state = await incidentChannels.state(channelId).catch(() => null);
-  return state === "gone" ? stopVerdict("channel", closedChannel.gone) : unknownVerdict;
+  return state === "gone" ? stopVerdict("channel", closedChannelMessages.gone) : unknownVerdict;
 }

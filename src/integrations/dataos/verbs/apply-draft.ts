@@ -7,11 +7,18 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
-import { cronZone, nextText, scalingCrons, workflowSchedule } from "../cron.ts";
-import { removed, runsAtOnce } from "../effects.ts";
+import { cronZone, formatNextTimes, scalingCrons, workflowSchedule } from "../cron.ts";
+import { removedValue, runsAtOnce } from "../effects.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refText } from "../ref.ts";
-import { fingerprintOf, hidden, listLeaves, replicasPath, resourceDefinition, withoutSecrets } from "../resource.ts";
-import { alreadySo, byTheBot, risk, sizeRisks } from "./parts.ts";
+import {
+  fingerprintOf,
+  hiddenValue,
+  listLeaves,
+  replicasPath,
+  resourceDefinition,
+  withoutSecrets,
+} from "../resource.ts";
+import { apiKeyNote, noChangeRefusal, risk, sizeRisks } from "./parts.ts";
 
 interface Facts {
   readonly ref: Ref;
@@ -30,7 +37,7 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
   const detailsHint = `Details: \`/ops dataos details ${refFlags(ref)}\``;
   const noChange =
     fields.length === 0
-      ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, detailsHint)
+      ? noChangeRefusal(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, detailsHint)
       : null;
   if (noChange !== null) return noChange;
   const startsRun = live === null && runsAtOnce(resource);
@@ -60,8 +67,8 @@ export function applyDraft(facts: Facts, commandContext: CommandContext): System
       ...(startsRun ? ["It has no schedule, so it runs at once. The bot follows the run to its end."] : []),
       ...(schedule === undefined
         ? []
-        : [`Next runs (${cronZone(schedule)}): ${nextText(schedule, commandContext.requestedAt)}.`]),
-      user === null ? `${byTheBot} It runs with that key's rights unless it names a runAsUser.` : byTheBot,
+        : [`Next runs (${cronZone(schedule)}): ${formatNextTimes(schedule, commandContext.requestedAt)}.`]),
+      user === null ? `${apiKeyNote} It runs with that key's rights unless it names a runAsUser.` : apiKeyNote,
     ],
     // The manifest and the values of an undo are erased when the request ends.
     undo: { kind: "none", because: startsRun ? "The bot can't take back what the jobs write." : undoHint },
@@ -100,9 +107,9 @@ function differences(live: JsonObject | null, resource: JsonObject) {
   const old = new Map(live === null ? [] : listLeaves(withoutSecrets(resourceDefinition(live))));
   const [next, sent] = [new Map(listLeaves(withoutSecrets(resource))), new Map(listLeaves(resource))];
   return [...new Set([...next.keys(), ...old.keys()])].flatMap((path) => {
-    const [was = "(absent)", is = removed] = [old.get(path), next.get(path)];
+    const [was = "(absent)", is = removedValue] = [old.get(path), next.get(path)];
     const isSame = next.has(path) && old.has(path) && canonicalJson(was) === canonicalJson(sent.get(path) ?? null);
-    return isSame ? [] : [{ path, was, is: is === hidden ? newSecret : is }];
+    return isSame ? [] : [{ path, was, is: is === hiddenValue ? newSecret : is }];
   });
 }
 

@@ -11,7 +11,7 @@ import { findErrors, findPlaceholders } from "../check.ts";
 import { findResource } from "../poros.ts";
 import { parseRef, workspaceParam } from "../ref.ts";
 import { looksSecret, resourceDefinition } from "../resource.ts";
-import { asPerson, checkGrantsNoAccess, foreignUsers } from "../rights.ts";
+import { checkGrantsNoAccess, findUserErrors, withOwnerAndRunAsUser } from "../rights.ts";
 import { system } from "../system.ts";
 import { applyDraft } from "./apply-draft.ts";
 
@@ -53,8 +53,8 @@ const change = system.change({
     const live = await findResource(api, ref);
     if (isRefusal(live)) return live;
     const actor = { user, runAsUsers, live };
-    const refusal = (live && checkGrantsNoAccess(live)) ?? manifestRefusal(foreignUsers(definition, actor));
-    return refusal ?? { ref, live, user, longestRunMs, resource: asPerson(definition, actor) };
+    const refusal = (live && checkGrantsNoAccess(live)) ?? manifestRefusal(findUserErrors(definition, actor));
+    return refusal ?? { ref, live, user, longestRunMs, resource: withOwnerAndRunAsUser(definition, actor) };
   },
   decide: (facts, _args, commandContext) => applyDraft(facts, commandContext),
 });

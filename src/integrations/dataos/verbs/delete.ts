@@ -4,7 +4,7 @@ import { formatRefPhrase, refParams, refText } from "../ref.ts";
 import { displayValueAt, fingerprintOf } from "../resource.ts";
 import { checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
-import { byTheBot, loadResource, risk, withCanonicalRef } from "./parts.ts";
+import { apiKeyNote, loadResource, risk, withCanonicalRef } from "./parts.ts";
 
 const refSpec = { verb: "delete" };
 const typesWithData = ["database", "volume", "lakehouse", "bundle", "secret", "instance-secret"];
@@ -38,7 +38,7 @@ export const remove = withCanonicalRef(
         input: {},
         before: { owner: displayValueAt(live, "owner"), fingerprint: fingerprintOf(live) },
         counts: { operation: "delete" },
-        notes: ["DataOS refuses this while another resource depends on it.", byTheBot],
+        notes: ["DataOS refuses this while another resource depends on it.", apiKeyNote],
         undo: { kind: "none", because: "The bot keeps no copy. Only its manifest can create it again." },
         plan: { risks },
       };

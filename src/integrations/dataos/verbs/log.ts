@@ -9,9 +9,9 @@ import { readLogs } from "../poros.ts";
 import { formatRefPhrase, refParams } from "../ref.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
-import { nodeParam, noNode, runnable } from "./runtime.ts";
+import { nodeParam, noNodeRefusal, runnableTypes } from "./runtime.ts";
 
-const refSpec = { verb: "log", only: runnable };
+const refSpec = { verb: "log", only: runnableTypes };
 const lines = { usage: "N", summary: "-l: so many lines of each node; 300 when left out", min: 1, max: 10_000 };
 
 export const log = withCanonicalRef(
@@ -42,7 +42,7 @@ export const log = withCanonicalRef(
       return { ref: loaded.ref, logs: matching, tailLines };
     },
     answer: ({ ref, logs, tailLines }, { node, container }) => {
-      if (node !== undefined && container === undefined && logs.length === 0) return noNode(ref, node);
+      if (node !== undefined && container === undefined && logs.length === 0) return noNodeRefusal(ref, node);
       const summary = `${logs.length === 0 ? "No log" : "Log"} of the ${formatRefPhrase(ref)}`;
       const parts = logs.flatMap(({ node: name, container: containerName, text }): readonly Part[] => {
         const last = redact(withoutColours(text)).trimEnd().split(/\r?\n/).slice(-tailLines);

@@ -68,7 +68,7 @@ export function sizeRisks(name: string, from: number, to: number): readonly Risk
     : [scaleDown];
 }
 
-export const byTheBot = "DataOS sees the bot's API key, not the requester.";
+export const apiKeyNote = "DataOS sees the bot's API key, not the requester.";
 
 interface Edit {
   readonly path: readonly string[];
@@ -100,6 +100,6 @@ export function draftFieldEdit(
 }
 
 /** In a dry run, a step is planned even if it would change nothing today. */
-export function alreadySo({ isAhead }: CommandContext, message: string, hint: string): Refusal | null {
+export function noChangeRefusal({ isAhead }: CommandContext, message: string, hint: string): Refusal | null {
   return isAhead === true ? null : refuse("already-so", message, hint);
 }

@@ -10,7 +10,7 @@ import { fingerprintOf } from "../resource.ts";
 import { approvedState, isPaused, type RunAction } from "../run-control.ts";
 import { system } from "../system.ts";
 import { isUnderWay } from "../watch.ts";
-import { byTheBot, type LoadedResource, loadResource, withCanonicalRef } from "./parts.ts";
+import { apiKeyNote, type LoadedResource, loadResource, withCanonicalRef } from "./parts.ts";
 
 export const run = runControlVerb("run", "Run a workflow again, and follow the run to its end", "orders-nightly");
 export const pause = runControlVerb("pause", "Pause a workflow", "clicks-stream");
@@ -48,7 +48,7 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
       input: {},
       undo: buildUndo(verb, ref),
       before: { ...approvedState(verb, now), fingerprint: fingerprintOf(live) },
-      notes: [byTheBot, ...(verb === "run" ? ["The jobs run as the users that the workflow names."] : [])],
+      notes: [apiKeyNote, ...(verb === "run" ? ["The jobs run as the users that the workflow names."] : [])],
       ...(verb === "run" ? { plan: { verifyWithinMs: longestRunMs } } : { turn: "steering" }),
     }),
   });

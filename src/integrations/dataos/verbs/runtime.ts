@@ -14,12 +14,12 @@ import { displayValueAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 
-export const runnable = ["workflow", "service", "worker", "cluster", "depot"];
-const refSpec = { verb: "runtime", only: runnable };
+export const runnableTypes = ["workflow", "service", "worker", "cluster", "depot"];
+const refSpec = { verb: "runtime", only: runnableTypes };
 
 export const nodeParam = flag({ usage: "NODE", summary: "only this node" });
 
-export function noNode(ref: Ref, node: string): Refusal {
+export function noNodeRefusal(ref: Ref, node: string): Refusal {
   return refuse(
     "no-such-target",
     `The ${formatRefPhrase(ref)} has no node “${node}”.`,
@@ -49,7 +49,7 @@ export const runtime = withCanonicalRef(
     },
     answer: ({ ref, live, now }, { node, yaml, details }) => {
       const nodes = now.nodes.filter(({ name }) => node === undefined || name === node);
-      if (node !== undefined && nodes.length === 0) return noNode(ref, node);
+      if (node !== undefined && nodes.length === 0) return noNodeRefusal(ref, node);
       const jobs = listAt(live, "workflow", "dag").map((job) => [
         displayValueAt(job, "name"),
         displayValueAt(mapAt(job, "spec"), "stack"),

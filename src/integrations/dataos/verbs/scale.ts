@@ -11,7 +11,7 @@ import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
 import { replicasText } from "../watch.ts";
-import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
+import { apiKeyNote, draftFieldEdit, loadResource, noChangeRefusal, sizeRisks, withCanonicalRef } from "./parts.ts";
 
 const refSpec = { verb: "scale", only: ["cluster"] };
 
@@ -53,7 +53,7 @@ export const scale = withCanonicalRef(
           `${sizeText}. The new number is missing.`,
           `Type \`/ops dataos scale ${flags} --replicas N\``,
         );
-      const noChange = current === to ? alreadySo(commandContext, `${sizeText} already.`, detailsHint) : null;
+      const noChange = current === to ? noChangeRefusal(commandContext, `${sizeText} already.`, detailsHint) : null;
       if (noChange !== null) return noChange;
       // The dry run of an undo step happens before the step that it undoes.
       const from = commandContext.isAhead ? (expected ?? current) : current;
@@ -72,7 +72,7 @@ export const scale = withCanonicalRef(
       return {
         ...edit,
         effect: "scale",
-        notes: [...cronNotes, byTheBot],
+        notes: [...cronNotes, apiKeyNote],
         counts: { operation: "update", replicas: { before: from, after: to } },
         title: `Scale the DataOS ${formatRefPhrase(ref)} from ${from} to ${replicasText(to)}`,
         undo: { kind: "command", invocation: { verb: "dataos scale", args: undoArgs }, says: `Scale back to ${from}` },

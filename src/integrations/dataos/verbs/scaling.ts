@@ -3,12 +3,12 @@ import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { onOff } from "../../../core/verbs/params.ts";
-import { cronParam, cronZone, nextText, scalingCrons, scalingPath, zoneParam } from "../cron.ts";
+import { cronParam, cronZone, formatNextTimes, scalingCrons, scalingPath, zoneParam } from "../cron.ts";
 import { formatRefPhrase, type Ref, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
 import { replicasText } from "../watch.ts";
-import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
+import { apiKeyNote, draftFieldEdit, loadResource, noChangeRefusal, sizeRisks, withCanonicalRef } from "./parts.ts";
 import { replicasParam } from "./scale.ts";
 
 const refSpec = { verb: "scaling", only: ["cluster"] };
@@ -57,19 +57,19 @@ export const scaling = withCanonicalRef(
       const crons = others.filter((entry) => entry !== undefined);
       const noChange =
         sizeText(old) === sizeText(updated)
-          ? alreadySo(commandContext, `${ref.name} has this scaling cron already.`, listHint)
+          ? noChangeRefusal(commandContext, `${ref.name} has this scaling cron already.`, listHint)
           : null;
       const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(updated)] as const;
       const edit =
         noChange ?? draftFieldEdit(loaded, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
       if (isRefusal(edit)) return edit;
-      const nextTimesNote = `Next times (${timezone}): ${nextText(updated, commandContext.requestedAt)}. The size stays until another cron fires.`;
+      const nextTimesNote = `Next times (${timezone}): ${formatNextTimes(updated, commandContext.requestedAt)}. The size stays until another cron fires.`;
       const baseReplicas = numberAt(live, 0, ...(replicasPath(live) ?? []));
       const asScale = { verb: "dataos scale", args: { ...refArgs(ref), replicas: String(replicas ?? baseReplicas) } };
       return {
         ...edit,
         effect: "scaling",
-        notes: [...(remove ? [] : [nextTimesNote]), byTheBot],
+        notes: [...(remove ? [] : [nextTimesNote]), apiKeyNote],
         counts: { operation: "update", replicas: { before: baseReplicas, after: replicas ?? baseReplicas } },
         title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${formatRefPhrase(ref)}`,
         undo: buildUndo(ref, { cron, timezone }, old),

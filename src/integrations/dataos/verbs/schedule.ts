@@ -1,11 +1,11 @@
 // `dataos schedule`: sets when DataOS runs a workflow.
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
-import { cronParam, cronZone, nextText, schedulePath, workflowSchedule, zoneParam } from "../cron.ts";
+import { cronParam, cronZone, formatNextTimes, schedulePath, workflowSchedule, zoneParam } from "../cron.ts";
 import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
 import { displayValueAt } from "../resource.ts";
 import { system } from "../system.ts";
-import { alreadySo, byTheBot, draftFieldEdit, loadResource, withCanonicalRef } from "./parts.ts";
+import { apiKeyNote, draftFieldEdit, loadResource, noChangeRefusal, withCanonicalRef } from "./parts.ts";
 
 const refSpec = { verb: "schedule", only: ["workflow"] };
 
@@ -39,7 +39,7 @@ export const schedule = withCanonicalRef(
       const listHint = `All schedules: \`/ops dataos schedules -w ${ref.workspace}\``;
       const noChange =
         from === to
-          ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, listHint)
+          ? noChangeRefusal(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, listHint)
           : null;
       const value = { ...mapAt(old), cron, timezone };
       const edit = noChange ?? draftFieldEdit(loaded, { path: schedulePath, value, shown: ["schedule", from, to] });
@@ -49,7 +49,7 @@ export const schedule = withCanonicalRef(
         ...edit,
         effect: "schedule",
         title: `Schedule the DataOS ${formatRefPhrase(ref)} at ${to}`,
-        notes: [`Next runs (${timezone}): ${nextText(value, commandContext.requestedAt)}.`, byTheBot],
+        notes: [`Next runs (${timezone}): ${formatNextTimes(value, commandContext.requestedAt)}.`, apiKeyNote],
         undo:
           old === undefined
             ? { kind: "none", because: "It had no schedule. To stop the runs, pause the workflow." }

@@ -5,7 +5,7 @@ import { code, message, type Part } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { plural } from "../../../core/text/plural.ts";
-import { cronZone, nextText, scalingCrons, workflowSchedule } from "../cron.ts";
+import { cronZone, formatNextTimes, scalingCrons, workflowSchedule } from "../cron.ts";
 import { listResources } from "../poros.ts";
 import { parseRef, workspaceParam } from "../ref.ts";
 import { displayValueAt, runtimeStatus } from "../resource.ts";
@@ -35,7 +35,9 @@ export const schedules = {
           action,
           displayValueAt(entry, "cron"),
           displayValueAt(cronZone(entry)),
-          /^(paused|suspended)$/.test(runtimeStatus(resource)) ? "it is paused" : nextText(entry, requestedAt, 2),
+          /^(paused|suspended)$/.test(runtimeStatus(resource))
+            ? "it is paused"
+            : formatNextTimes(entry, requestedAt, 2),
         ]),
       );
       const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${server.title}`;

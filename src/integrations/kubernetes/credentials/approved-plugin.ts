@@ -5,7 +5,7 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import type { ExecConfig } from "../../../core/config/config.ts";
-import { type OwnSecrets, unlessOwn } from "../../../core/secrets/own-secrets.ts";
+import { assertNotOwnSecret, type OwnSecrets } from "../../../core/secrets/own-secrets.ts";
 import { followsSecretFlag, isSecretFlag, isSecretName } from "../../../core/secrets/secret-names.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { isProgram, type NamedPlugin } from "./named-plugin.ts";
@@ -79,9 +79,9 @@ export const isInherited = (name: string, value: string): boolean =>
   inheritedNames.test(name) || (proxy.test(name) && !value.includes("@"));
 
 /** Throws `OwnSecretError`. */
-export function mustPassNoOwnSecret({ passEnv }: ExecConfig, ownSecrets: OwnSecrets): void {
+export function assertNoOwnSecretPassed({ passEnv }: ExecConfig, ownSecrets: OwnSecrets): void {
   for (const variable of passEnv)
-    unlessOwn(
+    assertNotOwnSecret(
       ownSecrets,
       { variable, value: process.env[variable] ?? "", to: "cluster" },
       `${variable}, of exec.passEnv,`,

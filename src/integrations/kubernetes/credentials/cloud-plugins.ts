@@ -9,14 +9,14 @@ import { NotBuiltIn, readOptions } from "./plugin-options.ts";
 
 export type Cloud = "eks" | "gke" | "aks";
 
-export interface BuiltIn {
+export interface BuiltInSignIn {
   readonly cloud: Cloud;
   /** Makes no call yet. Throws `NotBuiltIn` if the plugin signs a person in, and the bot has no identity of its own. */
   open(clock: Pick<Clock, "now">): TokenSource;
 }
 
 /** Returns null for any other plugin. Throws `NotBuiltIn` for a cloud's plugin with an unknown option. */
-export function builtInFor(plugin: NamedPlugin): BuiltIn | null {
+export function findBuiltInSignIn(plugin: NamedPlugin): BuiltInSignIn | null {
   const program = basename(plugin.name).replace(/\.exe$/, "");
   const has = (arg: string): boolean => plugin.args.some((given) => given.split("=")[0] === arg);
   if (program === "aws" && has("eks") && has("get-token")) return awsCli(plugin);
@@ -33,7 +33,7 @@ const awsVariables = [
   ...["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"],
 ];
 
-function awsCli(plugin: NamedPlugin): BuiltIn {
+function awsCli(plugin: NamedPlugin): BuiltInSignIn {
   const { output = "json", ...identity } = readOptions(plugin, {
     words: ["eks", "get-token"],
     options: {
@@ -50,7 +50,7 @@ function awsCli(plugin: NamedPlugin): BuiltIn {
   return eksSignIn(plugin, identity);
 }
 
-function awsAuthenticator(plugin: NamedPlugin): BuiltIn {
+function awsAuthenticator(plugin: NamedPlugin): BuiltInSignIn {
   const options = {
     cluster: ["-i", "--cluster-id"],
     region: ["--region"],
@@ -61,7 +61,7 @@ function awsAuthenticator(plugin: NamedPlugin): BuiltIn {
   return eksSignIn(plugin, readOptions(plugin, { words: ["token"], options, variables: awsVariables }));
 }
 
-function eksSignIn({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<string, string>>): BuiltIn {
+function eksSignIn({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<string, string>>): BuiltInSignIn {
   if (cluster === undefined) throw new NotBuiltIn("a call without the cluster's name");
   if ((env.AWS_STS_REGIONAL_ENDPOINTS ?? "regional") !== "regional")
     throw new NotBuiltIn("an AWS_STS_REGIONAL_ENDPOINTS other than regional");
@@ -70,7 +70,7 @@ function eksSignIn({ env }: NamedPlugin, { cluster, ...identity }: Partial<Recor
   return { cloud: "eks", open: (clock) => eksTokens({ ...settings, env: { ...process.env, ...env } }, clock) };
 }
 
-function gkeSignIn(plugin: NamedPlugin): BuiltIn {
+function gkeSignIn(plugin: NamedPlugin): BuiltInSignIn {
   readOptions(plugin, { words: [], options: {}, flags: ["--use_application_default_credentials"], variables: [] });
   // Without the second scope, the cluster sees a number in place of the account's address.
   const scopes = ["cloud-platform", "userinfo.email"].map((name) => `https://www.googleapis.com/auth/${name}`);
@@ -99,7 +99,7 @@ const aksServerId = "6dae42f8-4368-4678-94ff-3960e28e3630";
 
 const withoutSlash = (url: string): string => url.replace(/\/$/, "");
 
-function aksSignIn(plugin: NamedPlugin): BuiltIn {
+function aksSignIn(plugin: NamedPlugin): BuiltInSignIn {
   const flags = readOptions(plugin, {
     words: ["get-token"],
     options: {

@@ -5,7 +5,7 @@ import { errorMessage } from "../../../core/text/error-message.ts";
 import { createRenewingCache } from "../../cloud/index.ts";
 import type { Kubeconfig } from "../kubeconfig.ts";
 import { buildProgram, describeDifference, PluginNotApproved } from "./approved-plugin.ts";
-import { builtInFor } from "./cloud-plugins.ts";
+import { findBuiltInSignIn } from "./cloud-plugins.ts";
 import { type Credential, execInfo, readCredential } from "./exec-credential.ts";
 import { checkRunnable, findPlugin, type NamedPlugin } from "./named-plugin.ts";
 import { NotBuiltIn } from "./plugin-options.ts";
@@ -26,7 +26,7 @@ export interface SignInOptions {
 }
 
 /** Returns null if the kubeconfig holds the credentials itself. Throws if they are unusable. It runs and calls nothing. */
-export function signInFor(
+export function chooseSignIn(
   config: Kubeconfig,
   options: SignInOptions & { readonly approved: ExecConfig | undefined },
 ): SignIn | null {
@@ -53,7 +53,7 @@ export function signInFor(
 /** What a plugin inherits from a person's shell. */
 export type ShellLogin = Required<Pick<Program, "env" | "hasTerminal">>;
 
-/** Like `signInFor`, but the plugin needs no approval. The kubeconfig's variables override the shell's. */
+/** Like `chooseSignIn`, but the plugin needs no approval. The kubeconfig's variables override the shell's. */
 export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: SignInOptions): SignIn | null {
   const plugin = findPlugin(config, config.getContextObject(config.getCurrentContext())?.user ?? "");
   if (plugin === null) return null;
@@ -68,7 +68,7 @@ export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: 
 function cloudSignIn(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
   const needs = `${where} needs the exec plugin ${plugin.name}`;
   try {
-    const builtIn = builtInFor(plugin);
+    const builtIn = findBuiltInSignIn(plugin);
     if (builtIn === null) throw new PluginNotApproved(`${needs}, which is not approved`, plugin);
     const tokens = builtIn.open(clock);
     return {

@@ -41,7 +41,7 @@ export const releaseChartVersion = (release: JsonObject): ChartVersion => ({
   version: textAt(release, "chart", "metadata", "version"),
 });
 
-export async function chartsFor(
+export async function resolveCharts(
   release: JsonObject,
   { repositories, version, approved, assignments }: UpgradeSpec,
   manifests: Manifests,

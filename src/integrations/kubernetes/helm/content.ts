@@ -12,7 +12,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
 import { withoutIdleHooks } from "./same-render.ts";
-import { secretsAmong } from "./value-secrets.ts";
+import { findSecretValues } from "./value-secrets.ts";
 
 export interface UnpackContext {
   readonly manifests: Manifests;
@@ -46,7 +46,7 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
   const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
-  for (const value of secretsAmong(values, defaults))
+  for (const value of findSecretValues(values, defaults))
     context.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
   await pause();
   const objects = await parseObjects(textAt(release, "manifest"), context);

@@ -19,7 +19,7 @@ import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
 import { approvedWrites } from "./approved-writes.ts";
-import { chartsFor, pinnedChart, type Sources, storedChart } from "./chart-source.ts";
+import { pinnedChart, resolveCharts, type Sources, storedChart } from "./chart-source.ts";
 import { releaseContent, revisionSummary, type UnpackContext } from "./content.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
@@ -84,7 +84,7 @@ async function render(
 ): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
-  const charts = await chartsFor(release, request, parts.manifests);
+  const charts = await resolveCharts(release, request, parts.manifests);
   if (isRefusal(charts)) return charts;
   const place = { ...head, cluster: parts.reader.cluster };
   const cachedDryRun = (upgrade: Upgrade) => {

@@ -22,13 +22,13 @@ export interface HelmCall {
   readonly withinMs: number;
 }
 
-export interface HelmEnd {
+export interface HelmResult {
   readonly output: string;
   /** The error text may quote secrets. */
   readonly error: string | null;
 }
 
-export async function runProgram(program: string, server: string, call: HelmCall): Promise<HelmEnd> {
+export async function runProgram(program: string, server: string, call: HelmCall): Promise<HelmResult> {
   const home = await mkdtemp(join(tmpdir(), "countersign-helm-"));
   try {
     await writeFile(join(home, "kubeconfig"), kubeconfigFor(server), { mode: 0o600 });
@@ -44,7 +44,7 @@ export async function runProgram(program: string, server: string, call: HelmCall
   }
 }
 
-function execute(program: string, home: string, { args, values, withinMs }: HelmCall): Promise<HelmEnd> {
+function execute(program: string, home: string, { args, values, withinMs }: HelmCall): Promise<HelmResult> {
   const env = { HOME: home, TMPDIR: home, KUBECONFIG: join(home, "kubeconfig"), HELM_NO_PLUGINS: "1" };
   const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: maxReleaseBytes } as const;
   return new Promise((resolve) => {

@@ -12,7 +12,7 @@ const secretParentName = /(?:secret|password|credential|cred|token|key)s?_?(?:en
  * A default such as `tlsSecretPerHost.prefix: gateway` is a word that the manifests use all over. Hiding each copy would
  * make them unreadable, so a plain default counts only under a name that promises a secret.
  */
-export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly string[] {
+export function findSecretValues(values: JsonObject, defaults: JsonObject): readonly string[] {
   const [releaseValues, chartDefaults] = [listLeaves(values, "other"), listLeaves(defaults, "other")];
   const plain = new Set(
     [...chartDefaults, ...releaseValues.filter(({ under }) => under === "reference")].map(({ text }) => text),

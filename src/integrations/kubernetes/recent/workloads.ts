@@ -6,7 +6,7 @@ import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts
 import { shortImage } from "../../../kubernetes/images.ts";
 import { appKindOfManager } from "../../../kubernetes/manager-names.ts";
 import { createdAt, formatWriters, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
-import { managedWrites, ownerAt } from "../../../kubernetes/writers.ts";
+import { findManagerAt, managedWrites } from "../../../kubernetes/writers.ts";
 import { changedFields, type FieldHashes, hashFields } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, isBookkeeping } from "./write-log.ts";
@@ -84,7 +84,7 @@ function writesBetween(
   ];
   if (fields.length === 0) return [];
   const sameWriter = isFresh && !now.writers.includes("\n") ? now.writers || null : null;
-  const owners = fields.map(({ path, how }) => (how === "set" ? ownerAt(object, path) : null));
+  const owners = fields.map(({ path, how }) => (how === "set" ? findManagerAt(object, path) : null));
   const writer = writerSince(object, before).by ?? owners.find((owner) => owner !== null) ?? null;
   const byWriter = Map.groupBy(
     fields,

@@ -34,7 +34,7 @@ const clockSkewMs = 30_000;
 
 export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {
   const { iss, aud, exp, nbf } = claims;
-  if (iss !== expected.issuer) return otherIssuer(expected.issuer);
+  if (iss !== expected.issuer) return wrongIssuerError(expected.issuer);
   const granted = extractScopes(claims);
   if (granted === null || isIdOrRefreshToken(claims))
     return invalid("has no scopes, or is an ID token or a refresh token. Send an access token");
@@ -54,7 +54,7 @@ export function extractBearer(claims: JsonObject, expected: ExpectedClaims, now:
   return { subject: { issuer: expected.linkIssuer, subject }, client, scopes, expiresAt: exp * 1000 };
 }
 
-export const otherIssuer = (issuer: string): TokenNotAccepted => invalid(`is from another issuer than ${issuer}`);
+export const wrongIssuerError = (issuer: string): TokenNotAccepted => invalid(`is from another issuer than ${issuer}`);
 
 /** In order, these are used by RFC 9068; by Okta; by Entra ID 2.0, Keycloak and Auth0; and by Entra ID 1.0. */
 const clientClaims = ["client_id", "cid", "azp", "appid"];

@@ -6,7 +6,7 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import { CallError } from "../call.ts";
 import { buildConfiguration } from "../request.ts";
 import { invalid, type TokenNotAccepted, type VerifiedClaims } from "./claims.ts";
-import { type ProviderClient, unanswered } from "./provider-client.ts";
+import { type ProviderClient, providerUnavailable } from "./provider-client.ts";
 
 /** How long a revoked token may still be accepted. */
 const cacheTtlMs = 30_000;
@@ -28,7 +28,8 @@ export function openIntrospection(idp: ProviderClient): (token: string) => Answe
     if (cached !== undefined && now >= cached.at && now - cached.at < cacheTtlMs) return cached.answer;
     const second = Math.floor(now / 1000);
     calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
-    if (calls.count > maxPerSecond) return unanswered(idp, `is asked about ${maxPerSecond} tokens a second at most`);
+    if (calls.count > maxPerSecond)
+      return providerUnavailable(idp, `is asked about ${maxPerSecond} tokens a second at most`);
     const entry = { answer: introspect(idp, token), at: now };
     cache.setNewest(key, entry);
     const answer = await entry.answer;
@@ -40,9 +41,9 @@ export function openIntrospection(idp: ProviderClient): (token: string) => Answe
 /** Never rejects. */
 export async function introspect(idp: ProviderClient, token: string): Answer {
   const { settings, clock } = idp;
-  const endpoints = await idp.discover().catch((error: unknown) => unanswered(idp, error));
+  const endpoints = await idp.discover().catch((error: unknown) => providerUnavailable(idp, error));
   if ("kind" in endpoints) return endpoints;
-  if (endpoints.introspection === undefined) return unanswered(idp, "has no introspection endpoint");
+  if (endpoints.introspection === undefined) return providerUnavailable(idp, "has no introspection endpoint");
   try {
     const configuration = buildConfiguration(settings, endpoints, idp);
     const answer = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
@@ -53,7 +54,10 @@ export async function introspect(idp: ProviderClient, token: string): Answer {
   } catch (error) {
     if (error instanceof ResponseBodyError && error.error === "unsupported_token_type") return inactive;
     const cause = error instanceof Error && error.cause instanceof CallError ? error.cause : null;
-    return unanswered(idp, cause ?? "refused the bot's client at its introspection endpoint, or gave no usable answer");
+    return providerUnavailable(
+      idp,
+      cause ?? "refused the bot's client at its introspection endpoint, or gave no usable answer",
+    );
   }
 }
 

@@ -21,7 +21,7 @@ export function createProviderClient(settings: ProviderSettings, clock: Clock): 
 }
 
 /** A string `cause` completes "Example Corp sign-in …". */
-export function unanswered({ settings }: ProviderClient, cause: unknown): TokenNotAccepted {
+export function providerUnavailable({ settings }: ProviderClient, cause: unknown): TokenNotAccepted {
   const error = typeof cause === "string" ? new CallError(cause) : cause;
   return { kind: "unknown", why: discoveryRefusal(settings.title, error).message };
 }

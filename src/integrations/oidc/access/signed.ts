@@ -6,8 +6,8 @@ import { tryJson } from "../../../core/json/read-json.ts";
 import { CallError } from "../call.ts";
 import { keyCacheTtlMs } from "../keys.ts";
 import { signingAlgorithms } from "../settings.ts";
-import { invalid, otherIssuer, type TokenNotAccepted, type VerifiedClaims } from "./claims.ts";
-import { type ProviderClient, unanswered } from "./provider-client.ts";
+import { invalid, type TokenNotAccepted, type VerifiedClaims, wrongIssuerError } from "./claims.ts";
+import { type ProviderClient, providerUnavailable } from "./provider-client.ts";
 
 /** Anybody can send a token with a new key id, so keys are fetched at most once in this time, even after a failure. */
 const minRefetchMs = 10_000;
@@ -27,7 +27,7 @@ export async function publishedKeys({ discover, fetch }: ProviderClient): Promis
   }
 }
 
-export function openSigned(idp: ProviderClient): (token: string) => Promise<VerifiedClaims | TokenNotAccepted> {
+export function createJwtVerifier(idp: ProviderClient): (token: string) => Promise<VerifiedClaims | TokenNotAccepted> {
   const { clock, settings } = idp;
   let cached: { readonly keys: KeySet; readonly at: number } | null = null;
   let lastFetch: { readonly keys: Promise<KeySet | TokenNotAccepted>; readonly at: number } | null = null;
@@ -37,7 +37,7 @@ export function openSigned(idp: ProviderClient): (token: string) => Promise<Veri
       cached = { keys: await publishedKeys(idp), at: clock.now() };
       return cached.keys;
     } catch (error) {
-      return unanswered(idp, error);
+      return providerUnavailable(idp, error);
     }
   };
   const newestKeys = (): Promise<KeySet | TokenNotAccepted> => {
@@ -47,7 +47,7 @@ export function openSigned(idp: ProviderClient): (token: string) => Promise<Veri
   return async (token) => {
     const claims = decodeClaims(token);
     if (claims === null) return invalid("is not a JWT. For opaque tokens the bot's admin sets agents.oauth.introspect");
-    if (claims.iss !== settings.issuer) return otherIssuer(settings.issuer);
+    if (claims.iss !== settings.issuer) return wrongIssuerError(settings.issuer);
     const signature =
       cached !== null && isWithin(cached.at, keyCacheTtlMs) ? await verifySignature(token, cached.keys) : "no-key";
     if (signature !== "no-key") return signatureVerdict(signature, claims);

@@ -20,7 +20,7 @@ function pathText(path: Path): string {
 }
 
 /** Returns null if there are no faults. */
-export function refusalFor(faults: readonly Fault[], heading: string, hint: string): Refusal | null {
+export function faultsRefusal(faults: readonly Fault[], heading: string, hint: string): Refusal | null {
   const lines = [...new Set(faults.map(({ path, message }) => `• ${pathText(path)} ${oneLine(message, 250)}.`))];
   if (lines.length === 0) return null;
   const more = lines.length > maxShownFaults ? [`• And ${lines.length - maxShownFaults} more.`] : [];

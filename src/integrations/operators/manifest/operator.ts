@@ -7,8 +7,8 @@ import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { RegisteredOperator } from "../registry.ts";
 import type { Fault } from "../schema/vet.ts";
-import { loadValidation, nestFaults, refusalFor } from "./faults.ts";
-import { closedSchema, type Form, fixHint, nameSchema, notValid, readManifest } from "./read.ts";
+import { faultsRefusal, loadValidation, nestFaults } from "./faults.ts";
+import { closedSchema, fixHint, invalidManifestHeading, type ManifestShape, nameSchema, readManifest } from "./read.ts";
 
 /** Allows no wildcard, and none of NATS's own subjects, which begin with `$` or `_`. */
 const subject = { type: "string", maxLength: 200, pattern: "^[A-Za-z0-9][\\w-]*(\\.[\\w-]+)*$" };
@@ -24,7 +24,7 @@ const typeSchema = closedSchema(["name", "specSchema", "natsApi"], {
   }),
 });
 
-const form: Form = {
+const form: ManifestShape = {
   type: "operator",
   versions: ["v1alpha"],
   own: {
@@ -72,7 +72,11 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
       typeof schema === "string" ? [{ path: [], message: schema }] : await check(schema);
     faults.push(...nestFaults(["operator", "resources", index, "specSchema", "jsonSchema"], schemaFaults));
   }
-  const refusal = refusalFor([...duplicateFaults(found), ...faults], notValid("operator"), fixHint("operator"));
+  const refusal = faultsRefusal(
+    [...duplicateFaults(found), ...faults],
+    invalidManifestHeading("operator"),
+    fixHint("operator"),
+  );
   if (refusal !== null) return refusal;
   const schemas = Object.fromEntries(found.map((type) => [type.name, type.schema as JsonObject]));
   const types = found.map(({ name: type, isRunnable = true, natsApi: { command, query }, schema }) => ({

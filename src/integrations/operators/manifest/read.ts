@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../core/json/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { checkForCredential, loadValidation, refusalFor } from "./faults.ts";
+import { checkForCredential, faultsRefusal, loadValidation } from "./faults.ts";
 
 export const nameSchema = { type: "string", maxLength: 48, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" };
 
@@ -22,15 +22,16 @@ export interface Meta {
   readonly tags?: readonly string[];
 }
 
-export interface Form {
+export interface ManifestShape {
   readonly type: "operator" | "resource";
   readonly versions: readonly string[];
   /** The schemas of the keys that only this kind of manifest has. */
   readonly own: JsonObject;
 }
 
-export const fixHint = (type: Form["type"]) => `Nothing was sent. Correct it and send it again: \`/ops ${type} apply\``;
-export const notValid = (type: Form["type"]) => `The ${type}'s manifest is not valid:`;
+export const fixHint = (type: ManifestShape["type"]) =>
+  `Nothing was sent. Correct it and send it again: \`/ops ${type} apply\``;
+export const invalidManifestHeading = (type: ManifestShape["type"]) => `The ${type}'s manifest is not valid:`;
 
 /**
  * `Content` is the shape that `form` allows. The notes list values that YAML reads differently from how they were
@@ -39,7 +40,7 @@ export const notValid = (type: Form["type"]) => `The ${type}'s manifest is not v
 export async function readManifest<Content>(
   manifests: Manifests,
   text: string,
-  { type, versions, own }: Form,
+  { type, versions, own }: ManifestShape,
 ): Promise<{ readonly content: Meta & Content; readonly notes: readonly string[] } | Refusal> {
   const documents = await manifests.read(text, "maps");
   // A parser's message may quote the line that it stopped at.
@@ -62,9 +63,9 @@ export async function readManifest<Content>(
     tags: { type: "array", maxItems: 20, items: { type: "string", maxLength: 100 } },
     ...own,
   });
-  const refusal = refusalFor(
+  const refusal = faultsRefusal(
     (await loadValidation()).valueFaults(schema, first.content),
-    notValid(type),
+    invalidManifestHeading(type),
     fixHint(type),
   );
   const notes = (first.readAs ?? []).map(({ field, typed, value }) =>

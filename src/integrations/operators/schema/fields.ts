@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { textField } from "../params.ts";
-import { referredTo } from "./vet.ts";
+import { resolveSchemaRef } from "./vet.ts";
 
 export interface Field {
   /** `a.b` for the field b of the map a. */
@@ -20,7 +20,10 @@ const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,63}$/.test(key);
 
 /** Lists two levels of fields. Deeper values are written as JSON. */
 export function listFields(root: JsonObject): readonly Field[] {
-  const resolveRef = (part: Json | undefined) => ({ ...mapAt(referredTo(root, at(part, "$ref"))), ...mapAt(part) });
+  const resolveRef = (part: Json | undefined) => ({
+    ...mapAt(resolveSchemaRef(root, at(part, "$ref"))),
+    ...mapAt(part),
+  });
   const childFields = (part: JsonObject): readonly Field[] =>
     Object.entries(mapAt(part, "properties"))
       .filter(([key]) => isPlainKey(key))

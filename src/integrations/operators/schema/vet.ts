@@ -67,7 +67,7 @@ function checkKeyword({ schema, part, isRoot }: KeywordContext, key: string, val
     return key.startsWith("x-") ? null : "is not a supported keyword; begin your own with x-";
   if (key === "$schema" && value !== dialect && value !== `${dialect}#`) return `must be ${dialect}`;
   if (key === "$id" && !isRoot) return "is only supported at the top of the schema";
-  if (key === "$ref" && referredTo(schema, value) === undefined)
+  if (key === "$ref" && resolveSchemaRef(schema, value) === undefined)
     return "must point to a part of this schema, such as #/$defs/name";
   if (key === "nullable" && (typeof value !== "boolean" || part.type === undefined))
     return "must be true or false, and needs a type beside it";
@@ -88,7 +88,7 @@ export function collectPatterns(schema: JsonObject): readonly string[] {
 
 const isTooLarge = (schema: JsonObject): boolean => Buffer.byteLength(JSON.stringify(schema)) > limits.bytes;
 
-export function referredTo(schema: JsonObject, ref: Json | undefined): Json | undefined {
+export function resolveSchemaRef(schema: JsonObject, ref: Json | undefined): Json | undefined {
   if (typeof ref !== "string" || !/^#(\/|$)/.test(ref)) return undefined;
   return ref
     .split("/")

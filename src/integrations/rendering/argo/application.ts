@@ -7,7 +7,7 @@ import { exactVersion } from "../chart.ts";
 import { unpack } from "../downloads.ts";
 import { type Files, joinInside } from "../files.ts";
 import { kustomizationFile } from "../kustomize.ts";
-import { inNamespace, keepLastDuplicate } from "../objects.ts";
+import { keepLastDuplicate, withDefaultNamespace } from "../objects.ts";
 import { cannotRender, checkKeys, isEmpty, unsupported } from "../refused.ts";
 import { blockRender, findTree, textsAt, type Work } from "../work.ts";
 import { renderDirectory } from "./directory.ts";
@@ -37,7 +37,7 @@ export async function renderApplication(work: Work): Promise<readonly KubeObject
     blockRender(work, checkKeys(source.spec, sourceFields, "the Application's source"));
     rendered.unshift(await renderers[await detectTool(source)](work, source));
   }
-  return keepLastDuplicate(inNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
+  return keepLastDuplicate(withDefaultNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
 }
 
 async function openSource(work: Work, originalSpec: JsonObject, index: number): Promise<Source> {

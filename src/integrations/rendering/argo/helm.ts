@@ -9,7 +9,7 @@ import { parseObjects } from "../objects.ts";
 import { addCopy } from "../program.ts";
 import { checkKeys, unsupported } from "../refused.ts";
 import { blockRender, findTree, textsAt, type Work } from "../work.ts";
-import { expand, type Source, sourceTree } from "./source.ts";
+import { expandArgoVariables, type Source, sourceTree } from "./source.ts";
 
 const fields = `valueFiles ignoreMissingValueFiles values valuesObject parameters fileParameters releaseName namespace
   version passCredentials kubeVersion apiVersions skipCrds skipTests skipSchemaValidation`;
@@ -64,7 +64,7 @@ const helmFlags = ({ skipCrds, skipTests, skipSchemaValidation }: JsonObject): r
 
 function parameterArgs(work: Work, source: Source): readonly string[] {
   return listAt(source.spec, "helm", "parameters").map((parameter) => {
-    const value = expand(work, source, String(mapAt(parameter).value ?? ""));
+    const value = expandArgoVariables(work, source, String(mapAt(parameter).value ?? ""));
     const escaped = /^\{.*\}$/s.test(value) ? value : value.replaceAll(/(?<!\\),/g, "\\,");
     return `--set${mapAt(parameter).forceString === true ? "-string" : ""}=${textAt(parameter, "name")}=${escaped}`;
   });
@@ -94,6 +94,6 @@ function locateFile(work: Work, source: Source, text: string): FileLocation | nu
   );
   const files = refSource === undefined ? source.files : findTree(work, ...sourceTree(refSource));
   if (files === null) return null;
-  const path = expand(work, source, refSource === undefined ? text : `/${rest.join("/")}`);
+  const path = expandArgoVariables(work, source, refSource === undefined ? text : `/${rest.join("/")}`);
   return { files, path: path.startsWith("/") ? joinInside(".", `.${path}`) : joinInside(source.folder, path) };
 }

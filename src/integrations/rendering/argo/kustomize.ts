@@ -6,7 +6,7 @@ import { kustomize, readKustomization } from "../kustomize.ts";
 import { parseObjects } from "../objects.ts";
 import { cannotRender, checkKeys, isEmpty } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
-import { expand, type Source } from "./source.ts";
+import { expandArgoVariables, type Source } from "./source.ts";
 
 const fields = `namePrefix nameSuffix namespace images replicas patches components ignoreMissingComponents commonLabels
   forceCommonLabels labelWithoutSelector labelIncludeTemplates commonAnnotations forceCommonAnnotations
@@ -23,7 +23,7 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   for (const component of textsAt(settings, "components"))
     if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, component))) !== null)
       components.add(component);
-  const fill = (text: Json): string => expand(work, source, String(text));
+  const fill = (text: Json): string => expandArgoVariables(work, source, String(text));
   const added = Object.entries({
     namePrefix: settings.namePrefix,
     nameSuffix: settings.nameSuffix,

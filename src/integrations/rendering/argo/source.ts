@@ -25,7 +25,7 @@ export function instanceName(app: KubeObject): string {
 }
 
 /** Expands variables like `newEnv` in reposerver/repository/repository.go and Go's `os.Expand`. Unknown ones are empty. */
-export function expand(work: Work, { spec }: Source, text: string): string {
+export function expandArgoVariables(work: Work, { spec }: Source, text: string): string {
   const app = work.job.app.object;
   const variables = new Map([
     ["$", "$"],

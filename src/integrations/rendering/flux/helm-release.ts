@@ -7,7 +7,7 @@ import { unpack } from "../downloads.ts";
 import { createFiles, joinInside, memoryStorage } from "../files.ts";
 import { helmTemplate } from "../helm.ts";
 import { kustomize } from "../kustomize.ts";
-import { inNamespace, parseObjects, withMetadata } from "../objects.ts";
+import { parseObjects, withDefaultNamespace, withMetadata } from "../objects.ts";
 import type { Copies } from "../program.ts";
 import { checkKeys, unsupported } from "../refused.ts";
 import { blockRender, type Work } from "../work.ts";
@@ -51,7 +51,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   });
   for (const renderer of listAt(spec, "postRenderers")) documents = await postRender(work, mapAt(renderer), documents);
   return withMetadata(
-    inNamespace(await parseObjects(work, documents), namespace, app.object),
+    withDefaultNamespace(await parseObjects(work, documents), namespace, app.object),
     mapAt(spec, "commonMetadata"),
   );
 }

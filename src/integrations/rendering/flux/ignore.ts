@@ -18,7 +18,7 @@ interface Pattern {
   readonly isFolder: boolean;
 }
 
-export function ignoredBy(files: Files, source: JsonObject): (path: string) => Promise<boolean> {
+export function createIgnoreCheck(files: Files, source: JsonObject): (path: string) => Promise<boolean> {
   const cache = new Map<string, Promise<readonly Pattern[]>>();
   const read = async (folder: string): Promise<readonly Pattern[]> => {
     const inherited = folder === "." ? [] : await patternsFor(posix.dirname(folder));

@@ -4,7 +4,7 @@ import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { joinInside } from "../files.ts";
 import { kustomizationFile, kustomize, readKustomization } from "../kustomize.ts";
-import { inNamespace, parseObjects, withMetadata } from "../objects.ts";
+import { parseObjects, withDefaultNamespace, withMetadata } from "../objects.ts";
 import { checkKeys, isEmpty, unsupported } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
 import { type Artifact, fluxSource, loadArtifact } from "./source.ts";
@@ -45,7 +45,7 @@ export async function renderKustomization(work: Work): Promise<readonly KubeObje
   if (existing === null) await files.use(folder, "folder");
   if (!work.isRendering) return [];
   const objects = await parseObjects(work, await substituteAll(work, documents));
-  return withMetadata(inNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
+  return withMetadata(withDefaultNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
 }
 
 /** Merges an entry into the kustomization's entry for the same image. Tag and digest are replaced together. */

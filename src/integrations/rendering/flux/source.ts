@@ -7,7 +7,7 @@ import { sourceName } from "../../../kubernetes/gitops/flux-source.ts";
 import type { Files } from "../files.ts";
 import { cannotRender, type Refused, unsupported } from "../refused.ts";
 import { blockRender, findTree, type Work } from "../work.ts";
-import { ignoredBy } from "./ignore.ts";
+import { createIgnoreCheck } from "./ignore.ts";
 
 export const refuseUnread = (title: string): Refused =>
   cannotRender(
@@ -56,5 +56,5 @@ export interface Artifact {
 export function loadArtifact(work: Work, source: JsonObject): Artifact | null {
   if (listAt(source, "spec", "include").length > 0) blockRender(work, unsupported("a GitRepository with “include”"));
   const files = findTree(work, ...gitTree(source));
-  return files === null ? null : { files, isIgnored: ignoredBy(files, source) };
+  return files === null ? null : { files, isIgnored: createIgnoreCheck(files, source) };
 }

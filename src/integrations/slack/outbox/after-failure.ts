@@ -6,7 +6,7 @@ import type { OutboxRow } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, isOutage, toFailure } from "../failure.ts";
 
-export type Next =
+export type RetryDecision =
   | { readonly kind: "later"; readonly inMs: number }
   | { readonly kind: "drop"; readonly reason: string };
 
@@ -40,11 +40,11 @@ const finalCodes: Readonly<Record<string, string>> = {
 const maxRefusals = 9;
 
 /** `refusals` counts how often Slack has refused this message, not counting outages. Only an outage is retried forever. */
-export async function afterFailure(
+export async function decideRetry(
   session: SlackSession,
   row: OutboxRow,
   { failure, refusals }: { readonly failure: Failure; readonly refusals: number },
-): Promise<Next> {
+): Promise<RetryDecision> {
   if (failure.kind === "rate-limited") return { kind: "later", inMs: failure.afterMs };
   if (failure.kind === "unknown") return { kind: "later", inMs: resendAfterMs(row.attempts) };
   if (isOutage(failure)) return { kind: "later", inMs: 30_000 };
@@ -54,7 +54,7 @@ export async function afterFailure(
   return code === "not_in_channel" ? joinAndRetry(session, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
 }
 
-async function joinAndRetry(session: SlackSession, row: OutboxRow): Promise<Next> {
+async function joinAndRetry(session: SlackSession, row: OutboxRow): Promise<RetryDecision> {
   try {
     await session.clients.lookup.call("conversations.join", { channel: row.to.channelId });
     return { kind: "later", inMs: 0 };

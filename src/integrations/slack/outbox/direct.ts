@@ -1,6 +1,6 @@
 // Posts to Slack without the outbox, for the one notice that can't use the store: that the store is down.
 import type { Message } from "../../../core/messages/message.ts";
-import { commandPrefix, messageAs } from "../command-prefix.ts";
+import { commandPrefix, messageWithPrefix } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
 import { messageArguments } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";
@@ -12,6 +12,6 @@ export async function postDirectly(
   channelId: string,
   message: Message,
 ): Promise<void> {
-  const fitted = fit(sanitizeMessage(messageAs(message, commandPrefix(settings.command, null))), messageBudget);
+  const fitted = fit(sanitizeMessage(messageWithPrefix(message, commandPrefix(settings.command, null))), messageBudget);
   await clients.lookup.call("chat.postMessage", { channel: channelId, ...messageArguments(fitted) });
 }

@@ -2,7 +2,7 @@
 import type { Api } from "../clients.ts";
 import { cursorPages } from "../pages.ts";
 import type { SlackWorkspace } from "../workspace.ts";
-import { findMarked, type Mark, type Marked } from "./metadata.ts";
+import { findMarked, type Mark, type MarkedMessage } from "./metadata.ts";
 
 export interface PostLocation {
   readonly channelId: string;
@@ -18,7 +18,7 @@ export async function findPosted(
   { api, home }: { readonly api: Api; readonly home: SlackWorkspace },
   { channelId, threadTs }: PostLocation,
   sought: { readonly since: number; readonly mark: Mark },
-): Promise<Marked | null> {
+): Promise<MarkedMessage | null> {
   const oldest = String(Math.max(0, Math.floor(sought.since / 1000) - skewSeconds));
   const common = { channel: channelId, oldest, limit: 100, include_all_metadata: true };
   const read = (paging: object) =>

@@ -18,14 +18,14 @@ export interface Mark {
   readonly otherThan: string | null;
 }
 
-export interface Marked {
+export interface MarkedMessage {
   readonly ts: string;
   readonly row: number;
   readonly lastKey: string;
 }
 
 /** The message that carries this mark and is ours, or null. */
-export function findMarked(messages: Json, mark: Mark, home: SlackWorkspace): Marked | null {
+export function findMarked(messages: Json, mark: Mark, home: SlackWorkspace): MarkedMessage | null {
   for (const message of listAt(messages, "messages")) {
     if (!isBotsMessage(message, home) || textAt(message, "metadata", "event_type") !== eventType) continue;
     const key = textAt(message, "metadata", "event_payload", "key");

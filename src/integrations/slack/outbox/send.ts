@@ -3,7 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
-import { commandPrefix, messageAs } from "../command-prefix.ts";
+import { commandPrefix, messageWithPrefix } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
 import { toFailure } from "../failure.ts";
 import { withNames } from "../names.ts";
@@ -14,7 +14,7 @@ import { sanitizeMessage } from "../sanitize.ts";
 import type { Attempt } from "./attempt.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { findPosted, type PostLocation } from "./find-posted.ts";
-import { buildMetadata, type Marked } from "./metadata.ts";
+import { buildMetadata, type MarkedMessage } from "./metadata.ts";
 import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
@@ -42,7 +42,7 @@ export async function send(context: SendContext, outgoing: OutgoingMessage, hist
   const { naming } = context.reached;
   const isRecord = row.lane === "audit" || channelId === naming.quietChannel;
   const message = await withNames(outgoing.message, naming, isRecord ? "everybody" : "marked");
-  const fitted = fitForSending(messageAs(message, prefix), row.to.ephemeralTo === undefined);
+  const fitted = fitForSending(messageWithPrefix(message, prefix), row.to.ephemeralTo === undefined);
   if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, outgoing, fitted, history.threadTs);
   const { before } = history;
   const location = { channelId, threadTs: history.threadTs };
@@ -164,7 +164,7 @@ async function adoptEarlierPost(
   outgoing: OutgoingMessage,
   fitted: Fitted,
   location: PostLocation & { readonly otherThan: string | null },
-): Promise<Marked | null> {
+): Promise<MarkedMessage | null> {
   const { row } = outgoing;
   const { home } = context.reached;
   const mark = { key: row.key, row: row.living ? null : row.id, otherThan: location.otherThan };

@@ -4,7 +4,7 @@ import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureText, isOutage, toFailure } from "../failure.ts";
-import { afterFailure, resendAfterMs } from "./after-failure.ts";
+import { decideRetry, resendAfterMs } from "./after-failure.ts";
 import { claimMs, startAttempt } from "./attempt.ts";
 import { type OutgoingMessage, upToLine } from "./batch.ts";
 import { InFlight } from "./in-flight.ts";
@@ -127,7 +127,7 @@ export function makeSender(
     const failure = toFailure(error);
     const count = (refusals.get(rowName(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
     if (count > 0) refusals.set(rowName(row), count);
-    const next = await afterFailure(slackSession, row, { failure, refusals: count });
+    const next = await decideRetry(slackSession, row, { failure, refusals: count });
     if (next.kind === "drop") return drop(outgoing, next.reason);
     const now = clock.now();
     const isUnknown = failure.kind === "unknown";

@@ -11,8 +11,8 @@ import type { SlackContext } from "./context.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming } from "./incoming.ts";
 import { askWithTimeout } from "./reply-timeout.ts";
-import { turnBack, unfold } from "./turn-page.ts";
-import { show } from "./update-view.ts";
+import { openDetails, showPreviousPage } from "./turn-page.ts";
+import { replaceView } from "./update-view.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
 
@@ -22,8 +22,8 @@ const openMs = 2_500;
 export async function handleButton(slack: SlackContext, press: ButtonPress): Promise<void> {
   if (press.action === "open-approve") return openVote(slack, press, "approve");
   if (press.action === "open-deny") return openVote(slack, press, "deny");
-  if (press.action === previousPage) return turnBack(slack, press);
-  if (press.action === showDetails) return unfold(slack, press);
+  if (press.action === previousPage) return showPreviousPage(slack, press);
+  if (press.action === showDetails) return openDetails(slack, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
     ? { ...press.origin, channelId: await openDirectChannel(slack, press.origin.account.userId) }
@@ -73,7 +73,7 @@ async function showVote(slack: SlackContext, form: VoteForm | Refusal, press: Bu
 
 /** Slack opens no form over another one, so a button in a form replaces that form. */
 function showView(slack: SlackContext, view: ModalView, { view: open, trigger }: ButtonPress): Promise<boolean> {
-  return open === undefined ? openView(slack, view, trigger) : show(slack, open.id, view);
+  return open === undefined ? openView(slack, view, trigger) : replaceView(slack, open.id, view);
 }
 
 async function showButtonRefusal(
@@ -82,7 +82,7 @@ async function showButtonRefusal(
   origin: Origin,
   press: ButtonPress,
 ): Promise<void> {
-  if (press.view !== undefined && (await show(slack, press.view.id, refusalView(refusal)))) return;
+  if (press.view !== undefined && (await replaceView(slack, press.view.id, refusalView(refusal)))) return;
   await showRefusal(slack, refusal, origin, press.trigger);
 }
 

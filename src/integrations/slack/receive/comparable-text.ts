@@ -12,7 +12,7 @@ const shortcode = /:[a-z0-9_+-]+(?=:)/g;
 const shownKeys = ["text", "value", "url", "user_id", "title", "caption"];
 
 /** The letters and digits that a message shows, without what Slack rewrites by itself: emoji, spaces and markup. */
-export function leafLetters(message: Json): string {
+export function comparableText(message: Json): string {
   return extractText(at(message, "blocks"))
     .replace(emoji, anyEmoji)
     .replace(shortcode, "")

@@ -10,7 +10,7 @@ import type { FileAccess } from "../files.ts";
 import type { NameContext } from "../names.ts";
 import type { OwnPosts } from "../own-posts.ts";
 import type { ReplyPriority } from "../priority.ts";
-import type { Responded } from "../respond.ts";
+import type { RespondOutcome } from "../respond.ts";
 import type { Seen } from "../seen.ts";
 import type { SelectSupport } from "../select-support.ts";
 import type { SlackWorkspace } from "../workspace.ts";
@@ -36,7 +36,7 @@ export interface SlackContext {
   /** A plot as PNG. Rejects when it can't be drawn. */
   draw(picture: Picture): Promise<Uint8Array>;
   /** Posts to a response_url, within a few seconds. */
-  respond(url: string, body: Readonly<Record<string, unknown>>): Promise<Responded>;
+  respond(url: string, body: Readonly<Record<string, unknown>>): Promise<RespondOutcome>;
 }
 
 export type Ack = (response?: Record<string, unknown>) => Promise<void>;

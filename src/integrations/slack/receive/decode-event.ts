@@ -5,14 +5,14 @@ import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
-import { leafLetters } from "./comparable-text.ts";
-import { decodeFile, fencedText, hasWordsInFence, outsideFence, threadTsOf } from "./decode-message.ts";
+import { comparableText } from "./comparable-text.ts";
+import { decodeFile, fencedText, hasWordsInFence, textOutsideFence, threadTsOf } from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
 
 export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
   const event = at(body, "event") ?? null;
   const type = textAt(event, "type");
-  if (!isOurs(body, home)) return ignored("event of another workspace");
+  if (!isFromOurWorkspace(body, home)) return ignored("event of another workspace");
   if (type === "app_home_opened") return decodeHome(body, event);
   if (type !== "message" && type !== "app_mention") return ignored(`event ${type}`);
   const subtype = textAt(event, "subtype");
@@ -27,7 +27,7 @@ export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
 /**
  * In a channel shared within an organisation, `team_id` may be another workspace's, so `authorizations` is checked too.
  */
-export function isOurs(body: Json, home: SlackWorkspace): boolean {
+export function isFromOurWorkspace(body: Json, home: SlackWorkspace): boolean {
   if (textAt(body, "team_id") === home.teamId) return true;
   const teamIds = listAt(body, "authorizations").map((entry) => textAt(entry, "team_id"));
   return home.enterpriseId !== null && teamIds.includes(home.teamId);
@@ -72,7 +72,7 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
       surface: command.surface,
       deliveryKey: `message:${home.teamId}:${channelId}:${ts}`,
     },
-    text: usesWholeText ? command.text.trim() : outsideFence(command.text),
+    text: usesWholeText ? command.text.trim() : textOutsideFence(command.text),
     message: chatMessage(channelId, event),
     fenced: usesWholeText ? null : fencedText(event),
     files: isFreeText ? [] : listAt(event, "files").flatMap(decodeFile),
@@ -135,7 +135,7 @@ function decodeAltered(event: Json, home: SlackWorkspace, subtype: string): Inco
     how: deleted ? "deleted" : "edited",
     byUserId: editorId === "" ? null : editorId,
     at: Number(textAt(event, "event_ts")) || 0,
-    text: deleted ? "" : leafLetters(after),
+    text: deleted ? "" : comparableText(after),
     deliveryKey: `altered:${channelId}:${ts}:${textAt(event, "event_ts") || textAt(event, "ts")}`,
   };
 }

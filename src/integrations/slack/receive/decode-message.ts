@@ -64,7 +64,7 @@ function splitFence(text: string): { readonly before: string; readonly fenced: s
 }
 
 /** The command around a manifest's code block. A flag such as `--dry-run` may follow the block. */
-export function outsideFence(text: string): string {
+export function textOutsideFence(text: string): string {
   const { before, fenced } = splitFence(text);
   const end = text.lastIndexOf("```");
   const after = fenced === null || end === before.length ? "" : text.slice(end + 3);

@@ -3,13 +3,13 @@ import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ChatEvent } from "../../../core/ports/incident-channels.ts";
 import { isBot, isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
-import { isOurs } from "./decode-event.ts";
+import { isFromOurWorkspace } from "./decode-event.ts";
 
 const markReactions = ["pushpin", "round_pushpin"];
 
 /** This is separate from `decode`, because one edit can be both a timeline event and a corrected command. */
 export function decodeTimelineEvent(body: Json, home: SlackWorkspace): ChatEvent | null {
-  if (textAt(body, "type") !== "event_callback" || !isOurs(body, home)) return null;
+  if (textAt(body, "type") !== "event_callback" || !isFromOurWorkspace(body, home)) return null;
   const event = at(body, "event") ?? null;
   const channelId = textAt(event, "channel") || textAt(event, "item", "channel");
   const seconds = Number(textAt(event, "event_ts")) || numberAt(body, 0, "event_time");

@@ -55,7 +55,7 @@ const editMark = ":edited:";
 const editableMs = dayMs;
 
 /**
- * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `toDelivery` gives the
+ * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `parseDeliveryKey` gives the
  * original key, which prevents a second execution. Returns null for anything else, including link unfurls, which also
  * arrive as edits.
  */
@@ -76,7 +76,7 @@ function decodeEdited(body: Json, home: SlackWorkspace): Incoming | null {
 }
 
 /** Returns the delivery key of the original message, and whether this key is of an edit. */
-export function toDelivery(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
+export function parseDeliveryKey(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
   const [deliveryKey = key, edit] = key.split(editMark);
   return { deliveryKey, isEdited: edit !== undefined };
 }

@@ -15,7 +15,7 @@ export const isInDirectMessage = (incoming: Incoming): incoming is Movable =>
   (incoming.origin.channelId.startsWith("D") || incoming.trigger.isGroupNamed === true);
 
 /** Moves nothing if the bot is in the conversation, or if Slack does not return the sender's channel with the bot. */
-export async function movedToBot(slack: SlackContext, incoming: Movable): Promise<Movable> {
+export async function moveToBotChannel(slack: SlackContext, incoming: Movable): Promise<Movable> {
   const { origin, trigger } = incoming;
   const lookup = slack.directChannel(origin.account.userId).catch(() => "");
   const [channelId, isVisible] = await Promise.all([

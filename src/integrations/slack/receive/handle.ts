@@ -13,7 +13,7 @@ import { decode } from "./decode.ts";
 import { needsIncidentChannel } from "./decode-event.ts";
 import { decodeTimelineEvent } from "./decode-timeline-event.ts";
 import { handleSuggestion, reloadForm } from "./form-pickers.ts";
-import { checkGroupShortcut, isInDirectMessage, movedToBot } from "./group-direct-messages.ts";
+import { checkGroupShortcut, isInDirectMessage, moveToBotChannel } from "./group-direct-messages.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
@@ -33,7 +33,7 @@ export async function handle(receiveContext: InboundService, body: Json, ack: Ac
   if (decoded.kind === "suggestion") return handleSuggestion(slack, decoded, ack);
   // A repetition is acknowledged, so that Slack stops repeating it, and does nothing.
   if (!receiveContext.seen.first(deliveryKeyOf(decoded), slack.clock.now())) return ack();
-  const incoming = isInDirectMessage(decoded) ? await movedToBot(slack, decoded) : decoded;
+  const incoming = isInDirectMessage(decoded) ? await moveToBotChannel(slack, decoded) : decoded;
   switch (incoming.kind) {
     case "command":
       return handleCommand(receiveContext, incoming, ack);

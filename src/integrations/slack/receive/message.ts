@@ -8,7 +8,7 @@ import { failureText, toFailure } from "../failure.ts";
 import { fileAuthors, readFile } from "../files.ts";
 import { answer } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
-import { toDelivery } from "./decode.ts";
+import { parseDeliveryKey } from "./decode.ts";
 import { isCommandText } from "./decode-message.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
@@ -19,7 +19,7 @@ const noTrigger = { triggerId: "", responseUrl: "" } as const;
 
 export async function handleMessage(slack: SlackContext, incoming: Message): Promise<void> {
   const { origin, files, message } = incoming;
-  const { deliveryKey, isEdited } = toDelivery(origin.deliveryKey);
+  const { deliveryKey, isEdited } = parseDeliveryKey(origin.deliveryKey);
   const { text, fenced } = extractCommand(incoming);
   const document = await readDocument(slack, { text: fenced, files, authorUserId: origin.account.userId }, text);
   if (isRefusal(document)) return answer(slack, { kind: "refusal", refusal: document }, origin, noTrigger);

@@ -4,19 +4,19 @@ import { withTimeout } from "../../../core/async/timeout.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { SlackContext } from "./context.ts";
-import { type Question, sendTransientNotice } from "./send-answer.ts";
+import { type ReplyTarget, sendTransientNotice } from "./send-answer.ts";
 import { withSlowSourceNotice } from "./still-waiting.ts";
 
-export type Refused = Extract<Reply, { kind: "refusal" }>;
+export type RefusalReply = Extract<Reply, { kind: "refusal" }>;
 
 /** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
-export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
-  const shutdown = Promise.withResolvers<Refused>();
+export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>): Promise<T | RefusalReply> {
+  const shutdown = Promise.withResolvers<RefusalReply>();
   const onShutdown = (): void => shutdown.resolve({ kind: "refusal", refusal: stoppedRefusal });
   if (slack.leaving.aborted) onShutdown();
   slack.leaving.addEventListener("abort", onShutdown);
   try {
-    const onTimeout = (): Refused => ({ kind: "refusal", refusal: timeoutRefusal });
+    const onTimeout = (): RefusalReply => ({ kind: "refusal", refusal: timeoutRefusal });
     return await Promise.race([withTimeout(slack.clock, answerMs, reply, onTimeout), shutdown.promise]);
   } finally {
     slack.leaving.removeEventListener("abort", onShutdown);
@@ -24,7 +24,7 @@ export async function withReplyTimeout<T>(slack: SlackContext, reply: Promise<T>
 }
 
 /** A fault becomes a refusal, so that a form does not wait for an answer that never comes. */
-export function orRefusal<T>(slack: SlackContext, reply: Promise<T>): Promise<T | Refused> {
+export function refuseOnFault<T>(slack: SlackContext, reply: Promise<T>): Promise<T | RefusalReply> {
   return reply.catch((error: unknown) => {
     slack.log.error("could not answer a form", { error: error instanceof Error ? error : null });
     return { kind: "refusal", refusal: faultRefusal };
@@ -32,7 +32,7 @@ export function orRefusal<T>(slack: SlackContext, reply: Promise<T>): Promise<T 
 }
 
 /** Like `withReplyTimeout`, and meanwhile tells the person which source is slow. */
-export function askWithTimeout(slack: SlackContext, question: Question, ask: () => Promise<Reply>): Promise<Reply> {
+export function askWithTimeout(slack: SlackContext, question: ReplyTarget, ask: () => Promise<Reply>): Promise<Reply> {
   return withSlowSourceNotice(
     slack.clock,
     (line) => sendTransientNotice(slack, line, question),

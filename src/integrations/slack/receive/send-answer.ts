@@ -35,7 +35,7 @@ export function renderForRequester(message: Message): Fitted {
   return fitted;
 }
 
-export interface Question {
+export interface ReplyTarget {
   readonly origin: Origin;
   readonly trigger: Trigger;
 }
@@ -44,7 +44,7 @@ export interface Question {
 type SendResult = Fitted | "not" | "unknown";
 
 /** Throws the last failure if every route failed. */
-export async function sendToRequester(slack: SlackContext, answer: Message, target: Question): Promise<void> {
+export async function sendToRequester(slack: SlackContext, answer: Message, target: ReplyTarget): Promise<void> {
   const { origin } = target;
   const message = hasPlot(answer)
     ? withNote(answer, ["The plot follows in ", await directMessagesLink(slack, origin), "."])
@@ -58,7 +58,7 @@ export async function sendToRequester(slack: SlackContext, answer: Message, targ
 }
 
 /** Sends a short-lived notice with one attempt, since it must not arrive later or elsewhere. Never throws. */
-export async function sendTransientNotice(slack: SlackContext, message: Message, target: Question): Promise<void> {
+export async function sendTransientNotice(slack: SlackContext, message: Message, target: ReplyTarget): Promise<void> {
   const { origin } = target;
   try {
     if ((await sendByUrl(slack, message, target)) !== "not" || origin.channelId === "") return;
@@ -73,7 +73,7 @@ function postEphemeral(slack: SlackContext, fitted: Fitted, origin: Origin): Pro
   return slack.clients.outbox.call("chat.postEphemeral", { ...to, ...ephemeralArguments(fitted) });
 }
 
-async function sendByUrl(slack: SlackContext, message: Message, { origin, trigger }: Question): Promise<SendResult> {
+async function sendByUrl(slack: SlackContext, message: Message, { origin, trigger }: ReplyTarget): Promise<SendResult> {
   if (trigger.responseUrl === "") return "not";
   const fitted = renderForRequester(message);
   const { text, blocks } = fitted;
@@ -87,7 +87,7 @@ async function sendByUrl(slack: SlackContext, message: Message, { origin, trigge
 async function sendEphemeral(
   slack: SlackContext,
   message: Message,
-  { origin, mayBeSeen }: Question & { readonly mayBeSeen: boolean },
+  { origin, mayBeSeen }: ReplyTarget & { readonly mayBeSeen: boolean },
 ): Promise<SendResult> {
   if (origin.channelId === "") return "not";
   let isUnclear = false;
@@ -131,7 +131,7 @@ async function reportVoteButtons(
 export async function sendToAll(
   slack: SlackContext,
   message: Message,
-  target: Question,
+  target: ReplyTarget,
   announces?: RequestId,
 ): Promise<void> {
   if (target.trigger.isMoved === true)

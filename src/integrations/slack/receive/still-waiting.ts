@@ -12,7 +12,7 @@ const minMs = 200;
 /** The answer waits this long for the line, so that it appears below it. */
 const orderMs = 300;
 
-export const stillWaiting = "Still waiting for an answer from";
+export const stillWaitingPrefix = "Still waiting for an answer from";
 
 /** `say` must not throw. A command that waits for no source sets no timer. */
 export async function withSlowSourceNotice<T>(
@@ -44,6 +44,6 @@ export async function withSlowSourceNotice<T>(
 }
 
 function waitingMessage(sources: ReadonlySet<string>): Message {
-  const text = `${stillWaiting} ${new Intl.ListFormat("en").format(sources)}.`;
+  const text = `${stillWaitingPrefix} ${new Intl.ListFormat("en").format(sources)}.`;
   return message(text, [{ kind: "text", icon: "wait", text: [text] }]);
 }

@@ -17,8 +17,8 @@ import { toAccount } from "./decode.ts";
 import { type FormInput, formInput, formValues, outdatedFields } from "./form-input.ts";
 import { refreshHomeAfterVote } from "./home-tab.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import { orRefusal, overloadRefusal, withReplyTimeout } from "./reply-timeout.ts";
-import { turnForward } from "./turn-page.ts";
+import { overloadRefusal, refuseOnFault, withReplyTimeout } from "./reply-timeout.ts";
+import { showNextPage } from "./turn-page.ts";
 import { ackMs, showProgress, tryAck } from "./update-view.ts";
 
 type Submission = Extract<Incoming, { kind: "submission" }>;
@@ -55,12 +55,12 @@ export async function handleSubmission(
 }
 
 async function submit(slack: SlackContext, incoming: Submission, ack: Ack): Promise<void> {
-  if (incoming.callbackId === callbacks.votePage) return turnForward(slack, incoming, ack);
+  if (incoming.callbackId === callbacks.votePage) return showNextPage(slack, incoming, ack);
   const outcome = begin(slack, incoming);
   if (outcome === null) return ack();
   if ("errors" in outcome) return ack({ response_action: "errors", errors: outcome.errors });
   const { origin, fieldOf } = outcome;
-  const reply = orRefusal(slack, outcome.reply);
+  const reply = refuseOnFault(slack, outcome.reply);
   const sendAsMessage = (reply: Reply) => answer(slack, reply, origin, { ...incoming.trigger, triggerId: "" });
   const next = (form: Form): ModalView => nextForm(slack, form, outcome);
   slack.peopleFirst.during(reply);

@@ -11,16 +11,16 @@ import { answer } from "./answer.ts";
 import type { Ack, SlackContext } from "./context.ts";
 import { toAccount } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
-import { orRefusal, type Refused, withReplyTimeout } from "./reply-timeout.ts";
-import { ackMs, show, showProgress } from "./update-view.ts";
+import { type RefusalReply, refuseOnFault, withReplyTimeout } from "./reply-timeout.ts";
+import { ackMs, replaceView, showProgress } from "./update-view.ts";
 
-export async function turnForward(
+export async function showNextPage(
   slack: SlackContext,
   { userId, metadata, deliveryKey, viewId, trigger }: Extract<Incoming, { kind: "submission" }>,
   ack: Ack,
 ): Promise<void> {
   const turn = { userId, metadata, deliveryKey };
-  const page = orRefusal(slack, loadPage(slack, turn, 1));
+  const page = refuseOnFault(slack, loadPage(slack, turn, 1));
   const early = await withTimeout(slack.clock, ackMs, page, () => null);
   if (early !== null) return ack({ response_action: "update", view: pageView(early) });
   const finish = await showProgress(slack, viewId, ack);
@@ -38,15 +38,15 @@ const notShownRefusal = refuse(
 
 type Press = Extract<Incoming, { kind: "button" }>;
 
-export const turnBack = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, -1);
+export const showPreviousPage = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, -1);
 
-export const unfold = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
+export const openDetails = (slack: SlackContext, press: Press): Promise<void> => renderAgain(slack, press, 0);
 
 async function renderAgain(slack: SlackContext, { origin, view }: Press, offset: -1 | 0): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   // With the hash, a late page can't replace the answer to a vote that was submitted meanwhile.
-  await show(slack, view.id, pageView(await loadPage(slack, turn, offset)), view.hash);
+  await replaceView(slack, view.id, pageView(await loadPage(slack, turn, offset)), view.hash);
 }
 
 interface Turn {
@@ -55,7 +55,7 @@ interface Turn {
   readonly deliveryKey: string;
 }
 
-type Page = { readonly kind: "page"; readonly view: ModalView } | Refused;
+type Page = { readonly kind: "page"; readonly view: ModalView } | RefusalReply;
 
 const pageView = (page: Page): ModalView => (page.kind === "page" ? page.view : refusalView(page.refusal));
 

@@ -18,10 +18,10 @@ export const ackMs = 700;
 const settleMs = 2_500;
 
 /** Replaces "In progress". Resolves to whether the person can see the view. Call it once. */
-export type Finish = (view: ModalView) => Promise<boolean>;
+export type FinishProgress = (view: ModalView) => Promise<boolean>;
 
 /** Acknowledges a submission with "In progress". That view has no controls, so nothing newer can replace it meanwhile. */
-export async function showProgress(slack: SlackContext, viewId: string, ack: Ack): Promise<Finish> {
+export async function showProgress(slack: SlackContext, viewId: string, ack: Ack): Promise<FinishProgress> {
   if (!(await tryAck(slack, ack, { response_action: "update", view: inProgressView() }))) return async () => false;
   const settledAt = slack.clock.now() + settleMs;
   return async (view) => {
@@ -58,7 +58,7 @@ function notShownView(): ModalView {
 const showMs = 10_000;
 
 /** Returns true if Slack accepted the view. With a `hash` it replaces only that version of the form. */
-export async function show(slack: SlackContext, viewId: string, view: ModalView, hash = ""): Promise<boolean> {
+export async function replaceView(slack: SlackContext, viewId: string, view: ModalView, hash = ""): Promise<boolean> {
   return (await update(slack, { view_id: viewId, view, ...(hash !== "" && { hash }) })) === "shown";
 }
 

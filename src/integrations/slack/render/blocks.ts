@@ -5,7 +5,7 @@ import { type Leaf, unfoldPieces } from "../../../core/messages/pieces.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
 import { icons } from "./icons.ts";
 import { limits } from "./limits.ts";
-import { maxListRows, withRows } from "./list.ts";
+import { limitListRows, maxListRows } from "./list.ts";
 import { type ChildBlock, containerBlocks, dataTableBlock, planBlock } from "./newer-blocks.ts";
 import { type BlockContainer, planText } from "./older-blocks.ts";
 import { fitsTableBlock, type Table, tableBlock, tableText } from "./table.ts";
@@ -33,7 +33,7 @@ interface Layout {
  */
 export function renderParts(parts: readonly Part[], place: BlockContainer): KnownBlock[] {
   const layout: Layout = { place, index: 0, hasTable: false, hasPlan: false };
-  const pieces = withRows(parts, maxListRows);
+  const pieces = limitListRows(parts, maxListRows);
   if (place === "modal") return childBlocks(pieces, layout);
   return joinBlocks(pieces.map((piece) => renderNewer(piece, layout)));
 }

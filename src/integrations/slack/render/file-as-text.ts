@@ -8,7 +8,7 @@ const partChars = 8_000;
 
 /** The first message says what happened; `why` is Slack's code. */
 export function fileAsText(file: Attachment, why: string): readonly Message[] {
-  const { parts, rest } = file.isLog === true ? lastParts(file.text) : inParts(file.text);
+  const { parts, rest } = file.isLog === true ? lastParts(file.text) : splitIntoParts(file.text);
   const notice = `Slack rejected the file ${file.name} (${why}). Its text follows in ${parts.length === 1 ? "one message" : `${parts.length} messages`}.`;
   const missing =
     rest === 0
@@ -23,7 +23,7 @@ export function fileAsText(file: Attachment, why: string): readonly Message[] {
 }
 
 /** Splits at line ends where possible, into parts that each fit one message. `rest` counts the characters left out. */
-export function inParts(text: string): { readonly parts: readonly string[]; readonly rest: number } {
+export function splitIntoParts(text: string): { readonly parts: readonly string[]; readonly rest: number } {
   const parts: string[] = [];
   let from = 0;
   while (from < text.length && parts.length < maxParts) {
@@ -35,13 +35,13 @@ export function inParts(text: string): { readonly parts: readonly string[]; read
 }
 
 /** Like `splitIntoParts`, but leaves out the beginning. */
-function lastParts(text: string): ReturnType<typeof inParts> {
+function lastParts(text: string): ReturnType<typeof splitIntoParts> {
   let from = Math.max(0, text.length - maxParts * partChars);
   for (;;) {
     // Begins at the start of a line, if one is near.
     const lineEnd = from === 0 ? -1 : text.slice(from - 1, from + partChars).indexOf("\n");
     from += Math.max(0, lineEnd);
-    const { parts, rest } = inParts(text.slice(from).toWellFormed());
+    const { parts, rest } = splitIntoParts(text.slice(from).toWellFormed());
     if (rest === 0) return { parts, rest: from };
     from += Math.min(rest, Math.ceil((text.length - from) / 2));
   }

@@ -4,8 +4,8 @@ import type { Attachment, Message, Part, Piece } from "../../../core/messages/me
 import { keepButtons, listLeaves, mapLeaves } from "../../../core/messages/pieces.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
-import { countRows, maxListRows, withRows } from "./list.ts";
-import { canMove, type MovedTo, moveToFile, partText } from "./move.ts";
+import { countRows, limitListRows, maxListRows } from "./list.ts";
+import { canMove, type FileLocation, moveToFile, partText } from "./move.ts";
 import { type BlockContainer, olderBlocks } from "./older-blocks.ts";
 import { blocksSize } from "./size.ts";
 import { escapeMarkup } from "./text.ts";
@@ -23,7 +23,7 @@ export interface Fitted {
 export interface RenderBudget {
   readonly place: BlockContainer;
   /** Where readers find the files. */
-  readonly files: MovedTo;
+  readonly files: FileLocation;
   readonly blocks: number;
   readonly bytes: number;
 }
@@ -41,11 +41,11 @@ export const privateBudget: RenderBudget = { ...messageBudget, files: "direct" }
 /** Pure: the same message always gives the same blocks and the same files. */
 export function fit(message: Message, budget: RenderBudget): Fitted {
   for (let rows = Math.min(countRows(message.parts), maxListRows); rows > 0; rows -= 1) {
-    const blocks = renderIfFits(withRows(message.parts, rows), budget);
+    const blocks = renderIfFits(limitListRows(message.parts, rows), budget);
     if (blocks !== null)
       return { text: fallbackText(message.summary), blocks, attachments: message.attachments, whole: true };
   }
-  return fitParts({ ...message, parts: withRows(message.parts, 1) }, budget);
+  return fitParts({ ...message, parts: limitListRows(message.parts, 1) }, budget);
 }
 
 type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] };

@@ -3,11 +3,11 @@ import type { InputBlock, KnownBlock, ModalView, PlainTextOption } from "@slack/
 import { digestOf } from "../../../core/json/digest.ts";
 import type { FieldOption, Form, FormField, OptionGroup } from "../../../core/ports/surface.ts";
 import { sanitizeText } from "../sanitize.ts";
-import type { Selects } from "../select-support.ts";
+import type { SelectStatus } from "../select-support.ts";
 import { actionId } from "./controls.ts";
 import { limits } from "./limits.ts";
 import { type FormMemo, initialValue, writeMemo } from "./memo.ts";
-import { blockIds, body, callbacks, plain } from "./views.ts";
+import { blockIds, callbacks, modalBodyBlocks, plainTextObject } from "./views.ts";
 
 /** The route of a picker that other fields depend on. */
 export const reloadAction = "reload-form";
@@ -19,20 +19,20 @@ export const maxSuggestedValue = 150;
 const oneLineChars = 80;
 
 /** A manifest may be typed or added as a file, since Slack's text fields end at 3,000 characters. */
-export function formView(form: Form, memo: FormMemo, selects: Selects = "work"): ModalView {
+export function formView(form: Form, memo: FormMemo, selects: SelectStatus = "work"): ModalView {
   const intro =
     form.body !== undefined
-      ? body(form.body)
+      ? modalBodyBlocks(form.body)
       : form.intro === ""
         ? []
-        : body({ summary: form.intro, parts: [{ kind: "text", text: [form.intro] }], attachments: [] });
+        : modalBodyBlocks({ summary: form.intro, parts: [{ kind: "text", text: [form.intro] }], attachments: [] });
   return {
     type: "modal",
     callback_id: callbacks.form,
     private_metadata: writeMemo(memo),
-    title: plain(form.title, limits.viewTitle),
-    submit: plain(form.submit ?? "Continue", limits.viewButton),
-    close: plain(/\bcancel\b/.test(form.verb) ? "Close" : "Cancel", limits.viewButton),
+    title: plainTextObject(form.title, limits.viewTitle),
+    submit: plainTextObject(form.submit ?? "Continue", limits.viewButton),
+    close: plainTextObject(/\bcancel\b/.test(form.verb) ? "Close" : "Cancel", limits.viewButton),
     blocks: [...intro, ...form.fields.flatMap((field) => fieldBlocks(field, { form, memo, selects }))],
   };
 }
@@ -40,7 +40,7 @@ export function formView(form: Form, memo: FormMemo, selects: Selects = "work"):
 interface RenderContext {
   readonly form: Form;
   readonly memo: FormMemo;
-  readonly selects: Selects;
+  readonly selects: SelectStatus;
 }
 
 function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): KnownBlock[] {
@@ -52,8 +52,8 @@ function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): 
           type: "input",
           block_id: blockIds.fileOf(field.name),
           optional: true,
-          label: plain(`${field.label}, as a file`, limits.inputLabel),
-          hint: plain(
+          label: plainTextObject(`${field.label}, as a file`, limits.inputLabel),
+          hint: plainTextObject(
             `A text field in Slack holds ${limits.inputChars} characters. Add longer text as a file.`,
             limits.inputLabel,
           ),
@@ -62,7 +62,7 @@ function fieldBlocks(field: FormField, { form, memo, selects }: RenderContext): 
       ];
     case "same-manifest":
       if (memo.file === undefined) return [input(field, textElement(field.initial))];
-      return [{ type: "context", elements: [plain(`${field.label}: ${memo.file.name}`, limits.textChars)] }];
+      return [{ type: "context", elements: [plainTextObject(`${field.label}: ${memo.file.name}`, limits.textChars)] }];
     case "text":
       return [input(field, textElement(field.initial))];
     case "choice":
@@ -90,8 +90,8 @@ function input(field: Pick<FormField, "name" | "label" | "hint" | "optional">, e
   return {
     type: "input",
     block_id: field.name,
-    label: plain(field.label, limits.inputLabel),
-    ...(field.hint === "" ? {} : { hint: plain(field.hint, limits.inputLabel) }),
+    label: plainTextObject(field.label, limits.inputLabel),
+    ...(field.hint === "" ? {} : { hint: plainTextObject(field.hint, limits.inputLabel) }),
     optional: field.optional,
     element,
   } satisfies InputBlock;
@@ -107,13 +107,13 @@ function textElement(initial: string) {
   } as const;
 }
 
-const choosePlaceholder = (what: string) => plain(`Choose ${what}`, limits.placeholder);
+const choosePlaceholder = (what: string) => plainTextObject(`Choose ${what}`, limits.placeholder);
 
 export function slackOption({ value, label, detail = "" }: FieldOption): PlainTextOption {
   return {
-    text: plain(sanitizeText(label), limits.optionText),
+    text: plainTextObject(sanitizeText(label), limits.optionText),
     value,
-    ...(detail === "" ? {} : { description: plain(sanitizeText(detail), limits.optionText) }),
+    ...(detail === "" ? {} : { description: plainTextObject(sanitizeText(detail), limits.optionText) }),
   };
 }
 
@@ -132,7 +132,7 @@ function choiceElement(field: FormField, form: Form): InputBlock["element"] {
 }
 
 /** Until Slack has been seen to load options, a text field is shown next to the select. */
-function searchBlocks(field: FormField, selects: Selects): KnownBlock[] {
+function searchBlocks(field: FormField, selects: SelectStatus): KnownBlock[] {
   const { name, initial, options: [option = { value: initial, label: initial }] = [] } = field;
   if (selects === "refused" || initial.length > maxSuggestedValue) return [input(field, textElement(initial))];
   const select = {
@@ -157,7 +157,7 @@ export function newRequestView(command: string, verbs: readonly OptionGroup[]): 
   const hasList = verbs.length > 0;
   // In groups a select holds more than a hundred options, and Slack searches them without asking the bot.
   const groups = verbs.map(({ title, options }) => ({
-    label: plain(title, limits.optionText),
+    label: plainTextObject(title, limits.optionText),
     options: options.slice(0, limits.selectOptions).map(slackOption),
   }));
   const list = input(
@@ -182,9 +182,9 @@ export function newRequestView(command: string, verbs: readonly OptionGroup[]): 
   return {
     type: "modal",
     callback_id: callbacks.newRequest,
-    title: plain("New request", limits.viewTitle),
-    submit: plain("Continue", limits.viewButton),
-    close: plain("Cancel", limits.viewButton),
+    title: plainTextObject("New request", limits.viewTitle),
+    submit: plainTextObject("Continue", limits.viewButton),
+    close: plainTextObject("Cancel", limits.viewButton),
     blocks: [...(hasList ? [list] : []), input(line, { ...textElement(""), action_id: "line" }), channelInput],
   };
 }

@@ -11,7 +11,7 @@ export function countRows(parts: readonly Part[]): number {
 }
 
 /** Keeps this many rows from the start of all lists together, because the top of a message matters most. */
-export function withRows(parts: readonly Part[], maxRows: number): readonly Piece[] {
+export function limitListRows(parts: readonly Part[], maxRows: number): readonly Piece[] {
   let left = maxRows;
   return parts.flatMap((part): readonly Piece[] => {
     if (part.kind !== "list") return [part];

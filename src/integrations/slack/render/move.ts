@@ -7,12 +7,12 @@ import { counted } from "../../../core/text/plural.ts";
 import { tableText } from "./table.ts";
 
 /** Where the reader finds the file. */
-export type MovedTo = "thread" | "direct" | "request" | "form";
+export type FileLocation = "thread" | "direct" | "request" | "form";
 
 export interface Move {
   /** 0: the part stays whole. 1: some lines stay. 2: only the line that names the file stays. */
   readonly step: number;
-  readonly files: MovedTo;
+  readonly files: FileLocation;
 }
 
 /** Text with an icon is a statement (a risk, a result): it never moves. Nor do headings, fields, buttons and menus. */
@@ -56,7 +56,7 @@ export function moveToFile(
   };
 }
 
-const locationTexts: Readonly<Record<MovedTo, string>> = {
+const locationTexts: Readonly<Record<FileLocation, string>> = {
   thread: "in this thread",
   direct: "in your direct messages",
   request: "in the request's thread",

@@ -10,11 +10,11 @@ export type BlockContainer = "message" | "modal" | "home";
 
 const newerTypes: readonly string[] = ["container", "plan", "data_table"];
 
-export const isNewer = ({ type }: Pick<KnownBlock, "type">): boolean => newerTypes.includes(type);
+export const isNewerBlock = ({ type }: Pick<KnownBlock, "type">): boolean => newerTypes.includes(type);
 
 /** Returns the same array if there is nothing to rewrite. */
 export function olderBlocks(blocks: readonly KnownBlock[], place: BlockContainer): readonly KnownBlock[] {
-  if (!blocks.some(isNewer)) return blocks;
+  if (!blocks.some(isNewerBlock)) return blocks;
   return blocks.flatMap((block): readonly KnownBlock[] => {
     switch (block.type) {
       case "container":

@@ -2,7 +2,7 @@
 import type { ModalView } from "@slack/types";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { limits } from "./limits.ts";
-import { callbacks, plain } from "./views.ts";
+import { callbacks, plainTextObject } from "./views.ts";
 
 const errorPrefix = "error:";
 
@@ -16,16 +16,16 @@ export function withErrors(view: Json, errors: Readonly<Record<string, string>>)
     const state = mapAt(view, "state", "values", id, textAt(element, "action_id"));
     const field = { ...mapAt(block), element: withInput(element, state) };
     if (!Object.hasOwn(errors, id)) return [field];
-    const error = plain(`⛔ ${errors[id]}`, limits.textChars);
+    const error = plainTextObject(`⛔ ${errors[id]}`, limits.textChars);
     return [field, { type: "context", block_id: `${errorPrefix}${id}`, elements: [error] }];
   });
   return {
     type: "modal",
     callback_id: callbacks.form,
     private_metadata: textAt(view, "private_metadata"),
-    title: plain(textAt(view, "title", "text"), limits.viewTitle),
-    submit: plain(textAt(view, "submit", "text"), limits.viewButton),
-    close: plain(textAt(view, "close", "text") || "Cancel", limits.viewButton),
+    title: plainTextObject(textAt(view, "title", "text"), limits.viewTitle),
+    submit: plainTextObject(textAt(view, "submit", "text"), limits.viewButton),
+    close: plainTextObject(textAt(view, "close", "text") || "Cancel", limits.viewButton),
     blocks: blocks as ModalView["blocks"],
   };
 }

@@ -33,20 +33,22 @@ export const viewBudget: RenderBudget = {
   bytes: 60_000,
 };
 
-export const plain = (text: string, max: number) => ({
+export const plainTextObject = (text: string, max: number) => ({
   type: "plain_text" as const,
   text: shorten(visibleLine(text), max) || " ",
   emoji: false,
 });
-export const body = (message: Message): KnownBlock[] => [...fit(sanitizeMessage(message), viewBudget).blocks];
+export const modalBodyBlocks = (message: Message): KnownBlock[] => [
+  ...fit(sanitizeMessage(message), viewBudget).blocks,
+];
 
 export function answerView(title: string, message: Message): ModalView {
   return {
     type: "modal",
     callback_id: callbacks.answer,
-    title: plain(title, limits.viewTitle),
-    close: plain("Close", limits.viewButton),
-    blocks: body(message),
+    title: plainTextObject(title, limits.viewTitle),
+    close: plainTextObject("Close", limits.viewButton),
+    blocks: modalBodyBlocks(message),
   };
 }
 

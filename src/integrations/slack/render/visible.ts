@@ -10,7 +10,7 @@ const invisible = String.raw`(?![\n\t])[\p{C}\p{Zl}\p{Zp}]|[\u034f\u115f\u1160\u
 const pattern = new RegExp(`(${neededJoiner})|${invisible}`, "gu");
 
 /** Writes every invisible character as `\uXXXX`. A second call changes nothing. */
-export function visible(text: string): string {
+export function escapeInvisible(text: string): string {
   return text.replace(pattern, (char, needed?: string) => {
     if (needed !== undefined) return needed;
     const point = char.codePointAt(0) ?? 0;
@@ -22,5 +22,5 @@ export function visible(text: string): string {
 
 /** For places that hold one line: line breaks and tabs are shown as escapes too. */
 export function visibleLine(text: string): string {
-  return visible(text).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
+  return escapeInvisible(text).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
 }

@@ -9,7 +9,7 @@ import { filePages } from "./file-pages.ts";
 import { fit } from "./fit.ts";
 import { limits } from "./limits.ts";
 import { type VoteMemo, writeMemo } from "./memo.ts";
-import { blockIds, callbacks, plain, viewBudget } from "./views.ts";
+import { blockIds, callbacks, plainTextObject, viewBudget } from "./views.ts";
 
 export const previousPage = "previous-page";
 export const showDetails = "show-details";
@@ -29,8 +29,8 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
     type: "modal",
     callback_id: callbacks.vote,
     private_metadata: writeMemo(memo),
-    title: plain(`${verb} ${form.request}`, limits.viewTitle),
-    close: plain("Close", limits.viewButton),
+    title: plainTextObject(`${verb} ${form.request}`, limits.viewTitle),
+    close: plainTextObject("Close", limits.viewButton),
   } as const;
   // A body that could not be shown whole is not approved: without a submit button there is no vote.
   if (form.choice === "approve" && !fitted.whole) return { ...view, blocks: [...fitted.blocks] };
@@ -38,13 +38,13 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
   const page = Math.min(memo.page ?? 0, pages.length - 1);
   const blocks = [...(pages[page] ?? []), ...foldedBlocks(folded), ...pageBlocks(page, pages.length)];
   if (page === pages.length - 1)
-    return { ...view, submit: plain(verb, limits.viewButton), blocks: [...blocks, reasonBlock(form)] };
+    return { ...view, submit: plainTextObject(verb, limits.viewButton), blocks: [...blocks, reasonBlock(form)] };
   return {
     ...view,
     callback_id: callbacks.votePage,
     // Without the token, no earlier page can be made into a vote.
     private_metadata: writeMemo({ ...memo, token: "" }),
-    submit: plain("Next page", limits.viewButton),
+    submit: plainTextObject("Next page", limits.viewButton),
     blocks,
   };
 }
@@ -53,7 +53,7 @@ export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "op
 function foldedBlocks(folded: readonly Part[]): readonly KnownBlock[] {
   const titles = folded.flatMap((part) => (part.kind === "details" ? [part.title] : []));
   if (titles.length === 0) return [];
-  const text = plain(titles.join(". "), limits.buttonText);
+  const text = plainTextObject(titles.join(". "), limits.buttonText);
   return [{ type: "actions", elements: [{ type: "button", action_id: actionId(showDetails, 0, 0), text }] }];
 }
 
@@ -62,10 +62,10 @@ function pageBlocks(page: number, count: number): readonly KnownBlock[] {
   const next = page === count - 1 ? "This is the end of the diff." : "The diff goes on. You approve on the last page.";
   const pageNumberBlock: KnownBlock = {
     type: "context",
-    elements: [plain(`Page ${page + 1} of ${count}. ${next}`, limits.textChars)],
+    elements: [plainTextObject(`Page ${page + 1} of ${count}. ${next}`, limits.textChars)],
   };
   if (page === 0) return [pageNumberBlock];
-  const text = plain("Previous page", limits.buttonText);
+  const text = plainTextObject("Previous page", limits.buttonText);
   return [
     pageNumberBlock,
     { type: "actions", elements: [{ type: "button", action_id: actionId(previousPage, 0, 0), text }] },
@@ -77,10 +77,10 @@ function reasonBlock(form: VoteForm): InputBlock {
     type: "input",
     block_id: blockIds.reason,
     optional: form.reason === "optional",
-    label: plain("Reason", limits.inputLabel),
+    label: plainTextObject("Reason", limits.inputLabel),
     ...(form.reasonHint === "" || form.reason === "optional"
       ? {}
-      : { hint: plain(sanitizeText(form.reasonHint), limits.inputLabel) }),
+      : { hint: plainTextObject(sanitizeText(form.reasonHint), limits.inputLabel) }),
     element: {
       type: "plain_text_input",
       action_id: "text",

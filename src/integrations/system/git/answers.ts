@@ -15,9 +15,9 @@ export function toCommitInfo(commit: Json | undefined): CommitInfo {
   };
 }
 
-export const ifValid = (commit: CommitInfo): CommitInfo | null => (isObjectId(commit.id) ? commit : null);
+export const validCommitOrNull = (commit: CommitInfo): CommitInfo | null => (isObjectId(commit.id) ? commit : null);
 
-export function findEntry(folder: TreeEntry, entry: Json): TreeEntry {
+export function toTreeEntry(folder: TreeEntry, entry: Json): TreeEntry {
   const name = textAt(entry, "name") || textAt(entry, "path");
   return {
     path: folder.path === "" ? name : `${folder.path}/${name}`,
@@ -32,7 +32,7 @@ export interface CheckResult {
 }
 
 export const unblocked: Block = { blockedBy: null, statusText: "" };
-export const stillLooking: Block = {
+export const undecidedBlock: Block = {
   blockedBy: "checks",
   statusText: "the host has not decided yet whether it can be merged",
 };

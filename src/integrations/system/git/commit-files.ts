@@ -17,7 +17,7 @@ export interface Budget {
   refuse(why: string): Refused;
 }
 
-export function budgetFor(name: string, limits = treeLimits): Budget {
+export function createTreeBudget(name: string, limits = treeLimits): Budget {
   const spent = { files: 0, bytes: 0, calls: 0 };
   const timeout = AbortSignal.timeout(limits.ms);
   const refused = (why: string) =>

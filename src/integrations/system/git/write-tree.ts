@@ -2,7 +2,7 @@
 
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { budgetFor, commitFiles, treeLimits } from "./commit-files.ts";
+import { commitFiles, createTreeBudget, treeLimits } from "./commit-files.ts";
 import { parentFolder } from "./files.ts";
 import { type Host, modes } from "./host.ts";
 import type { Folder } from "./tree-cache.ts";
@@ -12,7 +12,7 @@ const blockBytes = 4_096;
 const batchSize = 16;
 
 export async function writeTree(host: Host, commit: string, folder: Folder, limits = treeLimits): Promise<void> {
-  const budget = budgetFor(host.calls.name, limits);
+  const budget = createTreeBudget(host.calls.name, limits);
   const files = await commitFiles(host, commit, budget);
   const folders = new Set<string>();
   for (const file of files)

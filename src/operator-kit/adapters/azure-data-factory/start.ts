@@ -2,7 +2,7 @@
 // createRun has no idempotency key, so a retry only looks for the first attempt's run.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
-import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
+import { noRunId, refused, type Started, started, unconfirmedStart } from "../common/answers.ts";
 import { type Factory, guid, runPath, title } from "./factory.ts";
 import { findConflict, keyParameter } from "./spec.ts";
 
@@ -65,7 +65,7 @@ async function findEarlierRun(factory: Factory, spec: JsonObject, { key }: Apply
   const ownRun = listed.items.find((run) => textAt(run, "parameters", keyParameter) === key);
   if (ownRun !== undefined) return toStarted(spec, textAt(ownRun, "runId"));
   const ids = listed.items.map((run) => textAt(run, "runId"));
-  return notFoundAgain(title, `pipeline ${pipeline}`, ids.toReversed());
+  return unconfirmedStart(title, `pipeline ${pipeline}`, ids.toReversed());
 }
 
 function toStarted(spec: JsonObject, runId: string): Started | Unknown {

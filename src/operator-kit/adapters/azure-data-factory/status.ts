@@ -1,7 +1,7 @@
 // Reads the status of an Azure Data Factory pipeline run. A finished run is also judged by its activities.
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
-import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
+import { observed, unknown, unknownState, wrongRunAnswer } from "../common/answers.ts";
 import { type Factory, runPath, title } from "./factory.ts";
 
 const runtimes = new Map<string, Runtime>([
@@ -19,7 +19,7 @@ export async function readStatus(factory: Factory, handle: Handle): Promise<Obse
   if (reply.kind !== "answer") return reply;
   const run = reply.body;
   const matchesHandle = (key: string) => textAt(run, key).toLowerCase() === textAt(handle, key).toLowerCase();
-  if (!matchesHandle("runId") || !matchesHandle("pipelineName")) return anotherRun(title, runId);
+  if (!matchesHandle("runId") || !matchesHandle("pipelineName")) return wrongRunAnswer(title, runId);
   const [state, message] = [textAt(run, "status"), textAt(run, "message")];
   const runtime = runtimes.get(state);
   if (runtime === undefined) return unknownState(title, state);

@@ -35,7 +35,7 @@ export function unknownState(platform: string, state: string): Unknown {
   return unknown(`${platform} reports the state “${oneLine(state, 60)}”, which this operator does not know.`);
 }
 
-export function anotherRun(platform: string, id: string | number): Unknown {
+export function wrongRunAnswer(platform: string, id: string | number): Unknown {
   return unknown(`${platform} was asked about run ${id}, but its answer is not about that run.`);
 }
 
@@ -44,7 +44,7 @@ export function noRunId(platform: string): Unknown {
 }
 
 /** For a retry that can't distinguish its own run from others. `ids` are the runs that could be its own. */
-export function notFoundAgain(platform: string, subject: string, ids: readonly string[]): Unknown {
+export function unconfirmedStart(platform: string, subject: string, ids: readonly string[]): Unknown {
   const candidates =
     ids.length === 0
       ? `It lists no matching run of ${subject} yet.`

@@ -1,7 +1,7 @@
 // Reads the status of a Databricks job run. A finished run is also judged by its tasks.
 import { type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
-import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
+import { observed, unknown, unknownState, wrongRunAnswer } from "../common/answers.ts";
 import { readAllPages } from "../common/pages.ts";
 import type { Ask } from "../common/platform.ts";
 import { parseRunStatus } from "./states.ts";
@@ -30,7 +30,7 @@ export async function readStatus(workspace: Workspace, handle: Handle): Promise<
   const reply = await page("");
   if (reply.kind !== "answer") return reply;
   const run = reply.body;
-  if (run.run_id !== runId || run.job_id !== jobId) return anotherRun(title, runId);
+  if (run.run_id !== runId || run.job_id !== jobId) return wrongRunAnswer(title, runId);
   const { state, runtime, message } = parseRunStatus(run);
   if (runtime === undefined) return unknownState(title, state);
   const facts = {

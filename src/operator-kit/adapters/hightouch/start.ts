@@ -2,7 +2,7 @@
 // A second trigger queues a second run, and a run does not show who started it. So a retry only lists the recent runs.
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
-import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
+import { noRunId, refused, type Started, started, unconfirmedStart } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";
 import { readId, title } from "./status.ts";
 
@@ -42,5 +42,5 @@ async function reportRecentRuns(
   const reply = await ask({ method: "GET", path: `/syncs/${syncId}/runs`, query, signal });
   if (reply.kind !== "answer") return reply;
   const runs = listAt(reply.body, "data").map((run) => `${readId(run)} (${textAt(run, "status")})`);
-  return notFoundAgain(title, `sync ${syncId}`, runs);
+  return unconfirmedStart(title, `sync ${syncId}`, runs);
 }

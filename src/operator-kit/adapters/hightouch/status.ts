@@ -1,7 +1,7 @@
 // Reads the status of a Hightouch sync run, and how many rows it has sent.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Call, Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
-import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
+import { observed, unknown, unknownState, wrongRunAnswer } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";
 
 export const title = "Hightouch";
@@ -36,7 +36,7 @@ export async function readStatus(ask: Ask, handle: Handle, { signal }: Call): Pr
   const runs = listAt(reply.body, "data");
   if (runs.length === 0) return unknown(`${title} does not list run ${runId} of sync ${syncId}.`);
   const run = runs.find((item) => readId(item) === runId);
-  if (run === undefined) return anotherRun(title, runId);
+  if (run === undefined) return wrongRunAnswer(title, runId);
   const state = textAt(run, "status");
   const runtime = runtimes.get(state);
   if (runtime === undefined) return unknownState(title, state);

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
-import { noRunId, notFoundAgain, type Started, started } from "../common/answers.ts";
+import { noRunId, type Started, started, unconfirmedStart } from "../common/answers.ts";
 import { type Account, findInHistory, pickKeys, queryIdForm, sessionFields, title, toBindings } from "./statements.ts";
 
 export async function start(
@@ -16,7 +16,7 @@ export async function start(
     const earlier = await findInHistory(account, spec, ["query_tag", tag]);
     if (earlier.kind === "unknown") return earlier;
     if (earlier.kind === "found") return started({ ...sessionFields(spec), queryId: earlier.queryId });
-    return notFoundAgain(title, `the statement with the query tag ${tag}`, []);
+    return unconfirmedStart(title, `the statement with the query tag ${tag}`, []);
   }
   const query = { requestId: deriveRequestId(key), async: "true" };
   const { ask, signal } = account;

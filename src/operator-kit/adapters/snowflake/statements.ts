@@ -26,14 +26,14 @@ export function toBindings(values: readonly string[]): JsonObject {
   return Object.fromEntries(values.map((value, index) => [`${index + 1}`, { type: "TEXT", value }]));
 }
 
-export type InHistory = { kind: "found"; queryId: string; status: string } | { kind: "none" } | Unknown;
+export type HistoryLookup = { kind: "found"; queryId: string; status: string } | { kind: "none" } | Unknown;
 
 /** Finds the operator's first matching statement, running or ended. Several statements in one request share a tag. */
 export async function findInHistory(
   { ask, signal }: Account,
   session: JsonObject,
   [column, value]: readonly ["query_tag" | "query_id", string],
-): Promise<InHistory> {
+): Promise<HistoryLookup> {
   const history = "table(snowflake.information_schema.query_history_by_user(result_limit => 10000))";
   const statement = `select query_id, execution_status from ${history} where ${column} = ? order by start_time limit 1`;
   const body = { ...sessionFields(session), statement, bindings: toBindings([value]), timeout: 30 };

@@ -2,7 +2,7 @@
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { tooLarge } from "../../../integrations/https/get.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
-import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
+import { observed, unknown, unknownState, wrongRunAnswer } from "../common/answers.ts";
 import { type Account, findInHistory, statementPath, title } from "./statements.ts";
 
 type StatusResult = Observed | Refused | Unknown;
@@ -46,7 +46,7 @@ async function readStatement(
     return withoutParts(await readFromHistory(account, handle, queryId));
   const isFailure = (status === 408 || status === 422) && body.sqlState !== notFoundState;
   if (reply.kind !== "answer" && !isFailure) return withoutParts(reply);
-  if (body.statementHandle !== queryId) return withoutParts(anotherRun(title, queryId));
+  if (body.statementHandle !== queryId) return withoutParts(wrongRunAnswer(title, queryId));
   const code = textAt(body, "code");
   if (status === 202) return withoutParts(observed("running", "", { queryId }));
   if (isFailure) {

@@ -1,5 +1,5 @@
 // Names the kind of a fix that a finding offers.
-import type { Next } from "../../../../src/commands/diagnose/finding.ts";
+import type { NextStep } from "../../../../src/commands/diagnose/finding.ts";
 import { verbs } from "../../../../src/commands/index.ts";
 
 /** "" for a verb that only reads. It may be followed by a word of its own, as in `metrics throttled`. */
@@ -7,7 +7,7 @@ export const kindOfVerb = (verb: string): string =>
   (verbs.get(verb) ?? verbs.get(verb.split(" ")[0] ?? ""))?.kind === "read" ? "" : verb;
 
 /** A verb that changes something, or the first words of a command to paste. "" for what only reads or advises. */
-export function kindOfFix(next: Next): string {
+export function kindOfFix(next: NextStep): string {
   if (next.kind === "run") return kindOfVerb(next.verb);
   return (
     /^kubectl(?: -n \S+)? (?!get|describe|logs)(\S+ [a-z]+)|^helm \S+/

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { at, textAt } from "../../../../src/core/json/json.ts";
 import type { AgentService } from "../../../../src/core/ports/agents.ts";
 import { maxOpenRequests } from "../../../../src/features/agents/mcp/endpoint.ts";
-import { foreignRefusal } from "../../../../src/features/agents/mcp/gate.ts";
+import { checkHostAndOrigin } from "../../../../src/features/agents/mcp/gate.ts";
 import { callTool, post, rpc, withTasks } from "../../../support/mcp.ts";
 import { plan, startMcpHarness } from "./harness.ts";
 
@@ -123,7 +123,7 @@ test("a page that rebinds its name is turned away; proxies and programs are not"
     [{ host: "ops.example.com", origin: "http://localhost:8080" }, 403],
   ];
   for (const [headers, status] of cases) {
-    const refused = foreignRefusal(new Map(Object.entries(headers)), "https://ops.example.com");
+    const refused = checkHostAndOrigin(new Map(Object.entries(headers)), "https://ops.example.com");
     assert.equal(refused?.status ?? null, status, JSON.stringify(headers));
   }
   const { ana } = await startMcpHarness(t);

@@ -9,7 +9,7 @@ import { agentReads } from "../../../../src/core/records/agent.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import { escapedText } from "../../../../src/core/verbs/command-text.ts";
 import { parse } from "../../../../src/dispatch/parse/parse.ts";
-import { readCommand } from "../../../../src/features/agents/mcp/read-command.ts";
+import { buildReadCommand } from "../../../../src/features/agents/mcp/read-command.ts";
 import { callTool, refusalOf, resultOf, rpc, textOf } from "../../../support/mcp.ts";
 import { plan, startMcpHarness } from "./harness.ts";
 
@@ -88,7 +88,7 @@ test("Guarantee (agents): An MCP tool's argument can never inject a flag, a reas
     fc.property(fc.constantFrom(...places), value, (place, text) => {
       const [name = "", key = ""] = place.split(" ");
       const action = verbs.get(name) ?? assert.fail(name);
-      const command = readCommand(action, { [key]: text }, verbs);
+      const command = buildReadCommand(action, { [key]: text }, verbs);
       if (isRefusal(command)) return;
       const parsed = parse(escapedText(command), verbs);
       assert.ok(!isRefusal(parsed));

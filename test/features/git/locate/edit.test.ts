@@ -6,11 +6,11 @@ import { parse, stringify } from "yaml";
 import { at, type Json, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
 import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
 import { splicesFor } from "../../../../src/features/git/locate/edit.ts";
-import { membersIn } from "../../../../src/features/git/locate/new-text.ts";
+import { jsonMembers } from "../../../../src/features/git/locate/new-text.ts";
 import { toJson } from "../../../../src/features/git/locate/nodes.ts";
 import { type Edits, withEdit } from "../../../../src/features/git/locate/sources.ts";
 import { buildOutline } from "../../../../src/integrations/yaml/outline.ts";
-import { assigned, type Path } from "../../../../src/kubernetes/locate/assignments.ts";
+import { applyAssignments, type Path } from "../../../../src/kubernetes/locate/assignments.ts";
 import { runs } from "../../../support/property-runs.ts";
 
 function edited(text: string, dotted: string, value: Json | undefined): string | null {
@@ -114,7 +114,7 @@ test("Guarantee (git): adding a key or an item changes nothing else, and removin
   const collections = (value: Json, path: Path): readonly Path[] =>
     typeof value !== "object"
       ? []
-      : [path, ...membersIn(value).flatMap(([step, item]) => collections(item, [...path, step]))];
+      : [path, ...jsonMembers(value).flatMap(([step, item]) => collections(item, [...path, step]))];
   const cases = fc.record({
     document: fc.dictionary(key, nested(nested(fc.oneof(fc.nat(), tricky), 1), 0), {
       minKeys: 1,
@@ -139,13 +139,13 @@ test("Guarantee (git): adding a key or an item changes nothing else, and removin
       const before = (start + body.replaceAll("\n", end)).replaceAll("\n", lineEnd);
       // In flow style, an empty map that was there can't be told from one that was added.
       const all = collections(document, []).filter(
-        (one) => form === "block" || membersIn(at(document, ...one)).length > 0,
+        (one) => form === "block" || jsonMembers(at(document, ...one)).length > 0,
       );
       const parent = all[where % all.length] ?? [];
       const held = at(document, ...parent);
       const path = [...parent, Array.isArray(held) ? held.length : "new", ...deeper];
       const added = edit(before, path, value);
-      assert.deepEqual(parse(added, { version: "1.1" }), assigned(document, [{ path, value }]), added);
+      assert.deepEqual(parse(added, { version: "1.1" }), applyAssignments(document, [{ path, value }]), added);
       assert.equal(edit(added, path, undefined), before);
     }),
     { numRuns: runs(300) },

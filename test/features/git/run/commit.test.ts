@@ -9,7 +9,7 @@ import { callOnce } from "../../../../src/features/git/run/call-once.ts";
 import { makeCommit } from "../../../../src/features/git/run/commit.ts";
 import { findCommit } from "../../../../src/features/git/run/find-commit.ts";
 import { record } from "../../../../src/features/git/run/record.ts";
-import { isUnsettled, sendToHost } from "../../../../src/features/git/run/send.ts";
+import { mayStillTakeEffect, sendToHost } from "../../../../src/features/git/run/send.ts";
 import { held } from "../../../approvals/fixtures.ts";
 import { codeOf, start } from "../../../approvals/make.ts";
 import { leaseUntil, newText, oldText, openStage, path, type Staged, settleMs, unreachable } from "./stage.ts";
@@ -181,7 +181,7 @@ test("only a call that was sent, and only a moment ago, may still take effect", 
   const { run, clock } = await stage(t);
   clock.set(settleMs - 1);
   assert.deepEqual(
-    [0, -1, null].map((sentAt) => isUnsettled(run, { sentAt })),
+    [0, -1, null].map((sentAt) => mayStillTakeEffect(run, { sentAt })),
     [true, false, false],
   );
 });

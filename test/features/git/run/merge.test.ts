@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { PullRequest } from "../../../../src/core/ports/git.ts";
 import { awaitMerge } from "../../../../src/features/git/run/await-merge.ts";
-import { freeBranch, merge } from "../../../../src/features/git/run/merge.ts";
+import { merge, unlockBranch } from "../../../../src/features/git/run/merge.ts";
 import { start } from "../../../approvals/make.ts";
 import { requestId } from "../../../store/samples.ts";
 import { mergeWithinMs } from "./memory-host.ts";
@@ -187,19 +187,19 @@ test("the branch stays locked while a merge may still land", async (t) => {
   const { id, run, clock, lock, advance, lockForOther } = await proposed(t);
   await lock();
   await advance({ sentAt: start });
-  assert.deepEqual([await freeBranch(run), await lockForOther()], [false, id]);
+  assert.deepEqual([await unlockBranch(run), await lockForOther()], [false, id]);
   clock.set(start + settleMs);
-  assert.deepEqual([await freeBranch(run), await lockForOther()], [true, null]);
+  assert.deepEqual([await unlockBranch(run), await lockForOther()], [true, null]);
 });
 
 test("a runner frees the branch neither after a takeover, nor after the end of the request", async (t) => {
   const { id, run, lock, takeOver, update, lockForOther } = await proposed(t);
   await lock();
   await takeOver();
-  assert.equal(await freeBranch(run), false);
+  assert.equal(await unlockBranch(run), false);
   await update({ state: "cancelled", endedAt: start }, { ...run.holder });
-  assert.equal(await freeBranch(run), false);
-  assert.equal(await freeBranch({ ...run, id: requestId("gone"), holder: null }), false);
+  assert.equal(await unlockBranch(run), false);
+  assert.equal(await unlockBranch({ ...run, id: requestId("gone"), holder: null }), false);
   assert.equal(await lockForOther(), id);
 });
 

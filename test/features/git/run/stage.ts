@@ -25,8 +25,8 @@ import { hashOf } from "../../../../src/features/git/run/approved.ts";
 import { requestTrailer } from "../../../../src/features/git/run/message.ts";
 import {
   branchName,
+  type CommitRun,
   commitProgress,
-  type Run,
   storedRequest,
   toSubject,
 } from "../../../../src/features/git/run/run.ts";
@@ -105,7 +105,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
 
   const request = await claimed(acting, id);
   await store.transact((tx) => tx.requests.insert(request));
-  const run: Run = { ...toSubject(deps, request), repository: host };
+  const run: CommitRun = { ...toSubject(deps, request), repository: host };
   const stored = () => storedRequest(run);
   async function update(more: Partial<Request>, ofExecution: Partial<Execution> = {}): Promise<Request> {
     const before = await stored();

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { backupSeries, includesNamespace } from "../../../../src/features/watches/topics/jobs/backup-series.ts";
 import { jobSeries } from "../../../../src/features/watches/topics/jobs/job-series.ts";
 import { sparkSeries } from "../../../../src/features/watches/topics/jobs/spark-series.ts";
-import { judge } from "../../../../src/features/watches/topics/jobs/verdict.ts";
+import { judgeSeries } from "../../../../src/features/watches/topics/jobs/verdict.ts";
 import { nextStartIn } from "../../../../src/kubernetes/cron-in-zone.ts";
 
 /** `05:00` is on Monday, 2 March 2026, in UTC. */
@@ -37,7 +37,7 @@ function job(start: string, end?: string, type = "Complete") {
 }
 
 const verdictOf = ([series], now: string, streak = null) =>
-  judge(series, { streak, overUntil: "", stuck: [] }, ms(now));
+  judgeSeries(series, { streak, overUntil: "", stuck: [] }, ms(now));
 
 const forbid = { concurrencyPolicy: "Forbid" };
 const edited = (time: string) => ({ metadata: { managedFields: [{ manager: "kubectl", time: iso(time) }] } });
@@ -69,7 +69,7 @@ for (const [what, source, runs, lateAt] of [
 ])
   test(`a CronJob is late ${what}`, () => {
     const series = jobSeries([source], runs);
-    const before = judge(series[0], { streak: null, overUntil: "", stuck: [] }, ms(lateAt) - 1);
+    const before = judgeSeries(series[0], { streak: null, overUntil: "", stuck: [] }, ms(lateAt) - 1);
     assert.deepEqual(before, { streak: null, againAt: ms(lateAt) });
     assert.match(verdictOf(series, lateAt).streak.last.kind, /missed|blocked/);
   });

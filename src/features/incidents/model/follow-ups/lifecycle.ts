@@ -21,7 +21,7 @@ export interface FollowUpStep {
 
 const maxPerIncident = 100;
 /** How long a call whose answer was lost may still create its ticket. */
-export const settleMs = 15 * minuteMs;
+export const ticketSettleMs = 15 * minuteMs;
 
 export function addFollowUpStep(
   incident: Incident,
@@ -97,7 +97,7 @@ function requestTicketAgain(
       `${id} can't get a ticket: no tracker is configured.`,
       "An admin can add incidents.tracker.",
     );
-  if (sent !== null && now < sent.at + settleMs)
+  if (sent !== null && now < sent.at + ticketSettleMs)
     return refuse(
       "busy",
       `The ticket of ${id} was sent and may still appear.`,

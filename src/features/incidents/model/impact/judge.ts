@@ -1,6 +1,6 @@
 // Decides from one sample of a metric and the pods whether an incident's service has recovered, or is failing again.
 
-import type { PodsSeen } from "../../../../core/messages/message.ts";
+import type { PodStatus } from "../../../../core/messages/message.ts";
 import type { ImpactMetric, MeasuredImpact } from "../../../../core/records/incident-impact.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import type { MetricReading } from "./metric.ts";
@@ -9,7 +9,7 @@ export interface ImpactSample {
   readonly at: number;
   /** null if no metric has shown the problem. */
   readonly reading: MetricReading | null;
-  readonly pods: PodsSeen | null;
+  readonly pods: PodStatus | null;
 }
 
 export interface Judgement {

@@ -5,7 +5,7 @@ import type { Incident } from "../../../../core/records/incident.ts";
 import type { ImpactMetric } from "../../../../core/records/incident-impact.ts";
 import { serviceText } from "../../../../core/records/incident-status.ts";
 import { plottedQuery, queryToPlot } from "../alerts.ts";
-import { isOfOwnAlert, measuredTarget } from "../diagnosed-targets.ts";
+import { hasAlertService, measuredTarget } from "../diagnosed-targets.ts";
 
 export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "isLow"> & {
   readonly threshold?: number;
@@ -22,7 +22,7 @@ export function metricCandidates(incident: Incident): readonly MetricCandidate[]
 
 function alertCandidate(incident: Incident): readonly MetricCandidate[] {
   const { alert, service } = incident;
-  const rule = isOfOwnAlert(incident) ? queryToPlot(alert, service) : null;
+  const rule = hasAlertService(incident) ? queryToPlot(alert, service) : null;
   if (alert === null || rule === null) return [];
   const { query, bounds } = plottedQuery(rule);
   // Skip kube-state-metrics series about a pod: they end with the pod, and the pods show the same.
@@ -83,7 +83,11 @@ function metricThresholds(
 const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isLow ? value < limit : value > limit);
 
 /** Returns null if the plot shows no problem during the incident. */
-export function troubledMetric(candidate: MetricCandidate, picture: Picture, incident: Incident): ImpactMetric | null {
+export function findTroubledMetric(
+  candidate: MetricCandidate,
+  picture: Picture,
+  incident: Incident,
+): ImpactMetric | null {
   const { threshold: _, ...candidateFields } = candidate;
   const { isLow } = candidate;
   const points = servicePoints(picture, incident, isLow);

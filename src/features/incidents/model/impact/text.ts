@@ -1,6 +1,6 @@
 // Describes an incident's measured impact: the current figure, and the worst one in the past tense.
 
-import type { Message, PodsSeen } from "../../../../core/messages/message.ts";
+import type { Message, PodStatus } from "../../../../core/messages/message.ts";
 import { bold, message, person, time } from "../../../../core/messages/message.ts";
 import { buttonRow } from "../../../../core/messages/notice.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
@@ -31,13 +31,13 @@ const wordings: Readonly<
 const formatMetric = ({ kind, unit, alert }: ImpactMetric, tense: "now" | "back" | "past", value: number): string =>
   wordings[kind][tense](valueText(value, unit), alert);
 
-function podsText({ ready, desired, reason }: PodsSeen): string {
+function podsText({ ready, desired, reason }: PodStatus): string {
   if (desired === 0) return "It is scaled to 0";
   return `${ready} of ${desired} pods ${desired === 1 ? "is" : "are"} ready${reason === null ? "" : ` (${reason})`}`;
 }
 
 /** One sentence without a full stop. */
-export function presentText({ metric, pods, recoveredAt }: MeasuredImpact): string {
+export function currentImpactText({ metric, pods, recoveredAt }: MeasuredImpact): string {
   if (pods !== null) return recoveredAt !== null && pods.state === "ready" ? `${podsText(pods)} again` : podsText(pods);
   if (metric === null) return "The pods can't be read now";
   if (metric.value === null) return "There are no present figures";
@@ -46,7 +46,7 @@ export function presentText({ metric, pods, recoveredAt }: MeasuredImpact): stri
 }
 
 /** One sentence without a full stop, or null if there is no metric. */
-export const pastText = ({ metric }: MeasuredImpact): string | null =>
+export const worstImpactText = ({ metric }: MeasuredImpact): string | null =>
   metric === null ? null : formatMetric(metric, "past", metric.worst);
 
 /** Describes the current value, then the worst one if that is clearly over. Omits the last full stop. */
@@ -55,13 +55,13 @@ export function impactText(measured: MeasuredImpact): string {
   const isAtWorst =
     metric === null ||
     (pods === null && metric.value !== null && Math.abs(metric.worst - metric.value) <= Math.abs(metric.worst) / 10);
-  return isAtWorst ? presentText(measured) : `${presentText(measured)}. ${pastText(measured)}`;
+  return isAtWorst ? currentImpactText(measured) : `${currentImpactText(measured)}. ${worstImpactText(measured)}`;
 }
 
 const judgedByPodsNote = "Judged by the pods: no metric that the bot can read shows this trouble.";
 
 export function recoveryMessage({ id, state, alerts }: Incident, measured: MeasuredImpact, at: number): Message {
-  const [present, past] = [presentText(measured), pastText(measured)];
+  const [present, past] = [currentImpactText(measured), worstImpactText(measured)];
   const nextButton =
     state === "open"
       ? commandButton("Mark as mitigated", `incident mitigate ${id}`)
@@ -76,7 +76,7 @@ export function recoveryMessage({ id, state, alerts }: Incident, measured: Measu
 
 export function relapseMessage(incident: Incident, measured: MeasuredImpact): Message {
   const { id, state, roles } = incident;
-  const present = `${presentText(measured)}.`;
+  const present = `${currentImpactText(measured)}.`;
   const lead = roles.lead === undefined ? [] : [person(roles.lead.userId), " "];
   const reopen = state === "mitigated" ? [commandButton("Reopen", `incident reopen ${id}`)] : [];
   return message(`The trouble is back. ${present}`, [

@@ -4,7 +4,7 @@ import type { Plot } from "../../../../core/records/incident-report.ts";
 import type { ReportLine, Source, Sources } from "./markdown.ts";
 
 /** A change that was made, and that could have fixed something. */
-export interface MadeChange {
+export interface CompletedChange {
   readonly title: string;
   readonly verb: string;
   /** When it began to write. */
@@ -18,7 +18,7 @@ export interface ReportedRequest {
   readonly at: number;
   /** Sentences that say what was requested, how it ended, who requested it and who approved it. */
   readonly summary: string;
-  readonly change?: MadeChange;
+  readonly change?: CompletedChange;
 }
 
 export interface ReportFacts {

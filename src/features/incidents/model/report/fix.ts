@@ -2,9 +2,9 @@
 // The bot knows the order of events but not their causes, so the report marks this as a guess.
 import type { Incident } from "../../../../core/records/incident.ts";
 import type { Recovery } from "../recovery.ts";
-import type { MadeChange, ReportedRequest } from "./facts.ts";
+import type { CompletedChange, ReportedRequest } from "./facts.ts";
 
-export type ReportedChange = ReportedRequest & { readonly change: MadeChange };
+export type ReportedChange = ReportedRequest & { readonly change: CompletedChange };
 
 /** A change from before the incident was reopened did not fix it. */
 export function relevantChanges(

@@ -57,4 +57,4 @@ export function renderMarkdown(title: string, sections: readonly Section[]): str
 }
 
 /** Normalises the line endings and outer whitespace of an edited report, whichever editor saved it. */
-export const tidy = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;
+export const normalizeReportText = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;

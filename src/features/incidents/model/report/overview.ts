@@ -2,8 +2,8 @@
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { incidentRoles } from "../../../../core/records/incident.ts";
 import { isOngoing } from "../../../../core/records/incident-status.ts";
-import { pastText, presentText } from "../impact/text.ts";
-import { lengthText, zonedText } from "../message-parts.ts";
+import { currentImpactText, worstImpactText } from "../impact/text.ts";
+import { formatRoundedDuration, zonedText } from "../message-parts.ts";
 import { findDiagnosis, lineMaker, type ReportFacts, timelineEntries } from "./facts.ts";
 import type { ReportLine } from "./markdown.ts";
 
@@ -61,7 +61,7 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
     ...line("Alerts", alerts.all === 0 ? null : `${alerts.all} fired, ${alerts.firing} still firing`),
     ...line(
       isEstimated ? "Duration (guess)" : "Duration",
-      endedAt === null ? null : `${lengthText(endedAt - startedAt)} from start to resolution${reopenedNote}`,
+      endedAt === null ? null : `${formatRoundedDuration(endedAt - startedAt)} from start to resolution${reopenedNote}`,
     ),
     ...line("Started (guess)", isEstimated ? began : null),
     ...line("Declared", zonedText(declaredAt, zone), timelineEntries(facts, "declared")[0]),
@@ -84,8 +84,8 @@ function measuredLines(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const basis = metric === null ? "by the pods" : "by the metric";
   return [
-    ...line("Worst", pastText(measured)),
-    ...line("Now", isOngoing(incident) ? presentText(measured) : null),
+    ...line("Worst", worstImpactText(measured)),
+    ...line("Now", isOngoing(incident) ? currentImpactText(measured) : null),
     ...line("Recovered", recoveredAt === null ? null : `${zonedText(recoveredAt, zone)}, ${basis}`),
     ...line("Relapses", relapses === 0 ? null : String(relapses)),
   ];

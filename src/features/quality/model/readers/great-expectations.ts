@@ -4,7 +4,7 @@ import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from 
 import { type CheckResult, formatRows, parseTimestamp, type Report } from "./report.ts";
 
 /** Returns an empty list for an object that is not a Great Expectations result. */
-export function greatExpectations(document: JsonObject): readonly Report[] {
+export function readGreatExpectations(document: JsonObject): readonly Report[] {
   if (at(document, "statistics", "evaluated_expectations") !== undefined) return [toReport(document)];
   if (at(document, "statistics", "evaluated_validations") === undefined) return [];
   const reports = listAt(document, "validation_results").map(toReport);

@@ -7,13 +7,13 @@ import { redact } from "../../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { readDbt } from "./dbt.ts";
 import { findDocuments } from "./documents.ts";
-import { greatExpectations } from "./great-expectations.ts";
+import { readGreatExpectations } from "./great-expectations.ts";
 import { type CheckResult, type Format, formats } from "./report.ts";
 
 export type Result = Pick<Validation, "tally" | "trouble">;
 
 /** The tolerance for differences between the clocks of nodes. */
-export const slackMs = 5 * minuteMs;
+export const clockToleranceMs = 5 * minuteMs;
 const maxFindings = 5;
 const maxNameLength = 100;
 
@@ -31,7 +31,7 @@ export async function readLog(log: string, format: Format, startedAt: number): P
   const { whole, rest, overLimit } = await findDocuments(log);
   if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
   const read = await mapInSlices(whole, (document) => {
-    const reports = [...greatExpectations(document), ...readDbt(document)];
+    const reports = [...readGreatExpectations(document), ...readDbt(document)];
     return reports.length === 0 && isFragment(document) ? null : reports;
   });
   const reports = read.flatMap((found) => found ?? []);
@@ -43,7 +43,7 @@ export async function readLog(log: string, format: Format, startedAt: number): P
       : "";
     return noResult(`The log has no ${formats[format]}.${hint}`);
   }
-  if (reports.some((report) => report.at !== null && report.at < startedAt - slackMs))
+  if (reports.some((report) => report.at !== null && report.at < startedAt - clockToleranceMs))
     return noResult("The result is older than its Job: an earlier run has left it behind.");
   const checks = reports.flatMap((report) => report.checks);
   const trouble = reports.find((report) => report.trouble !== null)?.trouble ?? null;

@@ -7,7 +7,7 @@ import type { Notice } from "../../../../core/records/watch.ts";
 import type { Impact, TopicContext } from "../../topic.ts";
 import type { PolledAlert } from "./poller.ts";
 
-export interface Group {
+export interface AlertGroup {
   readonly key: string;
   /** The oldest alert that is neither silenced nor inhibited, or else the oldest of all. */
   readonly first: PolledAlert;
@@ -16,7 +16,7 @@ export interface Group {
 }
 
 /** Two Alertmanagers may list the same alert. Alerts of one name without a workload, such as ten nodes', are one group. */
-export function groupAlerts(listed: readonly PolledAlert[]): readonly Group[] {
+export function groupAlerts(listed: readonly PolledAlert[]): readonly AlertGroup[] {
   const alerts = [...new Map(listed.map((polled) => [fingerprintOf(polled), polled])).values()]
     .filter(({ alert }) => !reportsNoTrouble(alert))
     .toSorted((a, b) => a.alert.since - b.alert.since || a.key.localeCompare(b.key));
@@ -39,7 +39,7 @@ function alertSubjects({ namespace, workload, object }: FiredAlert): readonly Su
   return all.map((subject) => ({ ...subject, namespace: namespace ?? "" }));
 }
 
-export function groupObjects({ all }: Group, cluster: string): readonly NamedObject[] {
+export function groupObjects({ all }: AlertGroup, cluster: string): readonly NamedObject[] {
   const subjects = all.flatMap(({ alert }) => alertSubjects(alert));
   return [...new Map(subjects.map((subject) => [`${subject.kind}/${subject.name}`, { cluster, ...subject }])).values()];
 }
@@ -55,7 +55,7 @@ const severityLevel = (severity: string): number =>
         : 2;
 
 /** Pods are left out of its causes: their names change with every release. */
-export function groupImpact({ active }: Group): Impact {
+export function groupImpact({ active }: AlertGroup): Impact {
   const objects = active.flatMap(({ alert: { object } }) =>
     object && object.kind !== "Pod" ? [`${object.kind}/${object.name}`] : [],
   );
@@ -75,7 +75,7 @@ const maxObjects = 20;
 /** Labels rarely tell the kind of a workload. */
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"];
 
-export async function isCovered({ watches, covers }: TopicContext, { first: { alert } }: Group): Promise<boolean> {
+export async function isCovered({ watches, covers }: TopicContext, { first: { alert } }: AlertGroup): Promise<boolean> {
   const scopes = watches
     .map(({ scope }) => scope)
     .filter(({ namespace }) => [null, alert.namespace].includes(namespace));
@@ -93,10 +93,10 @@ export async function isCovered({ watches, covers }: TopicContext, { first: { al
 const clusterStateAlerts =
   /crash|restart|oom_?kill|out_?of_?memory|imagepull|rollout|(?:pod|container|node|kubelet)s?_?(?:not_?(?:ready|healthy)|waiting|pending|unreachable|down|failed|killed)|(?:replicas|generation)_?mismatch|job_?(?:failed|not_?completed)|backup.*fail|not_?scheduled/i;
 
-export const isClusterStateAlert = ({ first }: Group): boolean => clusterStateAlerts.test(first.alert.name);
+export const isClusterStateAlert = ({ first }: AlertGroup): boolean => clusterStateAlerts.test(first.alert.name);
 
 /** Whether the channel has an open message about each object of the group. */
-export function isExplainedBy(others: readonly Notice[], { active }: Group): boolean {
+export function isExplainedBy(others: readonly Notice[], { active }: AlertGroup): boolean {
   const related = others.filter(({ topic }) => topic === "problems" || topic === "jobs").flatMap(({ about }) => about);
   return active.every(({ alert }) =>
     alertSubjects(alert).some(({ namespace, name }) =>

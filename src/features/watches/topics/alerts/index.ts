@@ -8,7 +8,7 @@ import { onDelivery } from "../../../incidents/deliveries.ts";
 import { warmUpMs } from "../../../incidents/record/alert-sources.ts";
 import type { Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
 import {
-  type Group,
+  type AlertGroup,
   groupAlerts,
   groupImpact,
   groupObjects,
@@ -84,7 +84,7 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
     listAt(context.state).filter((key) => keys.has(String(key)) || !areAllServersWarm(answers)),
   );
   const recheckTimes = [now + askEveryMs];
-  const shown: Group[] = [];
+  const shown: AlertGroup[] = [];
   for (const group of groups) {
     if (open.has(group.key)) shown.push(group);
     if (open.has(group.key) || explained.has(group.key) || !(await shouldPost(context, group))) continue;
@@ -113,17 +113,17 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
 const areAllServersWarm = (answers: readonly Answer[]): boolean =>
   answers.every(({ listing }) => listing !== null && listing.askedAt - (listing.startedAt ?? 0) >= warmUpMs);
 
-async function shouldPost(context: TopicContext, group: Group): Promise<boolean> {
+async function shouldPost(context: TopicContext, group: AlertGroup): Promise<boolean> {
   return group.active.length > 0 && isCovered(context, group);
 }
 
 /** Also true if the incident is resolved, because people already know of the alert. */
-async function hasJoinedIncident({ store }: Deps, { all }: Group): Promise<boolean> {
+async function hasJoinedIncident({ store }: Deps, { all }: AlertGroup): Promise<boolean> {
   return (await store.incidents.alerts(all.map(({ key }) => key))).length > 0;
 }
 
 /** Returns until when a new alert is held back, so that an incident or another topic can report it first. */
-function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number {
+function heldUntil(deps: Deps, { watches }: TopicContext, group: AlertGroup): number {
   const { since } = group.first.alert;
   const mayOpenIncident =
     deps.inForce().incidents.alerts !== undefined && !group.active.some((alert) => alert.isDelivered);
@@ -140,7 +140,7 @@ interface ObserveContext {
   readonly plots: Awaited<ReturnType<typeof buildPlot>> | undefined;
 }
 
-function observe(context: TopicContext, group: Group, { answers, before, plots }: ObserveContext): Observation {
+function observe(context: TopicContext, group: AlertGroup, { answers, before, plots }: ObserveContext): Observation {
   const { cluster, now, notices } = context;
   const { name } = cluster.info;
   const { key, first } = group;

@@ -6,14 +6,14 @@ import { plottedQuery } from "../../../incidents/model/alerts.ts";
 import { findPicture } from "../../../incidents/model/plot.ts";
 import type { TopicContext } from "../../topic.ts";
 import { tryRead } from "../try-read.ts";
-import type { Group } from "./groups.ts";
+import type { AlertGroup } from "./groups.ts";
 import { groupTitle, labelValues } from "./render.ts";
 
 const maxObjects = 8;
 /** Anyone who can send an alert controls its query. It must not be parsed as a flag, or as a named query with a target. */
 const isPlainQuery = (query: string): boolean => !/--|[\p{Cc}‐-―−]|^[a-z]+\s+[\w./:-]+$/u.test(query);
 
-export async function buildPlot(deps: Deps, context: TopicContext, group: Group): Promise<readonly Attachment[]> {
+export async function buildPlot(deps: Deps, context: TopicContext, group: AlertGroup): Promise<readonly Attachment[]> {
   const { query: rule } = group.first.alert;
   if (rule === null || !isPlainQuery(rule) || deps.systems.gauges().length === 0) return [];
   const { query, bounds } = plottedQuery(rule);
@@ -35,7 +35,7 @@ export async function buildPlot(deps: Deps, context: TopicContext, group: Group)
 }
 
 /** `vector(1)` has no labels, so it keeps the series that lack the label. */
-function narrowQuery(query: string, { active }: Group): string {
+function narrowQuery(query: string, { active }: AlertGroup): string {
   const filters = [...labelValues(active.slice(0, maxObjects))]
     .filter(([label]) => label !== "alertname")
     .map(([label, values]) => {

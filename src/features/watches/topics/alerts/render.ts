@@ -13,8 +13,8 @@ import {
   time,
 } from "../../../../core/messages/message.ts";
 import { escapedText } from "../../../../core/verbs/command-text.ts";
-import { alertBookmarks, formatFirst } from "../../../incidents/model/alerts.ts";
-import type { Group } from "./groups.ts";
+import { alertBookmarks, formatFirstFive } from "../../../incidents/model/alerts.ts";
+import type { AlertGroup } from "./groups.ts";
 import type { PolledAlert } from "./poller.ts";
 
 export interface MessageDetails {
@@ -29,12 +29,12 @@ export interface MessageDetails {
 /** A button's value has at most 2,000 characters. */
 const maxPatternLength = 600;
 
-export function groupTitle({ first: { alert } }: Group): string {
+export function groupTitle({ first: { alert } }: AlertGroup): string {
   const place = [alert.namespace, alert.workload].filter((part) => part !== null).join("/");
   return `Alert ${alert.name}${place === "" ? "" : ` in ${place}`}`;
 }
 
-export function groupMessage(group: Group, details: MessageDetails): Message {
+export function groupMessage(group: AlertGroup, details: MessageDetails): Message {
   const { first, all, active } = group;
   const { cluster, since, summary, plots } = details;
   const title = groupTitle(group);
@@ -60,18 +60,18 @@ export function groupMessage(group: Group, details: MessageDetails): Message {
   return message(`${title}${statusSuffix}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
 }
 
-function objectLines({ all, active, first }: Group): readonly Text[] {
+function objectLines({ all, active, first }: AlertGroup): readonly Text[] {
   const objects = (active.length === 0 ? all : active).flatMap(({ alert: { object } }) =>
     object && object.name !== first.alert.workload ? [formatAlertObject(object)] : [],
   );
   const quietCount = active.length === 0 ? 0 : all.length - active.length;
   return [
-    ...(objects.length === 0 ? [] : [[`For ${formatFirst([...new Set(objects)].sort())}.`]]),
+    ...(objects.length === 0 ? [] : [[`For ${formatFirstFive([...new Set(objects)].sort())}.`]]),
     ...(quietCount === 0 ? [] : [[`Silenced or inhibited: ${quietCount} more.`]]),
   ];
 }
 
-function renderButtons({ first, all, active }: Group, { cluster, instance }: MessageDetails): readonly Button[] {
+function renderButtons({ first, all, active }: AlertGroup, { cluster, instance }: MessageDetails): readonly Button[] {
   const button = (label: string, command: string): Button => ({
     action: "run-command",
     label,

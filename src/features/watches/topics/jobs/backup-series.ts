@@ -11,7 +11,7 @@ import { editedAt } from "./job-series.ts";
 import { type Run, type Series, seriesKey, type Timetable } from "./series.ts";
 
 /** Velero keeps the Backups of a Schedule that was deleted. */
-export const isLeftOver = ({ sources: [source] }: BackupSystem): boolean =>
+export const isOrphanedBackup = ({ sources: [source] }: BackupSystem): boolean =>
   source.ref.kind.kind === "Backup" && systemLabel(source) === "";
 
 export function backupSeries({ name, sources, start, attempts, isPaused, trouble }: BackupSystem): Series {

@@ -4,7 +4,7 @@ import type { FoundBackups } from "../../../../kubernetes/backups/system.ts";
 import { veleroSystems } from "../../../../kubernetes/backups/velero.ts";
 import type { Listed, Lister } from "../../../../kubernetes/live/list.ts";
 import { applications, schedules } from "../../../../kubernetes/spark/application.ts";
-import { backupSeries, isLeftOver } from "./backup-series.ts";
+import { backupSeries, isOrphanedBackup } from "./backup-series.ts";
 import { cronJobs, jobSeries, jobs } from "./job-series.ts";
 import type { Series } from "./series.ts";
 import { sparkSeries } from "./spark-series.ts";
@@ -31,10 +31,10 @@ const listInOrder =
   };
 
 const backupFamily = (read: (list: Lister) => Promise<FoundBackups>) => async (list: Lister) =>
-  (await read(list)).systems.filter((system) => !isLeftOver(system)).map(backupSeries);
+  (await read(list)).systems.filter((system) => !isOrphanedBackup(system)).map(backupSeries);
 
 /** Its objects are in Velero's own namespace, whichever namespaces they back up. */
-export const velero: Family = {
+export const veleroFamily: Family = {
   name: "velero",
   resources: ["schedules.velero.io", "backups.velero.io"],
   verb: "backups",

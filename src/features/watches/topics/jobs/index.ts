@@ -1,14 +1,14 @@
 // The topic `jobs`: reports a CronJob, Job, Spark application, backup or validation that failed or did not start.
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { ActiveWatch, Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
-import { type Family, namespacedFamilies, velero } from "./families.ts";
+import { type Family, namespacedFamilies, veleroFamily } from "./families.ts";
 import {
   type ObserveContext,
-  type Observed,
   observeGone,
   observeSeries,
   readJobNoticeData,
   retryMs,
+  type SeriesObservations,
 } from "./observe.ts";
 import { readFamily } from "./read.ts";
 
@@ -27,7 +27,7 @@ interface Place {
 /** The places that must be read again at some time, by `placeId`. */
 type Timers = Map<string, Place & { readonly at: number }>;
 
-type NamespaceObservations = Observed & Pick<Place, "namespace">;
+type NamespaceObservations = SeriesObservations & Pick<Place, "namespace">;
 
 const placeId = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
 
@@ -37,7 +37,7 @@ export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
   return {
     name: "jobs",
     resources: namespacedFamilies.flatMap(({ resources }) => resources),
-    resourcesAnywhere: velero.resources,
+    resourcesAnywhere: veleroFamily.resources,
     async check(context) {
       const [first] = context.watches;
       if (first === undefined) return { observations: [] };
@@ -56,7 +56,7 @@ export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
 
 const allPlaces = ({ namespaces }: TopicContext): readonly Place[] => [
   ...namespacedFamilies.flatMap((family) => (namespaces ?? [null]).map((namespace) => ({ family, namespace }))),
-  { family: velero, namespace: null },
+  { family: veleroFamily, namespace: null },
 ];
 
 function placesDue({ changed, now }: TopicContext, timers: Timers): readonly Place[] {
@@ -97,9 +97,9 @@ async function check(
 function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
   const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + maxSharedAgeMs;
   for (const { resource, namespace } of changed ?? []) {
-    const id = placeId({ family: velero, namespace });
-    if (velero.resources.includes(resource) && at < (timers.get(id)?.at ?? Number.POSITIVE_INFINITY))
-      timers.set(id, { family: velero, namespace, at });
+    const id = placeId({ family: veleroFamily, namespace });
+    if (veleroFamily.resources.includes(resource) && at < (timers.get(id)?.at ?? Number.POSITIVE_INFINITY))
+      timers.set(id, { family: veleroFamily, namespace, at });
   }
 }
 

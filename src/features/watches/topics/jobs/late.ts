@@ -1,9 +1,9 @@
 // Decides whether a schedule has missed a start, or from when a start will count as missed.
 import { hourMs, minuteMs } from "../../../../core/time/duration.ts";
-import { nextStartIn, withZone } from "../../../../kubernetes/cron-in-zone.ts";
+import { nextStartIn, splitZone } from "../../../../kubernetes/cron-in-zone.ts";
 import { hasEnded, type Run, type Timetable } from "./series.ts";
 
-export interface Due {
+export interface DueStart {
   /** The time of the next start. */
   readonly at: number;
   /** From this time on, the start counts as missed. */
@@ -18,9 +18,9 @@ const allOffsets = Array.from({ length: 105 }, (_, index) => (index - 48) * 15 *
 const longRunMs = 10 * minuteMs;
 
 /** Returns null if the schedule never starts, or if the bot can't parse it. */
-export function nextDue(timetable: Timetable, runs: readonly Run[]): Due | null {
+export function nextDue(timetable: Timetable, runs: readonly Run[]): DueStart | null {
   const { lastStart, editedAt, planned = 0, forbidsOverlap, deadlineMs, graceMs } = timetable;
-  const { cron, zone } = withZone(timetable.schedule, timetable.zone);
+  const { cron, zone } = splitZone(timetable.schedule, timetable.zone);
   const offsets = zone === "" ? possibleOffsets(timetable, cron) : [];
   const nextStartAfter = (after: number): number | null => {
     const start = nextStartIn(cron, zone || "UTC", after);

@@ -16,8 +16,8 @@ import { includesNamespace } from "./backup-series.ts";
 import { type Cause, diagnoseCommand, findCause } from "./cause.ts";
 import { seriesMessage, seriesTitle } from "./render.ts";
 import { hasEnded, type Run, type Series } from "./series.ts";
-import { deletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
-import { judge, type Streak } from "./verdict.ts";
+import { findDeletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
+import { judgeSeries, type Streak } from "./verdict.ts";
 
 /** The `data` of a notice. */
 export type JobNoticeData = {
@@ -40,16 +40,16 @@ export interface ObserveContext {
   readonly mayDiagnose: () => boolean;
 }
 
-export interface Observed {
+export interface SeriesObservations {
   readonly observations: readonly Observation[];
   /** When to check the series again. */
   readonly againAt: readonly number[];
 }
 
 export const retryMs = minuteMs / 2;
-const noObservations: Observed = { observations: [], againAt: [] };
+const noObservations: SeriesObservations = { observations: [], againAt: [] };
 
-export async function observeSeries(observeContext: ObserveContext, read: Series): Promise<Observed> {
+export async function observeSeries(observeContext: ObserveContext, read: Series): Promise<SeriesObservations> {
   const { deps, context, family } = observeContext;
   const { now, cluster } = context;
   const existing = context.notices.find(({ key }) => key === read.key);
@@ -64,11 +64,14 @@ export async function observeSeries(observeContext: ObserveContext, read: Series
     return noObservations;
   const listed = seriesWithResults === "denied" ? read : seriesWithResults;
   const isCounted = (run: string) => before?.streak.countedUntil.endsWith(` ${run}`) === true;
-  const series = { ...listed, runs: [...listed.runs, ...(await deletedFailure(cluster, listed, { now, isCounted }))] };
+  const series = {
+    ...listed,
+    runs: [...listed.runs, ...(await findDeletedFailure(cluster, listed, { now, isCounted }))],
+  };
   const about = [{ cluster: cluster.info.name, kind: kind.kind, namespace: namespace ?? "", name }];
   const stuck = await stuckRuns(cluster, series, now);
   const overUntil = open === undefined ? (before?.streak.last.order ?? "") : "";
-  const verdict = judge(
+  const verdict = judgeSeries(
     series,
     { streak: open === undefined ? null : readJobNoticeData(open).streak, overUntil, stuck },
     now,

@@ -2,7 +2,7 @@
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { createLister, type Listed } from "../../../../kubernetes/live/list.ts";
-import { type Family, velero } from "./families.ts";
+import { type Family, veleroFamily } from "./families.ts";
 import type { Series } from "./series.ts";
 
 export interface SeriesListing {
@@ -19,7 +19,7 @@ export async function readFamily(cluster: Cluster, family: Family, namespace: st
   const found = await readInScope(cluster, family, namespace);
   // An account's role for Velero is usually bound in that namespace alone.
   const isUnread =
-    family === velero && namespace === null && found.series.length === 0 && !found.isWhole(veleroNamespace);
+    family === veleroFamily && namespace === null && found.series.length === 0 && !found.isWhole(veleroNamespace);
   return isUnread && !found.needsRetry ? readInScope(cluster, family, veleroNamespace) : found;
 }
 
@@ -27,7 +27,7 @@ async function readInScope(cluster: Cluster, family: Family, scope: string | nul
   let needsRetry = false;
   const list: Cluster["list"] = async (query) => {
     // Every channel reads the same objects of Velero, at the same moment.
-    const page = await (family === velero ? cluster.shared : cluster).list(query);
+    const page = await (family === veleroFamily ? cluster.shared : cluster).list(query);
     needsRetry ||= isRefusal(page) && page.code !== "cluster-forbids" && page.code !== "not-linked";
     return page;
   };

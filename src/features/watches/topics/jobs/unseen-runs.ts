@@ -44,7 +44,7 @@ const hasBegun = (pod: KubeObject): boolean =>
  * Returns the last scheduled run of a CronJob if it failed and is gone already, as with a TTL or a history limit of 0.
  * `isCounted` says whether its failure is known.
  */
-export async function deletedFailure(
+export async function findDeletedFailure(
   cluster: Cluster,
   { source: { ref, object }, runs, succeededAt }: Series,
   { now, isCounted }: { readonly now: number; readonly isCounted: (name: string) => boolean },

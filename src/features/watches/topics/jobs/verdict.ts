@@ -46,7 +46,11 @@ export interface KnownHistory {
   readonly stuck: readonly Run[];
 }
 
-export function judge(series: Series, { streak: previous, overUntil, stuck }: KnownHistory, now: number): Verdict {
+export function judgeSeries(
+  series: Series,
+  { streak: previous, overUntil, stuck }: KnownHistory,
+  now: number,
+): Verdict {
   const successOrder = newest([lastSuccessOrder(series), overUntil]);
   const ongoingStreak = previous !== null && previous.last.order > successOrder ? previous : null;
   const countedUntil = ongoingStreak?.countedUntil ?? "";

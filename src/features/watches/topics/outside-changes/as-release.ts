@@ -1,7 +1,14 @@
 // Decides which outside changes are posted as a release, so that one write causes one message.
 import { at, mapAt } from "../../../../core/json/json.ts";
 import type { WatchTopic } from "../../../../core/records/watch.ts";
-import { type ChangeCheck, formatName, loggedChanges, mayUse, readAs, watchedSince } from "../releases/change-check.ts";
+import {
+  type ChangeCheck,
+  formatName,
+  loggedChanges,
+  mayUse,
+  readIfAllowed,
+  watchedSince,
+} from "../releases/change-check.ts";
 import type { NewRevision } from "../releases/new-revisions.ts";
 import { releasedKinds } from "../releases/release.ts";
 import { isOutside, type Write } from "./is-outside.ts";
@@ -25,7 +32,7 @@ function isOnlyRelease({ watches }: ChangeCheck, change: Write): boolean {
 /** Used by the topic `outside-changes`. A paused Deployment starts no release, and an overwritten write may have none. */
 export async function isPostedAsRelease(changeCheck: ChangeCheck, change: Write): Promise<boolean> {
   if (!isOnlyRelease(changeCheck, change)) return false;
-  const live = await readAs(changeCheck, "status", change);
+  const live = await readIfAllowed(changeCheck, "status", change);
   if (typeof live === "string" || at(live.object, "spec", "paused") === true) return false;
   return at(live.object, "metadata", "generation") === at(change.write.outline, "metadata", "generation");
 }

@@ -6,7 +6,7 @@ import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
 import type { Observation, OpenTopic, TopicResult } from "../../topic.ts";
 import { type ChangeCheck, formatName, locate, loggedChanges, mayUse, watchedSince } from "../releases/change-check.ts";
 import { isPostedAsRelease } from "./as-release.ts";
-import { isOutside, settleMs, type Write } from "./is-outside.ts";
+import { isOutside, ownerSettleMs, type Write } from "./is-outside.ts";
 import { NamespaceChanges, type NamespaceTally } from "./namespace-tally.ts";
 import { addWrite, buildAuditEvent, isCounted, type Tally, tallyMessage, tallyTitle } from "./tally.ts";
 
@@ -55,7 +55,7 @@ async function check(changeCheck: ChangeCheck, explained: WeakSet<RecentChange>)
       const object = await locate(changeCheck, change);
       if (object === null || !mayUse(changeCheck, "changes", object)) break;
       const isBusy = before !== null && before.times >= busyCount;
-      const dueAt = Math.max(change.by === null ? change.at + settleMs : 0, isBusy ? before.lastAt + minuteMs : 0);
+      const dueAt = Math.max(change.by === null ? change.at + ownerSettleMs : 0, isBusy ? before.lastAt + minuteMs : 0);
       if (dueAt > changeCheck.now) {
         againAt = Math.min(againAt, dueAt);
         break;

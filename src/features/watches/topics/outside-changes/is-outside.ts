@@ -21,7 +21,7 @@ import {
   isInteractiveManager,
 } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "../releases/app-syncs.ts";
-import { type ChangeCheck, findRequests, formatName, locate, readAs } from "../releases/change-check.ts";
+import { type ChangeCheck, findRequests, formatName, locate, readIfAllowed } from "../releases/change-check.ts";
 import { findApp, helmHistory } from "../releases/owners.ts";
 
 export type Write = RecentChange & { readonly write: WriteDetails };
@@ -30,7 +30,7 @@ export type Write = RecentChange & { readonly write: WriteDetails };
  * Kubernetes records no manager for a deletion, a removed field or some scalings. Owners get this long to show that
  * they made the change.
  */
-export const settleMs = 3_000;
+export const ownerSettleMs = 3_000;
 /** If an owner was active this close to such a write, the write is attributed to the owner. */
 const ownerActivityMs = 30_000;
 
@@ -74,7 +74,7 @@ function requestMadeWrite({ plan, execution }: Request, { what, by, kind, write 
 /** The watch may receive a write this much later. */
 const maxWatchDelayMs = 5_000;
 
-/** An autoscaler reports its own scaling at once, so well within `settleMs`. */
+/** An autoscaler reports its own scaling at once, so well within `ownerSettleMs`. */
 async function isByAutoscaler(
   { cluster }: ChangeCheck,
   change: Write,
@@ -99,7 +99,8 @@ async function isByOwner(
   if (claim !== undefined) {
     const appRef = await findApp(changeCheck, claim, object);
     // If this cluster doesn't have the app's kind, the app is in another cluster.
-    const app = (await locate(changeCheck, appRef)) === null ? "hidden" : await readAs(changeCheck, "apps", appRef);
+    const app =
+      (await locate(changeCheck, appRef)) === null ? "hidden" : await readIfAllowed(changeCheck, "apps", appRef);
     if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
     if (app === "hidden") return isPartOfOwnerBatch(changeCheck, change, object, all);
     const sync = parseAppSync(app.object);

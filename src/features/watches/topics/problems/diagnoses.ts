@@ -13,7 +13,7 @@ export interface DiagnosisResult {
   readonly problems: readonly DiagnosedProblem[] | null;
 }
 
-export interface Need {
+export interface DiagnosisNeed {
   /** A diagnosis from before this moment is out of date. */
   readonly at: number;
   readonly isUrgent: boolean;
@@ -38,7 +38,7 @@ export class SharedDiagnosis {
   }
 
   /** When the next diagnosis is due for these needs. */
-  dueAt(needs: readonly Need[]): number {
+  dueAt(needs: readonly DiagnosisNeed[]): number {
     const lastAt = this.#last?.at ?? Number.NEGATIVE_INFINITY;
     return needs
       .filter(({ at }) => at > lastAt)
@@ -73,7 +73,7 @@ export function diagnosisNeeds(
   { changedAt, failingSince, hasError }: Trouble,
   isExplained: boolean,
   lastAt: number,
-): Need[] {
+): DiagnosisNeed[] {
   if (changedAt === null || failingSince === null) return [];
   let laterMs = rediagnoseAfterMs.find((ms) => changedAt + ms > lastAt) ?? Math.max(...rediagnoseAfterMs);
   while (changedAt + laterMs <= lastAt) laterMs *= 2;

@@ -3,7 +3,7 @@ import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
 import type { KubeObject } from "../../../../core/kube/kube.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
-import { isOfJob } from "../../../../kubernetes/health/signs.ts";
+import { isJobWorkload } from "../../../../kubernetes/health/signs.ts";
 import { workloadState } from "../../../../kubernetes/health/workload-status.ts";
 import { podState } from "../../../../kubernetes/pod-state.ts";
 import { podWorkloadKey } from "../../../../kubernetes/pod-workload.ts";
@@ -100,7 +100,7 @@ function mayBeUnhealthy({ resource, isRemoved }: Change, object: KubeObject): bo
   if (kind === undefined) {
     // A container may be ready again by the time that its restart is reported.
     const { trouble, restarts } = podState(object);
-    return (trouble !== null || restarts > 0) && !isOfJob(podWorkloadKey(object));
+    return (trouble !== null || restarts > 0) && !isJobWorkload(podWorkloadKey(object));
   }
   return !["healthy", "scaled-to-zero"].includes(workloadState({ ...object, kind }).health);
 }

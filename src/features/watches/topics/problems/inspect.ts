@@ -5,11 +5,11 @@ import type { Clock } from "../../../../core/ports/clock.ts";
 import type { Overview } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import type { TopicContext } from "../../topic.ts";
-import { type DiagnosisResult, diagnosisNeeds, type Need, type SharedDiagnosis } from "./diagnoses.ts";
+import { type DiagnosisNeed, type DiagnosisResult, diagnosisNeeds, type SharedDiagnosis } from "./diagnoses.ts";
 import { isReplaced } from "./failed-release.ts";
 import type { Trouble } from "./namespace-health.ts";
 import type { Place } from "./places.ts";
-import { type SwitchedOff, switchedOff } from "./switched-off.ts";
+import { detectSwitchedOff, type SwitchedOff } from "./switched-off.ts";
 import { formatTarget, parseWorkloadKey, workloadKey } from "./workload-key.ts";
 
 /** A workload that is watched, and that has failed lately or is in an open notice. */
@@ -121,7 +121,7 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
     const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
     const off =
       entry.wellSince !== null && awaited.has(entry.key)
-        ? await switchedOff(context.cluster, overview, entry.key)
+        ? await detectSwitchedOff(context.cluster, overview, entry.key)
         : null;
     // A workload that lost its label is followed until its notice ends, and opens no new one.
     return [{ ...entry, trouble: isCovered || alias !== null ? entry.trouble : null, isFixed, off, alias, target }];
@@ -133,7 +133,7 @@ function workloadDiagnosisNeeds(
   { awaited, startedAt }: InspectContext,
   found: FoundWorkload,
   { last }: SharedDiagnosis,
-): readonly Need[] {
+): readonly DiagnosisNeed[] {
   const { key, trouble, wellSince, isFixed } = found;
   if (wellSince !== null) {
     const moments = [...(isFixed ? [wellSince] : []), wellSince + settledMs];

@@ -3,9 +3,9 @@ import type { Button, DiagnosedProblem, Message, Part } from "../../../../core/m
 import { bold, message, time } from "../../../../core/messages/message.ts";
 import { oneLine } from "../../../../core/text/one-line.ts";
 import type { Cause } from "./causes.ts";
-import { formatSome, formatTarget, parseWorkloadKey, shortName, workloadKey } from "./workload-key.ts";
+import { formatNameList, formatTarget, parseWorkloadKey, shortName, workloadKey } from "./workload-key.ts";
 
-export interface Where {
+export interface ClusterContext {
   readonly cluster: string;
   /** If there are several clusters, the message names its cluster. */
   readonly isOneOfSeveral: boolean;
@@ -14,8 +14,8 @@ export interface Where {
 const maxSentences = 3;
 const maxFixes = 4;
 
-export function describe(
-  { cluster, isOneOfSeveral }: Where,
+export function renderProblem(
+  { cluster, isOneOfSeveral }: ClusterContext,
   cause: Cause,
   workloads: readonly string[],
   since: number,
@@ -41,7 +41,7 @@ export function describe(
     { kind: "text", icon: "stop", text: [bold(headline), " since ", time(since)] },
     ...problemSentences(cause.problems).map((message): Part => ({ kind: "text", text: [prefix + message] })),
     ...evidence.map((message): Part => ({ kind: "small", text: [message] })),
-    ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${formatSome(affected)}.`] }]),
+    ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${formatNameList(affected)}.`] }]),
     ...first.steps.filter(({ kind }) => kind !== "buttons"),
     {
       kind: "buttons",

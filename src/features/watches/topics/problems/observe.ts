@@ -8,7 +8,7 @@ import { endedObservation, findEnding } from "./ending.ts";
 import { isLaterRelease } from "./failed-release.ts";
 import { causeImpact, symptomKinds } from "./impact.ts";
 import type { WatchedWorkload } from "./inspect.ts";
-import { describe, type Where } from "./message.ts";
+import { type ClusterContext, renderProblem } from "./message.ts";
 import { type KnownProblem, readStored, type StoredProblem } from "./stored.ts";
 import { parseWorkloadKey, workloadKey } from "./workload-key.ts";
 
@@ -19,7 +19,7 @@ const freshMs = 30_000;
 /** A deeper cause began before its effects. Clocks differ, and events come late. */
 const sameOnsetMs = 2 * minuteMs;
 
-export interface ObserveContext extends Where {
+export interface ObserveContext extends ClusterContext {
   readonly watched: ReadonlyMap<string, WatchedWorkload>;
   readonly notices: readonly Notice[];
   readonly now: number;
@@ -111,7 +111,7 @@ function openObservation(context: ObserveContext, cause: Cause, problem: KnownPr
     problem.outlivedAt === null &&
     (problem.symptoms.length === 0 || problem.symptoms.some((kind) => data.symptoms.includes(kind)));
   const impact = { ...causeImpact(cause, watched, context.now), isRefined };
-  return { key, state: "open", since, about, data, impact, ...describe(context, cause, workloads, since) };
+  return { key, state: "open", since, about, data, impact, ...renderProblem(context, cause, workloads, since) };
 }
 
 /** A cause that comes back takes its earlier key, so that it counts as a flap, unless a later release has brought it. */

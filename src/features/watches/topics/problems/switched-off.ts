@@ -4,14 +4,18 @@ import { type Message, message } from "../../../../core/messages/message.ts";
 import type { Cluster, Overview } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { locate } from "../releases/change-check.ts";
-import { formatSome, parseWorkloadKey, shortName } from "./workload-key.ts";
+import { formatNameList, parseWorkloadKey, shortName } from "./workload-key.ts";
 
 export type SwitchedOff = "scaled to 0" | "deleted";
 
 const cachedKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** Returns null if the workload is meant to run, or if that is unknown. */
-export async function switchedOff(cluster: Cluster, overview: Overview, key: string): Promise<SwitchedOff | null> {
+export async function detectSwitchedOff(
+  cluster: Cluster,
+  overview: Overview,
+  key: string,
+): Promise<SwitchedOff | null> {
   const workload = parseWorkloadKey(key);
   const row = overview.workloads.find(
     ({ object }) => object.kind.kind === workload.kind && object.name === workload.name,
@@ -35,7 +39,7 @@ export function switchedOffMessage(
   const [, place = title, diagnosis = ""] = /^(.+?): (.+)$/.exec(title) ?? [];
   const ends = (["scaled to 0", "deleted"] as const).flatMap((ending) => {
     const names = workloads.filter(({ off }) => off === ending).map(({ key }) => shortName(key));
-    const subject = workloads.length === 1 && place.startsWith(names.join()) ? place : formatSome(names);
+    const subject = workloads.length === 1 && place.startsWith(names.join()) ? place : formatNameList(names);
     return names.length === 0 ? [] : [`${subject} ${names.length === 1 ? "was" : "were"} ${ending}`];
   });
   const text = `${ends.join(" and ")} while failing`;

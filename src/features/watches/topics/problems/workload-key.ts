@@ -21,5 +21,5 @@ export function shortName(key: string): string {
   return `${namespace}/${name}`;
 }
 
-export const formatSome = (names: readonly string[]): string =>
+export const formatNameList = (names: readonly string[]): string =>
   `${names.slice(0, maxNames).join(", ")}${names.length > maxNames ? ` and ${names.length - maxNames} more` : ""}`;

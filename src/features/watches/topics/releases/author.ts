@@ -27,7 +27,7 @@ export async function findAuthor(changeCheck: ChangeCheck, origin: ReleaseOrigin
   const request = await findRequest(changeCheck, origin);
   if (request !== null) {
     const { id, requester } = request;
-    return withoutPrivate(changeCheck, { name: fieldManager, request: { id, userId: requester.userId } });
+    return hidePrivateAuthor(changeCheck, { name: fieldManager, request: { id, userId: requester.userId } });
   }
   const name = origin.sync?.by || (origin.revision?.manager ?? "");
   if (name.startsWith(argoPrefix)) return { name: fieldManager, request: null };
@@ -37,7 +37,7 @@ export async function findAuthor(changeCheck: ChangeCheck, origin: ReleaseOrigin
 }
 
 /** Called before each edit, because a request can join a private incident later. */
-export async function withoutPrivate({ deps }: ChangeCheck, author: Author): Promise<Author> {
+export async function hidePrivateAuthor({ deps }: ChangeCheck, author: Author): Promise<Author> {
   const request = author.request === null ? null : await deps.store.requests.get(author.request.id as RequestId);
   const isPrivate = request !== null && (await findPrivateIncident(deps.store, request)) !== null;
   return isPrivate ? { name: fieldManager, request: null } : author;

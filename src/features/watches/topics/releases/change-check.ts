@@ -47,7 +47,7 @@ export const mayUse = ({ deps, account }: ChangeCheck, verb: string, object: Loc
   mayRead(deps, account, { verb, places: [{ kind: "object", object: { ...object, uid: "" } }] });
 
 /** Reads the object if both the policy for that verb and the cluster let the account. */
-export async function readAs(
+export async function readIfAllowed(
   changeCheck: ChangeCheck,
   verb: string,
   changedObject: ChangedObject,

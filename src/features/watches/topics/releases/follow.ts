@@ -1,12 +1,12 @@
 // Brings an open release up to date from its workloads, their pods, and the sync of its owner.
 import { isRefusal } from "../../../../core/refusal.ts";
-import { type ChangeCheck, readAs } from "./change-check.ts";
+import { type ChangeCheck, readIfAllowed } from "./change-check.ts";
 import { isSameSync, type Ledger } from "./ledger.ts";
 import { nextPart } from "./progress.ts";
 import { isOpen, type Part, type Release, releaseState } from "./release.ts";
 
 /** Anything that can't be read keeps its previous state. */
-export async function follow(changeCheck: ChangeCheck, ledger: Ledger, release: Release): Promise<Release> {
+export async function refreshRelease(changeCheck: ChangeCheck, ledger: Ledger, release: Release): Promise<Release> {
   const parts: Part[] = [];
   for (const part of release.parts) parts.push(isOpen(part) ? await refreshPart(changeCheck, part) : part);
   const latestSync = await ledger.syncOf(release.subject);
@@ -24,7 +24,7 @@ export async function follow(changeCheck: ChangeCheck, ledger: Ledger, release: 
 }
 
 async function refreshPart(changeCheck: ChangeCheck, part: Part): Promise<Part> {
-  const live = await readAs(changeCheck, "status", part);
+  const live = await readIfAllowed(changeCheck, "status", part);
   if (live === "hidden") return part;
   if (live === "gone" || live.ref.uid !== part.uid) return { ...part, state: "deleted" };
   const overview = await changeCheck.cluster.loadOverview({ kind: "namespace", namespace: part.namespace });

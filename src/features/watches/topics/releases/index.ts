@@ -5,9 +5,9 @@ import { minuteMs } from "../../../../core/time/duration.ts";
 import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
 import type { Change, Observation, OpenTopic, TopicResult } from "../../topic.ts";
 import { AppIndex } from "./app-index.ts";
-import { withoutPrivate } from "./author.ts";
+import { hidePrivateAuthor } from "./author.ts";
 import { type ChangeCheck, formatName, loggedChanges, watchedSince } from "./change-check.ts";
-import { follow } from "./follow.ts";
+import { refreshRelease } from "./follow.ts";
 import { Ledger } from "./ledger.ts";
 import { findNewRevisions } from "./new-revisions.ts";
 import { completeAt, isOpen, type Release, type Subject } from "./release.ts";
@@ -61,7 +61,7 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
   for (const release of ledger.all()) {
     const before = stored.get(release.key);
     if (before !== undefined && (!isOpen(before) || (release === before && isIdle(changeCheck, before)))) continue;
-    const next = isOpen(release) ? await follow(changeCheck, ledger, release) : release;
+    const next = isOpen(release) ? await refreshRelease(changeCheck, ledger, release) : release;
     const isChanged = before === undefined || JSON.stringify(next) !== JSON.stringify(before);
     const editAt =
       before === undefined || significantState(next) !== significantState(before) ? 0 : before.shownAt + editEveryMs;
@@ -126,7 +126,7 @@ function nextCheckAt(release: Release, now: number): number {
 
 async function toObservation(changeCheck: ChangeCheck, release: Release): Promise<Observation> {
   const cluster = changeCheck.cluster.info.name;
-  const data = { ...release, author: await withoutPrivate(changeCheck, release.author), shownAt: changeCheck.now };
+  const data = { ...release, author: await hidePrivateAuthor(changeCheck, release.author), shownAt: changeCheck.now };
   const { key, since, subject, namespace, parts } = data;
   const about = parts.length > 0 ? parts : [{ ...subject, namespace }];
   return {

@@ -5,9 +5,9 @@ import { type Revision, templateImages } from "../../../../kubernetes/history.ts
 import type { Live } from "../../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../../kubernetes/live/revisions.ts";
 import { hasOwnPods, listReferringRollouts, refersTo } from "../../../../kubernetes/live/workload-ref.ts";
-import { revisionNumbers, startsTheSame } from "../../../../kubernetes/revisions/undo-target.ts";
+import { revisionNumbers, startsSamePods } from "../../../../kubernetes/revisions/undo-target.ts";
 import { managedWrites, secondsAt } from "../../../../kubernetes/writers.ts";
-import { type ChangeCheck, formatName, mayUse, readAs, unlessForbidden, watchedSince } from "./change-check.ts";
+import { type ChangeCheck, formatName, mayUse, readIfAllowed, unlessForbidden, watchedSince } from "./change-check.ts";
 import { currentRevision, progressingCondition } from "./progress.ts";
 import { type Part, releasedKinds } from "./release.ts";
 
@@ -61,7 +61,7 @@ async function findNewRevision(
   { parts }: KnownReleases,
 ): Promise<NewRevision | "later" | null> {
   const [newest] = changes;
-  const holder = newest === undefined ? "gone" : await readAs(changeCheck, "status", newest);
+  const holder = newest === undefined ? "gone" : await readIfAllowed(changeCheck, "status", newest);
   if (newest === undefined || typeof holder === "string") return null;
   const workload = await findPodOwner(changeCheck, holder);
   const { object, ref } = workload;
@@ -156,7 +156,7 @@ function classifyRevision(
     ({ podPrefix, revision }) => podPrefix === `${current.name}-` || revision === current.name,
   );
   if (isOlder(current, previous) && lastRun?.state !== "failed") return "rolled-back";
-  return startsTheSame(current.template, previous.template) ? "restarted" : "changed";
+  return startsSamePods(current.template, previous.template) ? "restarted" : "changed";
 }
 
 /** A ControllerRevision doesn't keep its former revision numbers, so its creation time is compared. */

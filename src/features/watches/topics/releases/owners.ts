@@ -7,7 +7,7 @@ import { type Claim, claimedHelmRelease, ownerClaims } from "../../../../kuberne
 import { provenOwner } from "../../../../kubernetes/live/owners.ts";
 import { appKindOfManager, isHelmManager } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "./app-syncs.ts";
-import { type ChangeCheck, locate, mayUse, readAs, unlessForbidden } from "./change-check.ts";
+import { type ChangeCheck, locate, mayUse, readIfAllowed, unlessForbidden } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { releasedKinds, type Subject, type Sync } from "./release.ts";
 
@@ -39,7 +39,7 @@ export async function readSync(
 ): Promise<Sync | "gone" | "hidden"> {
   if (releasedKinds.includes(subject.kind)) return "hidden";
   if (subject.kind === "Helm") return helmSync(changeCheck, subject, known);
-  const app = await readAs(changeCheck, "apps", subject);
+  const app = await readIfAllowed(changeCheck, "apps", subject);
   return typeof app === "string" ? app : (parseAppSync(app.object) ?? "hidden");
 }
 
