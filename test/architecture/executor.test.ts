@@ -54,6 +54,7 @@ test("the executor loads no card, audit sentence, parser, lint or simulation", (
 test("the executor imports what decides whether a write happens, so that no port can replace it", () => {
   const guards = [
     "src/approvals/freezes/freeze.ts",
+    "src/approvals/lifecycle/claim.ts",
     "src/approvals/lifecycle/execution.ts",
     "src/approvals/policy/policy.ts",
     "src/approvals/quorum/counting-votes.ts",

@@ -7,12 +7,10 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noBreakGlassForAgents } from "../policy/break-glass.ts";
 import { countingVotes, formatStillNeeded } from "../quorum/counting-votes.ts";
 import { auditEffect } from "./audit-events.ts";
-import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
+import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
 import { executeJob, expireJob, noApprovalStartWithinMs } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt } from "./planned-start.ts";
-
-type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The caller checks the person's permission. This refuses what no permission allows: a changed or denied plan. */
 export function breakGlass(

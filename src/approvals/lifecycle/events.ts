@@ -196,3 +196,5 @@ export interface Applied {
   /** In order; audit events are recorded in the same transaction as the request, before anything else happens. */
   readonly effects: readonly Effect[];
 }
+
+export type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;

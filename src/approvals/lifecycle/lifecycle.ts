@@ -4,9 +4,9 @@ import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { breakGlass } from "./break-glass.ts";
 import { call } from "./call.ts";
+import { claim } from "./claim.ts";
 import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
 import {
-  claim,
   onAbandoned,
   onAlreadyDone,
   onEnded,

@@ -5,13 +5,11 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { auditEffect } from "./audit-events.ts";
-import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
+import type { Applied, Effect, EventOfKind, LifecycleContext } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
 const lookingMs = 15 * minuteMs;
-
-type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 export function isLooking(request: Request, now: number): boolean {
   return (request.looking ?? []).some((mark) => now < mark.until);

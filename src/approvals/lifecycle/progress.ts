@@ -16,13 +16,11 @@ import { mayDeny } from "../quorum/counting-votes.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
 import { escalationJobs } from "./escalation.ts";
-import type { Applied, Effect, LifecycleContext, LifecycleEvent } from "./events.ts";
+import type { Applied, Effect, EventOfKind, LifecycleContext } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
 import { requestDetailsHint } from "./messages.ts";
 import { expiresAt } from "./planned-start.ts";
 import { tallyVotes } from "./votes.ts";
-
-type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** Records that the card is posted. Votes count from then on. */
 export function onPosted(

@@ -17,12 +17,10 @@ import { countOpenStages } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
 import { auditEffect, relaxedAuditDetails } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
-import type { Applied, Effect, LifecycleContext, LifecycleEvent, VoteCast } from "./events.ts";
+import type { Applied, Effect, EventOfKind, LifecycleContext, VoteCast } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 import { startAt, startDeadline } from "./planned-start.ts";
-
-type EventOfKind<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
 export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Applied | Refusal {
