@@ -243,7 +243,9 @@ export class Recorder {
     if (isStill()) return { kind: "unknown", says: "under way" };
     // Sent twice, the second is told that it was counted already; either way the vote stands.
     const says = shown();
-    const isNo = says.includes('"Not done"') && !says.includes("already");
+    // The form shows the answer to only one of them, so the other may be stored although the database failed this one.
+    const mayBeStored = says.includes("already") || (outcomes.length > 1 && says.includes("can't use its database"));
+    const isNo = says.includes('"Not done"') && !mayBeStored;
     return { kind: isNo ? "fail" : says.includes('"Not done"') ? "unknown" : "ok", says: isNo ? says : "" };
   }
 
