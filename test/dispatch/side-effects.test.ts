@@ -92,3 +92,12 @@ test("a promotion's upgrade is asked about all that it changes but the promoted 
   };
   assert.deepEqual(commands(plan, "helm upgrade"), ["scale cart 3", "promotion mail", "set image mail main=main:v2"]);
 });
+
+test("only the upgrade that replaces a typed verb has side effects, and no other change of a release", () => {
+  const objects = [change("mail", { replicas: 0 })];
+  const commandsFor = (action: string, typedAs?: object) =>
+    commands({ changes: [{ kind: "release", action, objects }], typedAs }, "helm upgrade");
+  const typedAs = { verb: "set image", args: { target } };
+  assert.deepEqual(commandsFor("upgrade", typedAs), ["scale mail 0"]);
+  assert.deepEqual([commandsFor("upgrade"), commandsFor("rollback", typedAs)], [[], []]);
+});

@@ -8,8 +8,8 @@ import { noEffects } from "../../../src/core/ports/effects.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
-import { isRefusal } from "../../../src/core/refusal.ts";
-import { onlyReverts } from "../../../src/dispatch/auto-undo/by-owner.ts";
+import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
+import { onlyReverts, undoByOwner } from "../../../src/dispatch/auto-undo/by-owner.ts";
 import { withUndo } from "../../../src/dispatch/plan/with-undo.ts";
 import { makePlan, minute } from "../../approvals/make.ts";
 import { commandContext, object, refTo } from "../../commands/make.ts";
@@ -134,6 +134,33 @@ test("an undo that puts a removed variable back in another place is not exact", 
   const removal = { before: pod("A", "B", "C"), after: pod("A", "C") };
   assert.ok(onlyReverts({ before: removal.after, after: pod("A", "B", "C") }, removal));
   assert.ok(!onlyReverts({ before: removal.after, after: pod("A", "C", "B") }, removal));
+});
+
+test("an undo is not exact if it changes nothing, or starts from another value than the change left", () => {
+  const forward = { before: withReplicas(3), after: withReplicas(5) };
+  const revertsFrom = (from: number) => onlyReverts({ before: withReplicas(from), after: withReplicas(3) }, forward);
+  assert.deepEqual([5, 4, 3].map(revertsFrom), [true, false, false]);
+});
+
+test("the repository is asked about an undo only if it restores the same fields of the same workload", async () => {
+  const commit = {
+    kind: "commit",
+    repository: "acme/deploy",
+    branch: "main",
+    rendered: { hooks: { names: [] } },
+    waiting: { objects: [] },
+    objects: [],
+    apps: [],
+    files: [],
+  };
+  const ports = { commitUndos: { checkPossible: async () => ({ message: "The repository was asked." }) } };
+  const messageFor = async (direct: Plan) => {
+    const owned = { plan: { changes: [commit] }, change: forth.changes[0], direct };
+    return ((await undoByOwner(ports as never, owned as never)) as Refusal).message;
+  };
+  assert.equal(await messageFor(back), "The repository was asked.");
+  for (const direct of [scaling(5, 4), scaling(5, 3, { ...checkout, uid: "u9" })])
+    assert.match(await messageFor(direct), /would not restore the same fields/);
 });
 
 test("the undo is planned with the changed workload as it will be, and with others as they are", async () => {

@@ -4,8 +4,8 @@ import { mock, test } from "node:test";
 import type { Request } from "../../../src/core/records/request.ts";
 import type { Deps } from "../../../src/dispatch/deps.ts";
 import { updateDigests, updateDigestsNow } from "../../../src/dispatch/request/digest.ts";
-import { transition } from "../../../src/dispatch/request/transition.ts";
-import { ann, ballot, ben, pending } from "../../approvals/fixtures.ts";
+import { refreshesDigests, transition } from "../../../src/dispatch/request/transition.ts";
+import { ann, asker, ballot, ben, pending } from "../../approvals/fixtures.ts";
 import { minute, start } from "../../approvals/make.ts";
 import { current, depsOn, directoryDown, insert, peopleWithout, sharedStore } from "../on-store.ts";
 
@@ -55,6 +55,19 @@ test("while the directory is down, the job is due at once", async () => {
   const request = await listedForAnnAndBen();
   await annApproves(depsOn(store, { people: { ...peopleWithout(), members: async () => directoryDown } }), request);
   assert.deepEqual([await listedFor(request), await dueInMs(request)], [["ann", "ben"], [0]]);
+});
+
+test("only the card of a waiting request that somebody was asked to approve updates direct messages", () => {
+  const refreshes = (state: Request["state"], userIds: readonly string[]) =>
+    refreshesDigests({ ...pending(), state, asked: { rung: 1, userIds } });
+  assert.ok(refreshes("pending", ["ann"]) && refreshes("approved", ["ann"]));
+  assert.deepEqual([refreshes("pending", []), refreshes("done", ["ann"])], [false, false]);
+});
+
+test("when the request ends, the job is due at once", async () => {
+  const request = await listedForAnnAndBen();
+  await transition(dying, request.id, { kind: "cancel", by: asker, reason: null });
+  assert.deepEqual(await dueInMs(request), [0]);
 });
 
 test("a late update shows no older state, and deletes no job of a later step", async () => {

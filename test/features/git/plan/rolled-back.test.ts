@@ -28,6 +28,7 @@ test("only a recent, approved rollback counts, and only for the values that it w
     { wanted: { edits: [edit("image", "latest")] } },
     { wanted: { edits: [edit("image", "v1"), edit("command", "sh")] } },
     { stored: { plan: { ...plan, restored: undefined } } },
+    { stored: { plan: { ...plan, changes: [{ kind: "commit" }] } } },
     { stored: { execution: null } },
     { stored: { execution: { ...execution, steps: [{ index: 0, state: "refused" }] } } },
     { stored: { brokenGlass: { version: 1, digest: "d", voidedAt: null } } },
@@ -40,4 +41,9 @@ test("a private rollback counts only in its own incident", async () => {
     counts({ isPrivate: true, stored: { incident: "inc-1" }, wanted: { incident } });
   assert.deepEqual([await countsIn("inc-1"), await countsIn("inc-2"), await countsIn()], [true, false, false]);
   assert.equal(await counts({ isPrivate: true }), false);
+});
+
+test("without a matching rollback, no incident is looked up", async () => {
+  const store = { requests: { list: async () => [] }, incidents: { privateIncidentsFor: () => assert.fail() } };
+  assert.equal(await wasRolledBackTo({ store } as never, { object } as never), false);
 });

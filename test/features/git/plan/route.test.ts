@@ -181,3 +181,15 @@ test("a commit that an earlier version planned is not decided again from Git's v
   assert.equal(await decisionsFor({ kind: "commit" }), 0);
   assert.equal(await decisionsFor({ kind: "commit", startsFromGit: true }), 1);
 });
+
+test("under a suspended app, only a typed change that is no rollback is told how to commit later", async () => {
+  const { routed } = await route({ app: suspended });
+  assert.ok(routed !== null && !isRefusal(routed));
+  assert.match(String(routed.draft.highlights), /To commit it afterwards, repeat the command/);
+  const others = [{ commandContext: { isStep: true } }, { commandContext: { isAhead: true, suspendedAhead: [] } }];
+  for (const one of [rollback, ...others]) assert.equal((await route({ ...one, app: suspended })).routed, null);
+});
+
+test("under a suspended app, values that the cluster does not have are never committed", async () => {
+  assert.equal((await route({ app: suspended, isThere: true, repositories: [repositoryWith()] })).routed, null);
+});
