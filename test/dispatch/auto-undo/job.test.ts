@@ -129,6 +129,20 @@ test("an undo waits for the sync of its change, and for a Git host that is away"
   assert.equal(await look(), "waits, armed");
 });
 
+test("a workload that differs counts as changed by somebody, unless a commit still awaits its sync", async () => {
+  const live = { ...workload, spec: { replicas: 3, paused: true } };
+  for (const [state, commit, code] of [
+    ["verifying", {}, "busy"],
+    ["verifying", { isSynced: true }, "stale-object"],
+    ["verifying", undefined, "stale-object"],
+    ["failed", {}, "stale-object"],
+  ] as const) {
+    const execution = { ...withStep("written").execution, commit };
+    const { request } = await armed({ state, execution } as Partial<Request>, { live });
+    assert.equal(codeOf(await request()), code, JSON.stringify([state, commit]));
+  }
+});
+
 test("mixed evidence sets off no undo, and a failed rollout only once a check has found its own pods at fault", async () => {
   assert.equal(await lookAt(checked({ kind: "mixed" })), "waits, armed");
   assert.equal(await lookAt({ state: "failed", ...checked({ kind: "mixed" }) }), "waits, armed");

@@ -57,6 +57,11 @@ for (const state of ["other", "done"] as const)
     assert.deepEqual(at.steps, ["refused"]);
   });
 
+test("a state that can't be read fails a first call, and leaves an interrupted one unknown", async () => {
+  assert.match(summaryOf(await staged({ looks: [forbidden] }).apply()), /^failed: .*forbids it/);
+  assert.match(summaryOf(await staged({ known: "intended", looks: [forbidden] }).apply()), /^unknown: .*forbids it/);
+});
+
 test("a first call is sent even if it may never be repeated", async () => {
   const at = staged({ looks: ["undone"], sends: [{ kind: "done" }], effect: { retry: "never" } });
   assert.equal(summaryOf(await at.apply()), "all-written");

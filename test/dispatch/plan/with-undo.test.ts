@@ -75,6 +75,12 @@ const starting = { kind: "Pod", metadata: { name: "checkout-1" }, spec: {}, stat
 const restart = { kind: "command", invocation: { verb: "restart", args: { replicas: "3" } }, says: "" } as const;
 const end = { afterMs: minute, field: ["spec", "replicas"], before: 3, during: 5 };
 
+/** An upgrade of a release that changes cart too. */
+const upgrade = {
+  changes: [{ kind: "release", objects: [...scaling(3, 5, cart).changes, ...forth.changes] }],
+  goals: [{ kind: "release" }, ...scaling(3, 5, cart).goals, ...forth.goals],
+} as unknown as Partial<Plan>;
+
 const accepted: Readonly<Record<string, Case>> = {
   "a scale of a healthy workload": {},
   "a new revision of a healthy workload": { plan: rollout },
@@ -92,6 +98,17 @@ const refused: readonly (readonly [string, Case, RegExp])[] = [
   ["the change ends by itself", { plan: { end } }, /more than one change/],
   ["another stage follows", { plan: { followUp: { verb: "scale", args: {} } } }, /more than one change/],
   ["a Rollout runs the pods", { plan: { goals: [{ kind: "status", object: checkout }] as never } }, /An Argo Rollout/],
+  [
+    "a Rollout of another name runs the pods",
+    { plan: { goals: [...forth.goals, { kind: "status", object: cart }] as never } },
+    /An Argo Rollout/,
+  ],
+  ["an upgrade edits no single workload", { plan: upgrade }, /It replaces no pod now/],
+  [
+    "the workload that an upgrade edits is changed temporarily",
+    { plan: { ...upgrade, edits: { object: checkout, fields: [] } }, held: [checkout] },
+    /A temporary change of checkout is not over yet/,
+  ],
   ["the undo is another verb", { plan: { undo: restart } }, /No single command undoes it/],
   ["the goal is a deletion", { plan: { goals: [{ kind: "gone", object: checkout }] } }, /It replaces no pod now/],
   ["the plan has no goal", { plan: { goals: [] } }, /It replaces no pod now/],
