@@ -159,17 +159,32 @@ test("an undo is not exact if it changes nothing, or starts from another value t
   assert.deepEqual([5, 4, 3].map(revertsFrom), [true, false, false]);
 });
 
+const commit = {
+  kind: "commit",
+  system: "git",
+  identity: "deploy",
+  repository: "acme/deploy",
+  branch: "main",
+  delivery: "commit",
+  rendered: { hooks: { names: [] } },
+  waiting: { objects: [] },
+  objects: [],
+  apps: [],
+  files: [],
+  sameAs: [],
+};
+
+test("an undo by the owner has the risks of the direct undo, except that the workload has an owner", async () => {
+  const ports = { commitUndos: { checkPossible: async () => null } };
+  const direct = { ...back, risks: [{ kind: "gitops-owns" }, { kind: "scale-down" }] };
+  const invocation = { verb: "scale", args: {} };
+  const owned = { plan: { changes: [commit], risks: [] }, change: forth.changes[0], direct, invocation };
+  const undo = await undoByOwner(ports as never, owned as never);
+  assert.ok(!isRefusal(undo));
+  assert.deepEqual(undo.plan.risks, [{ kind: "scale-down" }]);
+});
+
 test("the repository is asked about an undo only if it restores the same fields of the same workload", async () => {
-  const commit = {
-    kind: "commit",
-    repository: "acme/deploy",
-    branch: "main",
-    rendered: { hooks: { names: [] } },
-    waiting: { objects: [] },
-    objects: [],
-    apps: [],
-    files: [],
-  };
   const ports = { commitUndos: { checkPossible: async () => ({ message: "The repository was asked." }) } };
   const messageFor = async (direct: Plan) => {
     const owned = { plan: { changes: [commit] }, change: forth.changes[0], direct };
