@@ -66,3 +66,30 @@ test("there is no undo where the bot can't read the branch's rules, or the repos
   assert.match((await silent.checkPossible(clustersWith([]), commit(), 600_000))?.message ?? "", /can't tell whether/);
   assert.equal((await commitUndos([]).checkUntouched(clustersWith([]), commit(), landed))?.code, "no-such-system");
 });
+
+test("there is no undo in another repository with the same name, or under another name of the same one", async () => {
+  const check = (differing: Partial<CommitChange>) =>
+    checks.checkPossible(clustersWith([]), { ...commit(), delivery: "commit", ...differing }, 600_000);
+  assert.equal(await check({}), null);
+  assert.equal((await check({ identity: "another host" }))?.code, "no-such-system");
+  assert.equal((await check({ repository: "acme/other" }))?.code, "no-such-system");
+});
+
+test("there is no undo after the branch was rewritten", async () => {
+  const rewritten = new FakeRepository();
+  const { id } = rewritten.get("main");
+  const check = () => commitUndos([memoryHost(rewritten)]).checkUntouched(clustersWith([]), commit(), id);
+  assert.equal(await check(), null);
+  rewritten.setBranch("main", rewritten.store([], { "README.md": "new" }).id);
+  assert.match((await check())?.message ?? "", /main was rewritten/);
+});
+
+test("there is no undo if the bot can't read the app that it would sync", async () => {
+  const silent = { get: () => ({ read: async () => unreachable }) } as never;
+  assert.equal(await checks.checkUntouched(silent, commit(), landed), unreachable);
+});
+
+test("another object that is in sync does not stop an undo", async () => {
+  const synced = clustersWith([outOfSync("ConfigMap", { status: "Synced" })]);
+  assert.equal(await checks.checkUntouched(synced, commit(), landed), null);
+});
