@@ -115,6 +115,16 @@ test("a restore is reset and accepted once, and its halt replaces no earlier one
   assert.deepEqual([await store.settings.get("halted"), counted.mock.callCount()], [halt, 1]);
 });
 
+test("nothing is reset without a restore, or after the restore has been reset", async (t) => {
+  const onRestore = t.mock.fn(async () => undefined);
+  const { store, reset } = await restored(t, { features: [{ name: "counting", onRestore }] });
+  await reset();
+  await reset();
+  await store.transact((tx) => tx.settings.set("restored", null));
+  await reset();
+  assert.deepEqual([onRestore.mock.callCount(), await store.settings.get("restored")], [1, null]);
+});
+
 test("a replica that repeats its loss does not replace a later one", async (t) => {
   const { store, replica } = await restored(t);
   const [one, two] = [replica(), replica()];

@@ -66,3 +66,36 @@ test("a halt that begins while the cluster is slow to say who it is keeps the wr
   assert.deepEqual(await writer.sendChecked(ask("PATCH"), async () => "halted"), { kind: "not-sent", why: "halted" });
   assert.deepEqual(state.sent, []);
 });
+
+test("the caller's checks are repeated only if the identity check took over 100 ms", async () => {
+  for (const [answerMs, sent] of [
+    [100, ["PATCH"]],
+    [101, []],
+  ] as const) {
+    const { state, writer, ask } = scene();
+    state.answerMs = answerMs;
+    await writer.send({ ...ask("PATCH"), mayStillSend: async () => false });
+    assert.deepEqual(state.sent, sent);
+  }
+});
+
+test("reads, dry runs and reviews use the last identity check, and a write makes a new one", async () => {
+  const { state, writer, ask, send } = scene();
+  assert.equal(await send("GET"), "answer");
+  state.uid = "other";
+  await writer.send(ask("GET"));
+  await writer.send({ ...ask("PATCH"), query: { dryRun: "All" } });
+  await writer.send({ ...ask("POST"), path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews" });
+  assert.deepEqual([await send("PUT"), state.sent], ["cluster-replaced", ["GET", "GET", "PATCH", "POST"]]);
+});
+
+test("no stream is opened to another cluster", async () => {
+  const { state, accepted, ask } = scene();
+  const stream = { kind: "stream" };
+  const { open } = accepted.wrap({ open: async () => stream } as never);
+  assert.equal(await open(ask("GET") as never), stream);
+  state.uid = "other";
+  const refusal = await accepted.confirm();
+  const notSent = { kind: "no-answer", mayHaveLanded: false, message: "Other.", refusal };
+  assert.deepEqual(await open(ask("GET") as never), notSent);
+});

@@ -11,4 +11,5 @@ src/dispatch/renames/follow.ts:
 src/dispatch/renames/records.ts:
   'renameFreezes: moved.length > 0': It only saves the write of an empty list.
 src/dispatch/restore/reset.ts:
+  'signEverybodyOut: link.endedAt !== null': It only saves work. The store refuses to replace a link that has ended, so the next condition skips it too.
   'signEverybodyOut: !(await tx.links.replace(endLink(link, clock.now()), link.revision))': The link was read in this transaction, under the write lock, so its revision is the stored one.

@@ -73,6 +73,11 @@ test("the bot syncs only an Argo CD application without automatic sync, and neve
   assert.deepEqual(apps.map(appOf).map(isSyncedByBot), [true, false, false]);
 });
 
+test("the bot does not sync an Argo CD application that it has suspended", () => {
+  const app = appOf(application("shop", { syncPolicy: {} }));
+  assert.deepEqual([isSyncedByBot(app), isSyncedByBot({ ...app, isSuspended: true })], [true, false]);
+});
+
 test("of what the parent renders, only the app's own definition is left out", async () => {
   const ofParent = render(root, added(shop.object), added(configMap("shop")), added(other.object));
   assert.deepEqual(await shownBy([ofParent, render(shop, scaled)]), [

@@ -77,3 +77,10 @@ test("another repository on the same server does not stand in for the approved o
   const repository = repositoryWith({ settings: { ...repositoryWith().settings, name: "acme/other" } });
   assert.equal((await check({ repository }))?.message, "The repository is no longer configured.");
 });
+
+test("nothing passes while the cluster can't say which APIs the app is rendered for", async () => {
+  const clusters = clustersWith([shop]);
+  assert.equal(await check({ clusters }), null);
+  Object.assign(clusters.get("prod") ?? {}, { kinds: async () => clusterDown });
+  assert.deepEqual(await check({ clusters }), clusterDown);
+});
