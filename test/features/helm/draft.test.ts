@@ -12,7 +12,7 @@ const workload = (name: string, image: string, replicas = 2) => ({
 const newImage = (name: string) => changeFrom(workload(name, "app:1"), workload(name, "app:2"));
 
 /** Sets the image of `web`. */
-function draftFor(objects: readonly object[]) {
+function draftFor(objects: readonly object[], risks: readonly object[] = []) {
   const edit = {
     action: { name: "set image", params: { via: {} } },
     invocation: { verb: "set image", args: {} },
@@ -20,7 +20,7 @@ function draftFor(objects: readonly object[]) {
   };
   const parts = {
     found: { current: { objects: [] } },
-    own: { draft: { title: "Set the image", risks: [], undo: { kind: "none" } }, changes: [] },
+    own: { draft: { title: "Set the image", risks, undo: { kind: "none" } }, changes: [] },
     upgrade: { title: "Upgrade shop", risks: [] },
     change: { kind: "release", action: "upgrade", namespace: "shop", objects, hooks: [] },
   };
@@ -38,4 +38,14 @@ test("the card names each other workload that gets a new image", () => {
 
 test("an edit that has no undo gets none through Helm", () => {
   assert.deepEqual(draftFor([newImage("web")]).undo, { kind: "none" });
+});
+
+test("the verb's risks stay, except those of having an owner and those that the upgrade shows itself", () => {
+  const restart = { kind: "all-pods-restart", object: "prod:shop/deployment/web" };
+  const kept = [
+    { ...restart, kind: "bad-revision" },
+    { ...restart, object: "prod:shop/deployment/mail" },
+    { ...restart, isKnown: true },
+  ];
+  assert.deepEqual(draftFor([newImage("web")], [restart, { ...restart, kind: "helm-owns" }, ...kept]).risks, kept);
 });

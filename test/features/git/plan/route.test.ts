@@ -28,6 +28,8 @@ interface Case {
   readonly draft?: object;
   /** The cluster has three replicas already. */
   readonly isThere?: true;
+  /** What the verb's call changes. Default: from two replicas to three. */
+  readonly change?: typeof scale;
   readonly commandContext?: object;
   readonly repositories?: readonly GitRepository[];
   readonly temporaryChanges?: readonly object[];
@@ -44,7 +46,8 @@ const unreadable = (kind: string) => clustersWith([deployment(2), application("s
 /** Scales `web` to 3, as Git has it already. The Git host is down by default, so each attempt at a commit shows. */
 async function route({ app = application("shop"), repositories = [unreachable()], ...of }: Case) {
   const edits = { object: scale.object, fields: [{ path: of.path ?? replicasPath, before: 2, after: 3 }] };
-  const direct = { draft: { changes: [scale], edits, risks: [], ...of.draft }, changes: [scale] };
+  const changes = [of.change ?? scale];
+  const direct = { draft: { changes, edits, risks: [], ...of.draft }, changes };
   let decisions = 0;
   const input = {
     edits,
@@ -192,4 +195,28 @@ test("under a suspended app, only a typed change that is no rollback is told how
 
 test("under a suspended app, values that the cluster does not have are never committed", async () => {
   assert.equal((await route({ app: suspended, isThere: true, repositories: [repositoryWith()] })).routed, null);
+});
+
+const ahead = (...suspendedAhead: readonly string[]) => ({ commandContext: { isAhead: true, suspendedAhead } });
+
+test("a later step stays direct if an earlier one suspends its app, or if the verb refuses it today", async () => {
+  assert.equal((await route(ahead("prod:argocd/application/shop"))).routed, null);
+  assert.equal((await route({ ...ahead(), isThere: true })).routed, null);
+  assert.equal((await refusalFor(ahead("prod:argocd/application/other"))).message, hostDown.message);
+});
+
+test("a later step that changes nothing today is planned as a commit, without reading Git", async () => {
+  const { routed } = await route({ ...ahead(), change: changeFrom(deployment(3), deployment(3), "scale") });
+  assert.ok(routed !== null && !isRefusal(routed));
+  assert.equal(routed.draft.byCommit, "commit");
+});
+
+test("under a suspended app, a bad revision leads to Git only for a typed rollback", async () => {
+  const risks = [{ kind: "bad-revision" }];
+  const toBadRevision = { app: suspended, draft: { restores: {}, risks } };
+  const { routed } = await route(toBadRevision);
+  assert.ok(routed !== null && !isRefusal(routed));
+  assert.deepEqual(routed.draft.highlights, [`No commit: ${hostDown.message}`]);
+  assert.equal((await route({ ...toBadRevision, ...ahead() })).routed, null);
+  assert.ok((await route({ app: suspended, draft: { risks } })).isUntouched);
 });
