@@ -14,6 +14,7 @@ import {
   openSlackSession,
   type SlackSession,
 } from "../../src/integrations/slack/connect.ts";
+import { slackClock } from "./slack-clock.ts";
 
 export const ANA = "U0ANA0001";
 export const BEN = "U0BEN0001";
@@ -123,7 +124,7 @@ export async function startSlackHarness(
   options: Partial<LocalSlackOptions> = {},
   clock: Clock = realClock,
 ): Promise<SlackHarness> {
-  const slack = await startLocalSlack({ port: 0, limits: "off", ...options });
+  const slack = await startLocalSlack({ port: 0, limits: "off", clock: slackClock, ...options });
   const log = recordingLog();
   const reached = await openSlackSession(settingsFor(slack, mode), { clock, log });
   const connection = await connectSlack(reached, surface);

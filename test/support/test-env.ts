@@ -10,7 +10,6 @@ import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
-import { systemClock as realSlackClock, type Clock as SlackClock } from "../../demo/slack/clock.ts";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
@@ -27,8 +26,9 @@ import { stillWaitingPrefix } from "../../src/integrations/slack/receive/still-w
 import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
 import { type RunningBot, untilIdle } from "./idle.ts";
-import { isDefaultSuite, JumpClock, untilTimersFired } from "./jump-clock.ts";
+import { isDefaultSuite, JumpClock } from "./jump-clock.ts";
 import { settledDemo } from "./settled-demo.ts";
+import { slackClock } from "./slack-clock.ts";
 import { storeIn, trackWork } from "./work-in-flight.ts";
 
 export const ana = "U0ANA0001";
@@ -131,7 +131,6 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
   const text = demoConfig(directory, [{ name: "production", environment: "production", kubeconfig, context }]);
   writeFileSync(configFile, options.config?.(text) ?? text);
   trackWork();
-  const slackClock = isDefaultSuite ? idleSlackClock : realSlackClock;
   const slack = answersOnly(await startLocalSlack({ port: 0, limits: "off", clock: slackClock, ...options.slack }));
   // A bot on PostgreSQL takes its time from there.
   const byDefault = isDefaultSuite && (options.databaseUrl ?? null) === null ? { clock: new JumpClock() } : {};
@@ -213,19 +212,6 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
     },
   };
 }
-
-/** Slack gives up on an acknowledgement only once the bot has nothing left to do. */
-const idleSlackClock: SlackClock = {
-  now: realSlackClock.now,
-  after(delayMs, run) {
-    let isCancelled = false;
-    const cancel = realSlackClock.after(delayMs, () => void untilTimersFired().then(() => isCancelled || run()));
-    return () => {
-      isCancelled = true;
-      cancel();
-    };
-  },
-};
 
 /** What `click` takes for the button or menu entry that stands for this route in a message. */
 export function actionIdOf(message: Message, route: string): string {

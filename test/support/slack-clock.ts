@@ -1,0 +1,18 @@
+// The clock of the local Slack in tests. In a `*.test.ts`, a busy machine makes no acknowledgement late.
+import { systemClock as realSlackClock, type Clock as SlackClock } from "../../demo/slack/clock.ts";
+import { isDefaultSuite, untilTimersFired } from "./jump-clock.ts";
+
+/** Slack gives up on an acknowledgement only once the bot has nothing left to do. */
+const idleSlackClock: SlackClock = {
+  now: realSlackClock.now,
+  after(delayMs, run) {
+    let isCancelled = false;
+    const cancel = realSlackClock.after(delayMs, () => void untilTimersFired().then(() => isCancelled || run()));
+    return () => {
+      isCancelled = true;
+      cancel();
+    };
+  },
+};
+
+export const slackClock: SlackClock = isDefaultSuite ? idleSlackClock : realSlackClock;
