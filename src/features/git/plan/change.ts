@@ -1,23 +1,20 @@
 // Works out what a located edit changes in the clusters once the apps have synced it.
 
-import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
-import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
 import { hashRenderedParts } from "../undo/rendered.ts";
 import type { App } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
-import { changeFromGit, isSecret, liveChange, type RenderedChange } from "./objects.ts";
+import { changeFromGit, liveChange } from "./objects.ts";
+import { checkShowable, previewChanges } from "./preview.ts";
 import { findWaitingChanges } from "./waiting.ts";
 
 export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
@@ -27,9 +24,6 @@ export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "comman
   readonly parent: App | null;
   readonly startsFromGit: boolean;
 }
-
-/** People would not read more objects than this before they approve. */
-const maxObjects = 100;
 
 export interface LocatedCommit extends Pick<Located, "files"> {
   readonly renders: readonly (AppRender & { readonly app: App })[];
@@ -107,37 +101,3 @@ export async function buildCommitChange(
 
 const isAppObject = ({ ref }: App, { kind, metadata }: KubeObject): boolean =>
   kind === ref.kind.kind && (metadata as KubeObject | undefined)?.name === ref.name;
-
-function checkShowable({ title, object }: App): Refusal | null {
-  const hint = "The bot's admin can name a narrower place in the repository's `places`.";
-  if (title === null) return refuse("cluster-forbids", "The commit would change an app that you may not read.", hint);
-  return isRemote(object)
-    ? refuse("unsupported-strategy", `The commit would change ${title}, which deploys to another cluster.`, hint)
-    : null;
-}
-
-/** Hides the values of the app's Secrets wherever these objects repeat them. */
-async function previewChanges(
-  clusters: Clusters,
-  { app, all }: AppRender & { readonly app: App },
-  changed: readonly RenderedChange[],
-  preview: typeof liveChange,
-): Promise<readonly PreviewedChange[] | Refusal> {
-  const cluster = clusters.get(app.ref.cluster);
-  if (cluster === null || changed.length === 0) return [];
-  if (changed.length > maxObjects)
-    return refuse("over-limit", `${app.title} would change over ${maxObjects} objects.`, "Sync the app first.");
-  const found = await mapConcurrently(changed, 8, (change) => preview(cluster, change));
-  const refusal = found.find(isRefusal);
-  if (refusal !== undefined) return refusal;
-  const secrets = [...all, ...changed.flatMap(({ before, after }) => [before ?? {}, after])].filter(isSecret);
-  return found
-    .filter(
-      (change): change is PreviewedChange =>
-        !isRefusal(change) && fieldDifferences(change.before, change.after).length > 0,
-    )
-    .map((change) => {
-      const [before = null, after = null] = cluster.hide([change.before, change.after, ...secrets]);
-      return { ...change, shown: { before, after } };
-    });
-}

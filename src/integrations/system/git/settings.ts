@@ -4,19 +4,7 @@ import * as s from "../../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { cloneUrls, githubWeb, isSameUrl } from "./clone-url.ts";
-
-const patternSetting = (pattern: string, example: string) =>
-  s.kind<string>({ type: "string", pattern, maxLength: 500, examples: [example] });
-
-const place = s.object("Where one value of one workload is written.", ["workload", "value", "file"], {
-  workload: patternSetting("^[^:/ ]+:[^:/ ]+/[^:/ ]+$", "production:shop/checkout")("CLUSTER:NAMESPACE/NAME."),
-  value: s.choice(["image", "replicas"])("Which value."),
-  container: s.text("The container whose image it is. By default any."),
-  file: s.text("The file's path in the repository.", { examples: ["apps/checkout/values.yaml"] }),
-  path: s.text("The dotted path of the value in the file. By default it is searched there.", {
-    examples: ["image.tag"],
-  }),
-});
+import { patternSetting, place } from "./place-settings.ts";
 
 const repository = s.object("One repository.", ["name"], {
   name: patternSetting("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
