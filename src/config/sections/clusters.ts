@@ -10,6 +10,7 @@ import { isOwnVariable } from "../../core/secrets/own-variables.ts";
 import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
 import { checkThat, checkThatText, listKeys, namesAt, prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
+import { argoCd, argoCdProblems } from "./argo-cd.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
 const checkUnreserved = checkThatText(
@@ -140,6 +141,7 @@ const cluster = s.object(
       "`status` also warns of plain TLS Secrets that expire. The bot needs the right to read all Secrets for this.",
     ),
     impersonation,
+    argoCd,
   },
   {
     check: checkThat(
@@ -152,7 +154,11 @@ const cluster = s.object(
 
 export const clusters = s.list("The clusters that the bot works on.", cluster, {
   minItems: 1,
-  check: (written) => [...uniqueNames("cluster")(written), ...defaultClusterProblems(written)],
+  check: (written) => [
+    ...uniqueNames("cluster")(written),
+    ...defaultClusterProblems(written),
+    ...argoCdProblems(written),
+  ],
 });
 
 export function clusterConfig(
@@ -177,6 +183,7 @@ export function clusterConfig(
     isDefault: parsed.default ?? isOnly,
     unstablePaths: parsed.ignoreDifferences,
     ...(parsed.watchTlsSecrets && { watchTlsSecrets: true }),
+    ...(parsed.argoCd && { argoCd: parsed.argoCd }),
     ...(mapping && { impersonation: { ...impersonationConfig(mapping), ...(installation && { installation }) } }),
   };
 }

@@ -2,6 +2,7 @@
 
 import type { ClusterName } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
+import type { ArgoDestination } from "../kube/argo-destination.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
 import type { AccessConfig } from "../records/access.ts";
@@ -194,6 +195,7 @@ export interface ClusterConfig {
   /** Paths whose values may differ between two dry runs, e.g. a webhook's random annotation. */
   readonly unstablePaths: readonly string[];
   readonly watchTlsSecrets?: true;
+  readonly argoCd?: readonly ArgoDestination[];
   /** Maps people to users of this cluster. Without it, every call is made as the bot. */
   readonly impersonation?: ImpersonationConfig;
 }

@@ -3,6 +3,7 @@
 import type { ClusterName } from "../ids.ts";
 import type { Json } from "../json/json.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
+import type { ArgoDestination } from "../kube/argo-destination.ts";
 import type { AppRow } from "../kube/gitops-app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { PodHistory } from "../kube/pod-past.ts";
@@ -27,6 +28,7 @@ export interface ClusterInfo {
   readonly name: ClusterName;
   readonly environment: string;
   readonly isDefault: boolean;
+  readonly argoCd?: readonly ArgoDestination[];
 }
 
 export interface Clusters {
