@@ -1,13 +1,13 @@
 // Tries the candidates for one field in the repository's files, and refuses those that the bot must not make.
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type Attempt, choose } from "../../../kubernetes/locate/choose.ts";
+import { type Attempt, choose, type Rejected } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { type Failed, failedEdit } from "../../../kubernetes/locate/prove.ts";
 import { findAutomation } from "./automation.ts";
 import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
 import { type ProvedEdit, prove, type Trial } from "./prove.ts";
-import { refuseAutomated, refuseNoPlace, refuseSeveralPlaces } from "./refusals.ts";
+import { refuseAutomated } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
 import type { Search } from "./wanted.ts";
@@ -23,17 +23,17 @@ interface EditChoice {
   readonly trial: Trial;
   /** The configuration names the place of this field. */
   readonly isAtPlace: boolean;
-  /** Added to the refusal if no candidate is proved. */
-  readonly note: string;
 }
 
-export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<ChosenEdit | Refusal> {
-  const { search } = renders;
+/** No candidate is proved, or two equal ones are. */
+export type Undecided =
+  | { readonly kind: "several"; readonly both: readonly Candidate[] }
+  | { readonly kind: "none"; readonly rejected: readonly Rejected<Candidate>[] };
+
+export async function chooseEdit(renders: Renders, choice: EditChoice): Promise<ChosenEdit | Undecided | Refusal> {
   const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
   const result = await choose(candidates, (candidate) => makeAttempt(renders, choice, candidate), isRival);
-  if (isRefusal(result)) return result;
-  if (result.kind === "several") return refuseSeveralPlaces(search, choice.goal, result.both);
-  return result.kind === "none" ? refuseNoPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
+  return !isRefusal(result) && result.kind === "chosen" ? result.proof : result;
 }
 
 function makeAttempt(renders: Renders, choice: EditChoice, candidate: Candidate): Attempt<ChosenEdit> {

@@ -23,7 +23,9 @@ import {
   refuseAutomated,
   refuseAutoscaled,
   refuseFailedRender,
+  refuseNoPlace,
   refuseNotRendered,
+  refuseSeveralPlaces,
 } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
@@ -119,7 +121,11 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
       isInDefinition(app, goal) &&
       "The app's own definition may set it, and no app deploys that from this branch.",
   ];
-  return chooseEdit(renders, { goal, candidates, trial, isAtPlace, note: notes.filter(Boolean).join(" ") });
+  const result = await chooseEdit(renders, { goal, candidates, trial, isAtPlace });
+  if (isRefusal(result) || result.kind === "proved") return result;
+  return result.kind === "several"
+    ? refuseSeveralPlaces(search, goal, result.both)
+    : refuseNoPlace(search, goal, result.rejected, notes.filter(Boolean).join(" "));
 }
 
 async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
