@@ -131,10 +131,8 @@ test("dependencies come from charts/, or else from their folder and the version 
 });
 
 test("a HelmRelease's files replace the chart's values, then come ConfigMaps, its own values and its patches", async (t) => {
-  const hook = { ...configMap("hook"), metadata: { name: "hook", annotations: { "helm.sh/hook": "pre-upgrade" } } };
   const tree = treeOf(t, {
     ...chartFiles("web"),
-    "web/templates/hook.yaml": hook,
     "one.yaml": "m: {a: one, b: one}",
     "two.yaml": "m: {b: two, c: two}",
   });

@@ -1,17 +1,17 @@
 // Renders a HelmRelease as helm-controller would upgrade it, with the chart that source-controller would build.
 import { hash } from "node:crypto";
-import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type ChartFolder, copyChart, exactVersion } from "../chart.ts";
 import { unpack } from "../downloads.ts";
-import { createFiles, joinInside, memoryStorage } from "../files.ts";
+import { joinInside } from "../files.ts";
 import { helmTemplate } from "../helm.ts";
-import { kustomize } from "../kustomize.ts";
-import { parseObjects, withDefaultNamespace, withMetadata } from "../objects.ts";
+import { withDefaultNamespace } from "../objects.ts";
 import type { Copies } from "../program.ts";
 import { checkKeys, unsupported } from "../refused.ts";
 import { blockRender, type Work } from "../work.ts";
 import { listValuesFiles, mergedFiles, releaseValues } from "./helm-values.ts";
+import { postRender } from "./post-render.ts";
 import { fluxSource, loadArtifact } from "./source.ts";
 
 const fields = `chart chartRef releaseName targetNamespace values valuesFrom commonMetadata postRenderers postRenderStrategy
@@ -36,7 +36,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   await keepVersionSuffix(work, copies);
   const { values, flags } = releaseValues(app);
   const namespace = textAt(spec, "targetNamespace") || textAt(app.object, "metadata", "namespace");
-  let documents = await helmTemplate(work, {
+  const documents = await helmTemplate(work, {
     name: releaseName(app.object),
     namespace,
     copies,
@@ -44,16 +44,12 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
     kubeVersion: cluster.version,
     apiVersions: cluster.apiVersions,
     flags: [
-      ...["--is-upgrade", "--no-hooks", ...flags],
+      ...["--is-upgrade", ...flags],
       ...(textAt(upgrade, "crds").startsWith("Create") ? ["--include-crds"] : []),
       ...(upgrade.disableSchemaValidation === true ? ["--skip-schema-validation"] : []),
     ],
   });
-  for (const renderer of listAt(spec, "postRenderers")) documents = await postRender(work, mapAt(renderer), documents);
-  return withMetadata(
-    withDefaultNamespace(await parseObjects(work, documents), namespace, app.object),
-    mapAt(spec, "commonMetadata"),
-  );
+  return withDefaultNamespace(await postRender(work, documents), namespace, app.object);
 }
 
 const runningVersion = (release: KubeObject): string => textAt(release, "status", "history", 0, "chartVersion");
@@ -96,15 +92,4 @@ function releaseName(release: KubeObject): string {
   const parts = [textAt(release, "spec", "targetNamespace"), textAt(release, "metadata", "name")];
   const name = textAt(release, "spec", "releaseName") || parts.filter((part) => part !== "").join("-");
   return name.length <= 53 ? name : `${name.slice(0, 40)}-${hash("sha256", name).slice(0, 12)}`;
-}
-
-/** Flux's post-renderers are Kustomize patches and images, not programs. */
-function postRender(work: Work, renderer: JsonObject, documents: readonly string[]): Promise<readonly string[]> {
-  const settings = mapAt(renderer, "kustomize");
-  blockRender(
-    work,
-    checkKeys(renderer, "kustomize", "postRenderers") ?? checkKeys(settings, "patches images", "postRenderers"),
-  );
-  const files = createFiles(memoryStorage(new Map([["rendered.yaml", Buffer.from(documents.join("---\n"))]])));
-  return kustomize(work, { files, folder: ".", kustomization: { ...settings, resources: ["rendered.yaml"] } });
 }
