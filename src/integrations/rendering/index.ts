@@ -14,6 +14,7 @@ import { createFiles, diskStorage, type Storage } from "./files.ts";
 import { renderHelmRelease } from "./flux/helm-release.ts";
 import { renderKustomization } from "./flux/kustomization.ts";
 import { gitTree } from "./flux/source.ts";
+import { checkNoPlaceholder } from "./flux/substitute.ts";
 import { type ProgramLimits, programRunner } from "./program.ts";
 import { cannotRender, Refused, unsupported } from "./refused.ts";
 import type { Work } from "./work.ts";
@@ -54,6 +55,8 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
     const kind = textAt(job.app.object, "kind");
     const render = renderers.get(kind);
     if (render === undefined) throw unsupported(`apps of the kind ${kind}`);
+    const unknownVariable = used === undefined ? checkNoPlaceholder(job.app) : null;
+    if (unknownVariable !== null) throw unknownVariable;
     const stored = await Promise.all(
       job.trees.map(({ directory }) => storages(directory, async () => diskStorage(directory))),
     );

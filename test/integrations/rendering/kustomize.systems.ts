@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { parseAllDocuments, stringify } from "yaml";
 import { at, type JsonObject, textAt } from "../../../src/core/json/json.ts";
+import { withVariableNames } from "../../../src/kubernetes/gitops/placeholders.ts";
 import { tarball } from "../../support/chart-repository.ts";
 import { realRenderer, renderingPath } from "../../support/real-renderer.ts";
 import {
@@ -146,7 +147,12 @@ test("Flux's variables are filled into the text, unless a Secret may set them", 
     value(await render(secret, map)).map((one) => one.data),
     [filled, data],
   );
-  assertRefused(await render(map, secret), /the variable B may come from Secret hidden/);
+  const [hidden] = value(await render(map, { ...secret, optional: true })).map((one) => JSON.stringify(one.data));
+  assert.equal(
+    withVariableNames(hidden ?? ""),
+    JSON.stringify({ ...filled, b: variable("B"), count: variable("COUNT") }),
+  );
+  assertRefused(await render(secret, { ...map, name: "other" }), /the variable B may come from ConfigMap other/);
 });
 
 test("Guarantee (git): an allowed remote base is checked like the repository's own files", async (t) => {

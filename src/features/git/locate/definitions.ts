@@ -3,6 +3,7 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import { differences, isNamed, objectIdentity } from "../../../kubernetes/locate/compare.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { soughtText } from "./candidate.ts";
@@ -33,7 +34,8 @@ export function findAppDefinition(parent: RenderResult, app: AppInCluster): AppI
   if (isRefusal(parent)) return null;
   // The status says which version of a chart is in use, and which tool renders a source.
   const findInGit = (live: KubeObject): KubeObject | undefined => {
-    const found = parent.find((object) => isNamed(object, objectIdentity(live)));
+    const rendered = parent.find((object) => isNamed(object, objectIdentity(live)));
+    const found = rendered && withLiveVariables(rendered, live, "keep placeholder");
     return found === undefined || live.status === undefined ? found : { ...found, status: live.status };
   };
   const object = findInGit(app.object);

@@ -28,6 +28,7 @@ import {
   refuseSeveralPlaces,
 } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
+import { checkSecretName, checkSecretVariables } from "./secret-variables.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
 export interface OpenSearch {
@@ -39,13 +40,14 @@ export interface OpenSearch {
 /** The calls of the returned search share their renders. */
 export function openSearch(search: Omit<Search, "fields">): OpenSearch {
   const renders = openRenders({ ...search, fields: [] });
+  const locateFields: OpenSearch["locate"] = async (fields) => {
+    const original = await workloadInGit(renders, fields);
+    if (isRefusal(original)) return original;
+    return changeFields({ ...renders, search: { ...search, fields: fieldsFor(original, fields) } }, original);
+  };
   return {
     present: (fields) => workloadInGit(renders, fields),
-    async locate(fields) {
-      const original = await workloadInGit(renders, fields);
-      if (isRefusal(original)) return original;
-      return changeFields({ ...renders, search: { ...search, fields: fieldsFor(original, fields) } }, original);
-    },
+    locate: (fields) => checkSecretVariables(renders, fields, () => locateFields(fields)),
   };
 }
 
@@ -83,6 +85,8 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
     const objects = await renders.before(app);
     if (isRefusal(objects)) return refuseFailedRender(search, objects);
     const found = objects.filter((object) => isNamed(object, search.workload));
+    const secretName = found.length === 0 ? checkSecretName(app, objects, search.workload) : null;
+    if (secretName !== null) return secretName;
     return found.length === 1 && found[0] !== undefined ? found[0] : refuseNotRendered(search, found.length);
   };
   const workload = await renderWorkload(search.app);

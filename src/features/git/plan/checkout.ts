@@ -10,6 +10,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { valueAt } from "../../../kubernetes/edits.ts";
 import { comparedRevision, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
 import { type App, readAppsOnBranch } from "./apps.ts";
@@ -28,7 +29,7 @@ export interface Checkout {
   readonly isAtPlace: boolean;
   readonly search: OpenSearch;
   readonly declared: Declared;
-  /** Renders the edited object from another commit. */
+  /** Renders the edited object from another commit. It may hold placeholders for secret variables. */
   declaredAt(commit: string): Promise<KubeObject | Refusal>;
 }
 
@@ -65,7 +66,8 @@ export async function withCheckout<T>(
     const search = openSearchIn(trees);
     const object = await search.present(fieldsToRead(input));
     if (isRefusal(object)) return object;
-    const declared = { object, isAhead: !hasDeployed(source.app, branch.commit) };
+    const withVariables = withLiveVariables(object, input.live.object, "take live");
+    const declared = { object: withVariables, isAhead: !hasDeployed(source.app, branch.commit) };
     const apps = [...appAndParent, ...others];
     return use({ branch, trees, parent, apps, isAtPlace: places.length > 0, search, declared, declaredAt });
   });

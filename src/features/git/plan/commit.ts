@@ -22,6 +22,7 @@ import { commandsForNewValues } from "./new-to-git.ts";
 import { planBotSync } from "./own-sync.ts";
 import { startsFromGit } from "./present-values.ts";
 import { equivalentCommands } from "./same-as.ts";
+import { checkRestoredValues } from "./secret-variables.ts";
 
 export interface PlannedCommit {
   readonly change: CommitChange;
@@ -50,6 +51,8 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
     return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
   const located = await git.search.locate(edits.map(({ path, after }) => ({ path, value: after })));
   if (isRefusal(located)) return located;
+  const secretValue = await checkRestoredValues(input, git, edits);
+  if (secretValue !== null) return secretValue;
   const renders = located.renders.flatMap((render) =>
     git.apps.filter((app) => app === render.app).map((app) => ({ ...render, app })),
   );

@@ -43,7 +43,7 @@ export async function commandsForNewValues(
   });
 }
 
-const isImage = ({ path }: Edit): boolean => path.at(-1) === "image" && path.length === podSpecPath.length + 3;
+export const isImage = ({ path }: Edit): boolean => path.at(-1) === "image" && path.length === podSpecPath.length + 3;
 
 const hasNewValues = ({ sameAs }: CommitChange): boolean => sameAs.some((command) => "sideEffect" in command);
 
@@ -57,6 +57,11 @@ async function isNewToGit(deps: Deps, input: Input, git: Checkout, edits: readon
   if (!edits.some((edit) => isApplied(input.live.object, edit))) return false;
   const incident = input.commandContext.incident?.id;
   if (await wasRolledBackTo(deps, { object: input.live.ref, edits, incident })) return false;
+  return !(await wasDeployedFromGit(input, git, edits));
+}
+
+/** Whether one of the last commits that the app has deployed renders these values. */
+export async function wasDeployedFromGit(input: Input, git: Checkout, edits: readonly Edit[]): Promise<boolean> {
   const { repository, commit: head } = git.branch;
   const earlier = deployedCommits(input.source).filter((commit) => commit !== head);
   for (const commit of earlier.slice(0, maxCommits)) {
@@ -64,9 +69,9 @@ async function isNewToGit(deps: Deps, input: Input, git: Checkout, edits: readon
     const unmerged = await repository.commitsBetween(head, commit);
     if (isRefusal(unmerged) || unmerged.commits.length > 0) continue;
     const object = await git.declaredAt(commit);
-    if (!isRefusal(object) && edits.every((edit) => isApplied(object, edit))) return false;
+    if (!isRefusal(object) && edits.every((edit) => isApplied(object, edit))) return true;
   }
-  return true;
+  return false;
 }
 
 /** Newest first. Argo CD lists a revision for each source, and Flux writes `BRANCH@sha1:COMMIT`. */

@@ -21,7 +21,7 @@ export interface RenderedChange {
 
 export const isSecret = ({ apiVersion, kind }: KubeObject): boolean => apiVersion === "v1" && kind === "Secret";
 
-async function toObjectRef(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
+export async function toObjectRef(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
   const kind = await cluster.kindOfManifest(textAt(object, "apiVersion"), textAt(object, "kind"));
   if (isRefusal(kind)) return kind;
   const namespace = kind.namespaced ? textAt(object, "metadata", "namespace") || "default" : null;

@@ -9,6 +9,7 @@ import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import type { AppRender } from "../locate/wanted.ts";
 import type { App } from "./apps.ts";
 import { isSecret, type liveChange, type RenderedChange } from "./objects.ts";
+import { previewWithLiveVariables } from "./secret-variables.ts";
 
 /** People would not read more objects than this before they approve. */
 const maxObjects = 100;
@@ -32,7 +33,9 @@ export async function previewChanges(
   if (cluster === null || changed.length === 0) return [];
   if (changed.length > maxObjects)
     return refuse("over-limit", `${app.title} would change over ${maxObjects} objects.`, "Sync the app first.");
-  const found = await mapConcurrently(changed, 8, (change) => preview(cluster, change));
+  const found = await mapConcurrently(changed, 8, (change) =>
+    previewWithLiveVariables({ cluster, app }, change, preview),
+  );
   const refusal = found.find(isRefusal);
   if (refusal !== undefined) return refusal;
   const secrets = [...all, ...changed.flatMap(({ before, after }) => [before ?? {}, after])].filter(isSecret);

@@ -41,7 +41,10 @@ export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags
     const refused = checkKeys(reference, "kind name valuesKey targetPath optional", "valuesFrom");
     if (refused !== null) throw refused;
     if (reference.kind === "Secret")
-      throw cannotRender(`it takes values from ${title}, and the bot reads no Secret for a render`);
+      throw cannotRender(
+        `it takes values from ${title}, which the bot never reads. Any value can switch on parts of the chart that the commit would change too`,
+        "Make this change in Git by hand. The bot can commit once the chart refers to the Secret by its name, as with `existingSecret` or `envFrom`, instead of `valuesFrom`.",
+      );
     const data = referencedData(app, reference);
     const text = data === "unknown" ? undefined : at(data, textAt(reference, "valuesKey") || "values.yaml");
     if (data !== "unknown" && text === undefined && reference.optional === true) continue;

@@ -1,0 +1,41 @@
+// The forms of a Kustomization's variables, with what the real kustomize-controller makes of each.
+
+export const sampleVariables: Readonly<Record<string, string>> = {
+  HOST: "web.Shop.example",
+  DIR: "a/b/c",
+  N: "4",
+  UP: "AB",
+  EMPTY: "",
+};
+
+export const variableForms: readonly (readonly [text: string, filled: string])[] = [
+  [`\${HOST}`, "web.Shop.example"],
+  [`$HOST $$ $\${HOST} $$$\${HOST}`, `$HOST $ \${HOST} $\${HOST}`],
+  [`\${UNSET:=a}\${EMPTY:-b}\${UNSET=c}\${N:=d}`, "abc4"],
+  [`\${UNSET:=}`, ""],
+  [`\${UNSET:+a}\${N:+b}\${UNSET:?c}`, "a4c"],
+  [`\${UNSET:=x-\${N}-\${EMPTY:=y}}`, "x-4-y"],
+  [`\${UNSET:=a$$b}`, "a$$b"],
+  [`\${#HOST}`, "16"],
+  [`\${HOST^}`, "Web.Shop.example"],
+  [`\${HOST^^}`, "WEB.SHOP.EXAMPLE"],
+  [`\${HOST,,}`, "web.shop.example"],
+  [`\${UP,}`, "aB"],
+  [`\${HOST:4}`, "Shop.example"],
+  [`\${HOST:4:4}`, "Shop"],
+  [`\${HOST:\${N}:-8}`, "Shop"],
+  [`\${HOST:99}`, ""],
+  [`\${HOST:x}`, "web.Shop.example"],
+  [`\${HOST/./-}`, "web-Shop.example"],
+  [`\${HOST//./-}`, "web-Shop-example"],
+  [`\${HOST//./}`, "webShopexample"],
+  [`\${HOST/#web/api}`, "api.Shop.example"],
+  [`\${HOST/%example/test}`, "web.Shop.test"],
+  [`\${HOST/#web/}`, "web.Shop.example"],
+  [`\${DIR//\\//_}`, "a_b_c"],
+  [`\${HOST#*.}`, "Shop.example"],
+  [`\${HOST##*.}`, "example"],
+  [`\${HOST%.*}`, "web.Shop"],
+  [`\${HOST%%.*}`, "web"],
+  [`\${DIR##*/}`, "c"],
+];
