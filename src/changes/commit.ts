@@ -1,7 +1,7 @@
 // Describes a commit for the policy and the digest.
 
 import type { Json } from "../core/json/json.ts";
-import { type CommitChange, committedObjects, type FileChange } from "../core/records/git.ts";
+import { type CommitChange, committedObjects, type FileChange, isBoundToWholeApp } from "../core/records/git.ts";
 import { counted } from "../core/text/plural.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeCardContent, ChangeView, DigestContext } from "./change-view.ts";
@@ -28,9 +28,10 @@ export function commitView(change: CommitChange): ChangeView {
   const all = committedObjects(change);
   const meaning = commitMeaning(change);
   const lines = () => [...files.flatMap(fileLines), ...objects.flatMap(objectLines), ...waitingLines(change)];
+  const boundApps = apps.map((app) => (isBoundToWholeApp(app) ? app : { ...app, fingerprint: null }));
   const content = (context: DigestContext): Json => ({
     ...meaning,
-    apps: apps.map((app) => ({ ...app, app: identityFields(app.app, context.identities) })),
+    apps: boundApps.map((app) => ({ ...app, app: identityFields(app.app, context.identities) })),
     objects: objects.map((object) => objectView(object).content(context)),
     // The apps' fingerprints already cover the content of the waiting objects.
     waiting: waiting.objects.map(({ object }) => identityFields(object, context.identities)),
@@ -45,7 +46,7 @@ export function commitView(change: CommitChange): ChangeView {
     lines,
     // A change in what the apps render does not show in any line of the files.
     call: () => ({
-      content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
+      content: [meaning, boundApps.map(({ fingerprint, bound }) => [fingerprint, bound ?? null])],
       summary: "the files, or what the apps render from them, changed",
     }),
     places: (context) => all.flatMap((object) => objectView(object).places(context)),

@@ -73,18 +73,26 @@ test("plans of commits", async (t) => {
     assert.equal(repository.read("main", manifestPath("coupons")), manifestOf("coupons", "v1.5.0"));
   });
 
-  await t.test("Guarantee (git): A commit that changes what the app renders voids the approval", async () => {
+  await t.test("Guarantee (git): A commit to the edited file voids the approval, and is named", async () => {
     const card = await requestChange(testEnv, ana, setImage("coupons", "v1.6.0"));
-    const pushed = repository.push("main", { "apps/coupons/more.yaml": configMap("more", "1") });
+    const pushed = repository.push("main", {
+      [manifestPath("coupons")]: `# Ours.\n${manifestOf("coupons", "v1.5.0")}`,
+    });
     await approve(testEnv, ben, card);
+    await slack.waitForMessage(
+      (one) => /Commit \w{7} “Change files” by Somebody Else changed apps\/coupons\/deploy/.test(messageText(one)),
+      60_000,
+    );
     await testEnv.card((one) => one.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(one));
     assert.equal(head(), pushed.id);
     await ask(`cancel ${idOf(card)}`);
+    testEnv.release("coupons", "v1.5.0");
   });
 
   await t.test("a rollback commits the earlier values, and leaves another service's commit alone", async () => {
     await testEnv.settled();
     const card = await requestChange(testEnv, ana, "rollback coupons");
+    repository.push("main", { "apps/coupons/more.yaml": configMap("more", "1") });
     await approve(testEnv, ben, card);
     await waitForCardText(testEnv, card, /is done and verified/);
     assert.equal(repository.read("main", manifestPath("coupons")), manifestOf("coupons", "v1.4.0"));
@@ -156,9 +164,10 @@ test("plans of commits", async (t) => {
     testEnv.release("coupons", "v1.9.0");
     await testEnv.settled();
     const atCommit: unknown[] = [];
-    const stop = repository.onPush(() => atCommit.push(testEnv.image(), isSuspended(testEnv.app())));
     const card = await requestChange(testEnv, ana, "rollback coupons --now");
     const letArgoGo = await testEnv.holdArgo();
+    repository.push("main", { "apps/coupons/more.yaml": configMap("more", "2") });
+    const stop = repository.onPush(() => atCommit.push(testEnv.image(), isSuspended(testEnv.app())));
     await approve(testEnv, ben, card);
     await testEnv.card((one) => one.ts === card.ts && /to read the commit/.test(messageText(one)));
     stop();

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { manifestOf, manifestPath } from "../../demo/git/seed.ts";
-import { approve, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
+import { approve, idOf, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
+import { lineOf, pressLabel } from "../support/incidents.ts";
 import { thread } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
 
@@ -110,11 +111,30 @@ test("Guarantee (git): A pull request that somebody pushed to, even at the last 
 
 test("Guarantee (git): A pull request is not merged once what it would deploy has changed", async () => {
   const run = await waiting();
-  const path = "apps/coupons/settings.yaml";
-  repository.push("main", { [path]: "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: coupons }\n" });
+  const path = "apps/coupons/hook.yaml";
+  const metadata = "{ name: migrate, annotations: { argocd.argoproj.io/hook: PreSync } }";
+  const changed = { [path]: `apiVersion: v1\nkind: ConfigMap\nmetadata: ${metadata}\n` };
+  const { id } = repository.push("main", changed, { message: "Migrate\n\nFor the sale.", author: "Dana" });
   run.pass();
-  await assertClosed(run, /changed after the approval/);
+  const named = `Commit ${id.slice(0, 7)} “Migrate” by Dana changed a hook of coupons`;
+  await assertClosed(run, new RegExp(`changed after the approval. ${named}`));
   repository.push("main", { [path]: null });
+  await pressLabel(env, ana, run.card, "Request it again");
+  const again = await env.card((one) => one.ts > run.card.ts && /coupons.*waits to be approved/.test(one.text));
+  assert.match(lineOf(again), new RegExp(`(?=.*${run.image})(?=.*it is time)`, "s"));
+  await sendCommand(env, ana, `cancel ${idOf(again)}`);
+});
+
+test("Guarantee (git): Two services of an app that syncs by itself can be released together", async () => {
+  repository.push("main", { "apps/coupons/stamps.yaml": manifestOf("stamps", "v1") });
+  const { metadata, ...app } = env.app();
+  const annotations = { "argocd.argoproj.io/refresh": "normal" };
+  env.cluster.objects.put({ ...app, metadata: { ...Object(metadata), annotations } });
+  await env.settled();
+  const runs = [await waiting("coupons"), await waiting("stamps")];
+  for (const run of runs) run.pass();
+  for (const run of runs) await Promise.all([run.says(done), run.isCleanedUp()]);
+  assert.deepEqual([env.image("coupons"), env.image("stamps")], [runs[0]?.image, runs[1]?.image]);
 });
 
 test("Guarantee (git): A pull request is not merged once its approvals no longer count", async (t) => {

@@ -40,6 +40,23 @@ test("Guarantee (git): A request that ends after its commit says that it will be
   assert.equal(env.image(), run.image);
 });
 
+test("Guarantee (git): A request whose commit is taken back before the sync ends, and names who did that", async () => {
+  const [run, before] = [await env.ask(), inGit("coupons") ?? ""];
+  const letArgoGo = await env.holdArgo();
+  await run.approve();
+  await run.says(/Waiting for .* to sync/);
+  const { id } = env.repository.push(
+    "main",
+    { [manifestPath("coupons")]: before },
+    { message: "Revert", author: "Dana" },
+  );
+  await env.idle();
+  env.clock.jump(5_000);
+  const ended = await run.says(new RegExp(`Commit ${id.slice(0, 7)} “Revert” by Dana took back the change`));
+  assert.doesNotMatch(ended, /will still be deployed|next sync|Plan the/);
+  letArgoGo();
+});
+
 test("without automatic sync, the card names the app whose next sync deploys the commit", async () => {
   const run = await env.ask("manual");
   const letArgoGo = await env.holdArgo();

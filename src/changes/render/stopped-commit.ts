@@ -6,8 +6,10 @@ import { isOver, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
 /** However the request ended, the apps still take the commit from the branch. */
-export const leavesCommit = (request: Request): boolean =>
-  isOver(request) && request.state !== "done" && request.execution?.commit?.landed !== undefined;
+export function leavesCommit(request: Request): boolean {
+  const { landed, replacedAt } = request.execution?.commit ?? {};
+  return isOver(request) && request.state !== "done" && landed !== undefined && replacedAt === undefined;
+}
 
 export function leftCommitParts(request: Request): readonly Part[] {
   const change = findCommit(request.plan.changes);

@@ -32,6 +32,10 @@ export interface CommitProgress {
   readonly isSynced?: true;
   /** With `isSynced`: an app is suspended and has not synced, but the cluster has the values already. */
   readonly isSuspended?: true;
+  /** A head of the branch that has lost the commit's values before they were deployed. */
+  readonly replacedAt?: string;
+  /** The command that requests the change anew, once other commits have voided its approval. */
+  readonly requestAgain?: string;
   /** The clean-up of the pull request and its branch, after the request has ended. */
   readonly cleanUp?: "begun" | "done";
 }

@@ -32,7 +32,15 @@ export interface CommittedApp {
   readonly isSyncedByBot: boolean;
   /** A hash of all that the app renders with the commit. */
   readonly fingerprint: string;
+  /** Absent in the plans of earlier versions. */
+  readonly bound?: AppBinding;
 }
+
+/** Hashes of the app's source and destination, of the hooks that each sync runs, and of each object that the commit changes. */
+export type AppBinding = Readonly<{ source: string; hooks: string; objects: Readonly<Record<string, string>> }>;
+
+/** An app that syncs by itself deploys other people's commits anyway, so only its `bound` parts count. */
+export const isBoundToWholeApp = (app: CommittedApp): boolean => app.isSyncedByBot || app.bound === undefined;
 
 export interface WaitingCommit {
   readonly id: string;
@@ -65,6 +73,8 @@ export interface CommitChange {
   readonly sameAs: readonly SameAs[];
   /** The hashes that an undo is bound to. They are outside the digest, and absent in the plans of earlier versions. */
   readonly rendered?: RenderedParts;
+  /** Why it is not the commit that was approved before, in sentences. It is outside the digest. */
+  readonly drift?: readonly string[];
 }
 
 export interface RenderedParts {

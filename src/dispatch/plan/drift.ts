@@ -4,6 +4,7 @@ import { briefValue } from "../../changes/format.ts";
 import { changeView } from "../../changes/view.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
+import { findCommit } from "../../core/records/git.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
@@ -13,7 +14,7 @@ const maxLines = 30;
 
 /** Names every difference that the digest covers, so that no approval is requested again without a reason. */
 export function planChanges(before: Plan, after: Plan): readonly string[] {
-  const lines: string[] = [];
+  const lines = [...(findCommit(after.changes)?.drift ?? [])];
   if (before.title !== after.title) lines.push(`“${before.title}” became “${after.title}”`);
   const old = new Map(before.changes.map((change) => [changeName(change), change]));
   for (const change of after.changes) {

@@ -262,7 +262,9 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     const buttons = [...undo, ...keep, ...endButtons(request, undo.length === 0 ? undoCommand : null)];
     return [...reminderParts(request), { kind: "buttons", buttons }];
   }
-  return [];
+  const again = request.state === "failed" && request.execution?.commit?.requestAgain;
+  if (!again) return [];
+  return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Request it again", value: again }] }];
 }
 
 /** The button creates a separate request for whoever presses it. */

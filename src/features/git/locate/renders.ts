@@ -10,18 +10,18 @@ import type { AppInCluster, Search } from "./wanted.ts";
 
 export type RenderResult = readonly KubeObject[] | Refusal;
 
-export interface Renders {
-  readonly search: Search;
+export interface Renders<Searched = Search> {
+  readonly search: Searched;
   inputs(app: AppInCluster): Promise<readonly RenderInput[] | Refusal>;
   /** Whether the app's render can depend on an edited file. */
-  mayRead(app: AppInCluster, edits: Edits): Promise<boolean>;
+  mayRead(app: AppInCluster, edits: ReadonlyMap<string, unknown>): Promise<boolean>;
   before(app: AppInCluster): Promise<RenderResult>;
   /** A second render without an edit, which shows the fields that are random. */
   again(app: AppInCluster): Promise<RenderResult>;
   after(app: AppInCluster, edits: Edits): Promise<RenderResult>;
 }
 
-export function openRenders(search: Search): Renders {
+export function openRenders<Searched extends Pick<Search, "renderer" | "trees">>(search: Searched): Renders<Searched> {
   const { renderer, trees } = search;
   const job = (app: AppInCluster): RenderJob => ({ app, trees, cluster: app.cluster });
   const inputs = memoizeWeak((app: AppInCluster) => renderer.inputs(job(app)));

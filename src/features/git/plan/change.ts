@@ -1,9 +1,10 @@
 // Works out what a located edit changes in the clusters once the apps have synced it.
 
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
-import type { CommitChange } from "../../../core/records/git.ts";
+import { type AppBinding, type CommitChange, findCommit } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -11,6 +12,7 @@ import { isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
 import { hashRenderedParts } from "../undo/rendered.ts";
 import type { App } from "./apps.ts";
+import { bindApp, isBoundInFull, runsInSync, wasRenderedEarlier } from "./binding.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
 import { changeFromGit, liveChange } from "./objects.ts";
@@ -40,7 +42,9 @@ export async function buildCommitChange(
   found: LocatedCommit,
 ): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
   const { clusters, direct, parent, digestKey } = input;
-  const { files, renders, branch, trees } = found;
+  const { files, branch, trees } = found;
+  const isEarlier = isBoundInFull(input.commandContext.approved);
+  const renders = isEarlier ? found.renders.map(asRenderedEarlier) : found.renders;
   const [objects, waiting, commits]: [PreviewedChange[], PreviewedChange[], CommitChange["waiting"]["commits"][]] = [
     [],
     [],
@@ -84,10 +88,11 @@ export async function buildCommitChange(
     delivery: repository.settings.delivery,
     base: branch.commit,
     files,
-    apps: renders.map(({ app, all }) => ({
-      app: app.ref,
-      isSyncedByBot: isSyncedByBot(app),
-      fingerprint: fingerprintOf(all, digestKey),
+    apps: await mapConcurrently(renders, 1, async (render) => ({
+      app: render.app.ref,
+      isSyncedByBot: isSyncedByBot(render.app),
+      fingerprint: fingerprintOf(render.all, digestKey),
+      ...(!isEarlier && { bound: await bindWithHooks(deps, input, { ...found, render }) }),
     })),
     // The verb's call says which right the same change takes in the cluster.
     objects: [
@@ -97,6 +102,33 @@ export async function buildCommitChange(
     waiting: { commits: [...new Map(commits.flat().map((commit) => [commit.id, commit])).values()], objects: waiting },
     rendered: hashRenderedParts(renders, digestKey),
   };
+}
+
+type Render = LocatedCommit["renders"][number];
+
+const asRenderedEarlier = (render: Render): Render => ({
+  ...render,
+  all: render.all.filter((object) => wasRenderedEarlier(render.app, object)),
+  changed: render.changed.filter(({ after }) => wasRenderedEarlier(render.app, after)),
+});
+
+/**
+ * Argo CD starts no sync for a changed hook alone, so the bot's commit would be what runs it. A hook that came with a release
+ * is run by that release's sync, and the approved hash then stays.
+ */
+async function bindWithHooks(
+  { renderer }: Deps,
+  { commandContext, digestKey }: CommitChangeInput,
+  { render, trees, branch }: LocatedCommit & { readonly render: Render },
+): Promise<AppBinding> {
+  const bound = bindApp(render, digestKey);
+  const approvedApps = findCommit(commandContext.approved ?? [])?.apps;
+  const hooks = approvedApps?.find(({ app }) => fullName(app) === fullName(render.app.ref))?.bound?.hooks;
+  if (hooks === undefined || hooks === bound.hooks) return bound;
+  const waiting = await findWaitingChanges(render.app, { renderer, trees, branch });
+  if (isRefusal(waiting)) return bound;
+  const waitsAlone = waiting.changes.length > 0 && waiting.changes.every(({ after }) => runsInSync(after));
+  return waitsAlone ? bound : { ...bound, hooks };
 }
 
 const isAppObject = ({ ref }: App, { kind, metadata }: KubeObject): boolean =>

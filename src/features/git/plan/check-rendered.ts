@@ -1,64 +1,68 @@
-// Checks that the apps render at a commit what was approved, before the bot syncs it or says "done".
+// Checks that the apps render at a commit what was approved, before the bot commits on it, syncs it or says "done".
 
-import type { KubeObject } from "../../../core/kube/kube.ts";
-import type { RenderJob } from "../../../core/ports/rendering.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
-import { compare } from "../../../kubernetes/locate/compare.ts";
-import { findAppDefinition } from "../locate/definitions.ts";
-import { readApp } from "./apps.ts";
-import { fingerprintOf } from "./fingerprint.ts";
-import { withTrees } from "./trees.ts";
+import { type Difference, findDifferenceAfter, findDifferenceBefore } from "./difference.ts";
+import { findCause } from "./drift.ts";
+import { type BoundCommit, readBranch } from "./render-apps.ts";
 
-/** `edited` replaces files of the commit. Refuses with `plan-drifted` if a render differs, or with another code if it fails. */
-export async function checkRendered(
+const detailsHint = ({ id }: Request): string => `See what was approved: \`/ops request ${id}\``;
+
+export async function openBoundCommit(
   { deps, clusters }: ExecutionContext,
-  { id, plan, digestKey }: Request,
-  commit: string,
-  edited: ReadonlyMap<string, string> = new Map(),
-): Promise<Refusal | null> {
-  const change = findCommit(plan.changes);
-  const repositories = deps.systems.repositories();
-  const repository = repositories.find(
-    ({ identity, settings }) => identity === change?.identity && settings.name === change.repository,
-  );
-  const hint = `See what was approved: \`/ops request ${id}\``;
+  request: Request,
+): Promise<BoundCommit | Refusal> {
+  const change = findCommit(request.plan.changes);
+  const repository = deps.systems
+    .repositories()
+    .find(({ identity, settings }) => identity === change?.identity && settings.name === change.repository);
   if (change === undefined || repository === undefined)
-    return refuse("target-unreachable", "The repository is no longer configured.", hint);
-  const defaultHead = await repository.head("");
-  if (isRefusal(defaultHead)) return defaultHead;
-  const branch = { repository, branch: change.branch, commit, isDefault: defaultHead?.branch === change.branch };
-  let parentObjects: readonly KubeObject[] = [];
-  for (const { app: ref, fingerprint } of change.apps) {
-    const [cluster, live] = [requireCluster(clusters, ref.cluster), await readLive(clusters, ref)];
-    const read = isRefusal(cluster) ? cluster : isRefusal(live) ? live : await readApp(cluster, live);
-    if (isRefusal(read)) return read;
-    // A parent comes first, and its commit may not have reached the child's object yet.
-    const app = findAppDefinition(parentObjects, read) ?? read;
-    const isApproved = (objects: readonly KubeObject[]) => fingerprintOf(objects, digestKey) === fingerprint;
-    const objects = await withTrees({ branch, app, repositories }, (trees) =>
-      stableRender(deps, { app, trees, edited, cluster: app.cluster }, isApproved),
-    );
-    if (isRefusal(objects)) return objects;
-    if (!isApproved(objects))
-      return refuse("plan-drifted", `At ${commit.slice(0, 7)}, ${ref.name} renders more than was approved.`, hint);
-    parentObjects = objects;
-  }
-  return null;
+    return refuse("target-unreachable", "The repository is no longer configured.", detailsHint(request));
+  const branch = await readBranch(repository, change.branch);
+  return isRefusal(branch) ? branch : { deps, clusters, change, branch, digestKey: request.digestKey };
 }
 
-/** Renders a second time, to leave out the random fields, only if the first render fails `isEnough`. */
-async function stableRender(
-  { renderer }: Deps,
-  job: RenderJob,
-  isEnough: (objects: readonly KubeObject[]) => boolean,
-): Promise<readonly KubeObject[] | Refusal> {
-  const first = await renderer.render(job);
-  if (isRefusal(first) || isEnough(first)) return first;
-  const again = await renderer.render(job);
-  return isRefusal(again) ? again : (compare(first, again, first)?.all ?? first);
+/** For a commit that has the edit. Refuses with `plan-drifted` if a render differs, or with another code if it fails. */
+export async function checkRendered(
+  execution: ExecutionContext,
+  request: Request,
+  commit: string,
+): Promise<Refusal | null> {
+  const bound = await openBoundCommit(execution, request);
+  if (isRefusal(bound)) return bound;
+  const difference = await findDifferenceAfter(bound, commit);
+  if (difference === null || isRefusal(difference)) return difference;
+  const { base } = bound.change;
+  const listed = await bound.branch.repository.commitsBetween(base, commit);
+  const parent = isRefusal(listed) ? undefined : listed.commits.find(({ id }) => id === commit)?.parents[0];
+  return refuseDrift(request, { commit, difference, cause: await findCause(bound, parent ?? base) });
+}
+
+/** The same for a head that is to get the edit. */
+export async function checkHead(
+  execution: ExecutionContext,
+  request: Request,
+  commit: string,
+): Promise<Refusal | null> {
+  const bound = await openBoundCommit(execution, request);
+  if (isRefusal(bound)) return bound;
+  const difference = await findDifferenceBefore(bound, commit);
+  if (difference === null || isRefusal(difference)) return difference;
+  return refuseDrift(request, { commit, difference, cause: await findCause(bound, commit) });
+}
+
+interface Drift {
+  readonly commit: string;
+  readonly difference: Difference;
+  readonly cause: string | null;
+}
+
+function refuseDrift(request: Request, { commit, difference: { what, wholeApp }, cause }: Drift): Refusal {
+  const summary =
+    wholeApp === undefined ? "the change is not what was approved" : `${wholeApp} renders more than was approved`;
+  const detail = cause ?? (wholeApp === undefined ? `Somebody has changed ${oneLine(what, 200)}.` : "");
+  return refuse("plan-drifted", `At ${commit.slice(0, 7)}, ${summary}. ${detail}`.trim(), detailsHint(request));
 }

@@ -17,6 +17,7 @@ import { planImmediateRollback } from "./at-once.ts";
 import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
+import { withDrift } from "./drift.ts";
 import { type DeployingApp, findApp } from "./find-app.ts";
 import { formatNewValues } from "./new-to-git.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
@@ -83,7 +84,7 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
   if (isRefusal(decided)) return decided;
   const isAlreadyInCluster = isInCluster(decided, live);
   if (app.isSuspended && !isAlreadyInCluster) return null;
-  const commit = await planCommit(deps, { ...input, decided }, git);
+  const commit = await withDrift(deps, { ...input, ...git }, await planCommit(deps, { ...input, decided }, git));
   if (isRefusal(commit)) {
     const message = `The cluster has this already, and Git does not. ${commit.message}`;
     return withoutCommit(input, isAlreadyInCluster && commit.code !== "already-so" ? { ...commit, message } : commit);

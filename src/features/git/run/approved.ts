@@ -6,13 +6,19 @@ import { applySplices, findCommit } from "../../../core/records/git.ts";
 import type { Plan } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
 import { planAgain } from "../../../dispatch/execute/context.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { formatRequestAgainHint } from "../../../dispatch/parse/command-text.ts";
-import { checkRendered } from "../plan/check-rendered.ts";
+import { commandText, formatRequestAgainHint } from "../../../dispatch/parse/command-text.ts";
+import { planChanges } from "../../../dispatch/plan/drift.ts";
+import { checkHead } from "../plan/check-rendered.ts";
+import { record } from "./record.ts";
 import type { CommitRun } from "./run.ts";
 
 export const hashOf = (content: string | Uint8Array): string => createHash("sha256").update(content).digest("hex");
+
+/** Slack takes no longer value in a button. */
+const maxButtonValue = 2_000;
 
 interface ApprovedHead {
   readonly head: string;
@@ -28,10 +34,25 @@ export async function approvedHead(
   if (run.index > 0) return headAfterChanges(execution, run, request);
   const plan = await planAgain(execution, request);
   if (isRefusal(plan)) return plan;
-  const head = findCommit(plan.changes)?.base;
-  if (plan.digest === request.plan.digest && head !== undefined) return { head, plan };
-  const message = "The files, or what they would deploy, changed after the approval.";
+  const change = findCommit(plan.changes);
+  if (plan.digest === request.plan.digest && change !== undefined) return { head: change.base, plan };
+  await offerNewRequest(run, request);
+  const causes = change?.drift?.join(" ") || `${planChanges(request.plan, plan).slice(0, 3).join("; ")}.`;
+  const message = `The files, or what they would deploy, changed after the approval. ${causes}`;
   return refuse("plan-drifted", message, formatRequestAgainHint(execution.deps.verbs, request));
+}
+
+/** The failed card gets a button, which makes a new request of whoever presses it. */
+async function offerNewRequest(
+  run: CommitRun,
+  { invocation, plan, undoes, reason, requester }: Request,
+): Promise<void> {
+  const action = run.deps.verbs.get(invocation.verb);
+  if (action === undefined || plan.sensitive || undoes !== undefined) return;
+  // An agent's reason would become the person's own.
+  const extras = { reason: requester.agent === undefined ? reason : null };
+  const command = escapedText(commandText(action, invocation.args, extras));
+  if (command.length <= maxButtonValue) await record(run, { progress: { requestAgain: command } });
 }
 
 /** After the plan's earlier changes, the verb finds nothing left to plan, so this compares the files and the render instead. */
@@ -43,10 +64,7 @@ async function headAfterChanges(
   const head = await run.repository.head(run.change.branch);
   if (isRefusal(head)) return head;
   if (head === null) return refuse("plan-drifted", `The branch ${run.change.branch} is gone.`, "Change it in Git.");
-  const files = await approvedFiles(run, head.commit);
-  if (isRefusal(files)) return files;
-  const edited = new Map(files.map(({ path, after }) => [path, after]));
-  return (await checkRendered(execution, request, head.commit, edited)) ?? { head: head.commit, plan: request.plan };
+  return (await checkHead(execution, request, head.commit)) ?? { head: head.commit, plan: request.plan };
 }
 
 export async function approvedFiles(

@@ -19,6 +19,7 @@ import { checkUndoMaySync } from "../undo/checks.ts";
 import { formatDifference } from "./live-values.ts";
 import { appReader, type ObservedApp, type ReadApp } from "./read-app.ts";
 import { record, showWait } from "./record.ts";
+import { type Replacement, type ReplacementWatch, watchForReplacement } from "./replaced.ts";
 import { type CommitRun, commitProgress, isWorthWaiting, shortId, storedRequest } from "./run.ts";
 import { checkNotStopped } from "./send.ts";
 import { askToRefresh, isSyncDue, syncToCommit } from "./sync.ts";
@@ -34,10 +35,11 @@ interface SyncContext {
   readonly rendered: Set<string>;
   /** The suspended apps, which are not waited for. */
   readonly suspended: Set<CommittedApp>;
+  readonly replacement: ReplacementWatch;
 }
 
 /** While the poll has to wait, the result is `aborted`, and its message says what it waits for. */
-type PollResult = GoalOutcome | null;
+type PollResult = GoalOutcome | Replacement | null;
 
 /** Returns null once all is synced. */
 export async function awaitSync(
@@ -50,11 +52,13 @@ export async function awaitSync(
   if (landed === undefined) return { kind: "aborted", message: "The commit is not in its branch." };
   const readApp = appReader(run, execution.clusters, landed.id);
   const [rendered, suspended] = [new Set(landed.isExact ? [landed.id] : []), new Set<CommittedApp>()];
-  const context = { acting: execution, run, commit: landed, readApp, rendered, suspended };
+  const replacement = watchForReplacement(execution, run, landed.id);
+  const context = { acting: execution, run, commit: landed, readApp, rendered, suspended, replacement };
   for (const startedAt = clock.now(); isSynced !== true; ) {
     const request = await storedRequest(run);
     suspended.clear();
     const polled = await pollApps(context, request);
+    if (polled !== null && "head" in polled) return endAsReplaced(run, polled);
     const progress: CommitProgress = { isSynced: true, ...(suspended.size > 0 && { isSuspended: true }) };
     if (polled === null && !isRefusal(await record(run, { progress, says: "" }))) break;
     if (polled?.kind === "failed") return polled;
@@ -63,6 +67,12 @@ export async function awaitSync(
     if (signal.aborted) return polled ?? waitingOutcome("The watch ended.");
   }
   return null;
+}
+
+/** It is no failure, which would count against the revision. */
+async function endAsReplaced(run: CommitRun, { head, message }: Replacement): Promise<GoalOutcome> {
+  await record(run, { progress: { replacedAt: head } });
+  return { kind: "aborted", message };
 }
 
 const waitingOutcome = (message: string): GoalOutcome => ({ kind: "aborted", message: message.trim() });
@@ -80,7 +90,7 @@ async function pollApps(context: SyncContext, request: Request): Promise<PollRes
   const lateRefusal = await checkRenderOnce(context, request, commit.id);
   if (lateRefusal !== null) return refusalOutcome(context, lateRefusal);
   const difference = await formatDifference(acting, request);
-  return difference === null ? null : waitingOutcome(difference);
+  return difference === null ? null : ((await context.replacement.lately(request)) ?? waitingOutcome(difference));
 }
 
 async function pollApp(context: SyncContext, request: Request, planned: CommittedApp): Promise<PollResult> {
@@ -91,7 +101,7 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
   const title = appTitle(object);
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
     return { kind: "failed", message: `Somebody deleted ${title} and created it again.` };
-  if (request.plan.end !== undefined && !syncsByItself(object)) return endSuspension(context, app);
+  if (request.plan.end !== undefined && !syncsByItself(object)) return endSuspension(context, request, app);
   // A suspended app syncs nothing, though Argo CD calls it synced once Git has the hot fix that the cluster has.
   if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
     context.suspended.add(planned);
@@ -100,21 +110,29 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
   if (state.kind === "synced") return null;
   if (state.kind === "failed") return { kind: "failed", message: `The sync of ${title} failed. ${state.why}`.trim() };
   if (state.kind === "syncing") return waitingOutcome(`Waiting for a sync of ${title} to end. ${state.why}`);
-  if (!planned.isSyncedByBot || !isArgo(object)) await askToRefresh(acting, run, app);
+  const isSelfSyncing = !planned.isSyncedByBot || !isArgo(object);
+  const replaced = isSelfSyncing || isSyncDue(request, app) ? await context.replacement.lately(request) : null;
+  if (replaced !== null) return replaced;
+  if (isSelfSyncing) await askToRefresh(acting, run, app);
   else if (isSyncDue(request, app)) {
     const refusal = await syncIfAllowed(context, request, app);
+    if (refusal !== null && !isRefusal(refusal)) return refusal;
     if (refusal !== null) return refusalOutcome(context, refusal);
   }
   return waitingOutcome(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
 }
 
 /** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
-async function endSuspension({ acting, run }: SyncContext, app: ObservedApp): Promise<PollResult> {
+async function endSuspension(context: SyncContext, request: Request, app: ObservedApp): Promise<PollResult> {
+  const { acting, run, replacement } = context;
   const { deps, id } = run;
   if (!(await app.hasFetched())) {
     await askToRefresh(acting, run, app);
     return waitingOutcome(`Waiting for ${appTitle(app.object)} to read the commit.`);
   }
+  const replaced = await replacement.now(request);
+  if (replaced?.isTakenBack === true)
+    return { ...replaced, message: `${replaced.message} The suspension of ${app.ref.name} is not ended early.` };
   await deps.store.transact(async (tx) => {
     const suspension = await tx.temporaryChanges.get(id);
     if (suspension?.ending === null) await endEarly(deps, tx, suspension, "Git has the rollback.");
@@ -123,7 +141,11 @@ async function endSuspension({ acting, run }: SyncContext, app: ObservedApp): Pr
   return waitingOutcome(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
 }
 
-async function syncIfAllowed(context: SyncContext, request: Request, app: ObservedApp): Promise<Refusal | null> {
+async function syncIfAllowed(
+  context: SyncContext,
+  request: Request,
+  app: ObservedApp,
+): Promise<Refusal | Replacement | null> {
   const { run, rendered } = context;
   const { deps } = run;
   if (deps.clock.now() > (commitProgress(request).landed?.at ?? 0) + request.plan.verifyWithinMs)
@@ -133,6 +155,8 @@ async function syncIfAllowed(context: SyncContext, request: Request, app: Observ
   const spec = `${fullName(app.ref)} ${canonicalJson(app.object.spec ?? null)}`;
   // After a render, the next poll reads the app again.
   if (!rendered.has(spec)) return checkRenderOnce(context, request, spec);
+  const replaced = await context.replacement.now(request);
+  if (replaced !== null) return replaced;
   refreshIdentities(deps, request);
   const execution = await contextAsRequester(context.acting, request);
   if (isRefusal(execution)) return execution;

@@ -3,6 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { RenderedParts } from "../../../core/records/git.ts";
+import { runsInSync } from "../plan/binding.ts";
 import { fingerprintOf } from "../plan/fingerprint.ts";
 
 interface Render {
@@ -19,15 +20,6 @@ export function hashRenderedParts(renders: readonly Render[], key: string): Rend
     after: fingerprintOf(after, key),
     hooks: { names: hooks.map(formatHook).sort(), fingerprint: fingerprintOf(hooks, key) },
   };
-}
-
-/** Argo CD ignores Helm's hooks for tests and rollbacks. Source: its user guide, "Helm Hooks". */
-function runsInSync(object: KubeObject): boolean {
-  const annotation = (key: string): string => textAt(object, "metadata", "annotations", key);
-  return (
-    /Sync/.test(annotation("argocd.argoproj.io/hook")) ||
-    /(pre|post)-(install|upgrade)/.test(annotation("helm.sh/hook"))
-  );
 }
 
 const formatHook = (hook: KubeObject): string =>

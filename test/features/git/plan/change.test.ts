@@ -56,7 +56,7 @@ function plan(renders: readonly ReturnType<typeof render>[], options: Options = 
   const branch = { repository, branch: "main", commit, isDefault: true };
   return buildCommitChange(
     { renderer } as never,
-    { clusters, direct, app: shop, parent: root, digestKey: "key" } as never,
+    { clusters, direct, app: shop, parent: root, digestKey: "key", commandContext: {} } as never,
     { files: [], renders, branch, trees: [{ directory: commit }] } as never,
   );
 }

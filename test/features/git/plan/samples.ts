@@ -124,6 +124,7 @@ export const repositoryWith = (over: Partial<GitRepository> = {}): GitRepository
     settings: { name: "acme/deploy", delivery: "commit", branches: [], places: [], allowedRemotes: [] },
     matches: (url: string) => url === repoURL,
     head: async () => ({ branch: "main", commit: head }),
+    commitsBetween: async () => ({ commits: [], isComplete: true }),
     withTree: (commit: string, use: (directory: string) => unknown) => use(commit),
     ...over,
   }) as unknown as GitRepository;

@@ -133,7 +133,7 @@ test("a commit that follows other changes of its plan needs its branch, with the
   const { acting, run, request, git, host } = await stage(t);
   const why = async () => messageOf(await approvedHead(acting, { ...run, index: 1 }, request));
   git.push("main", { [path]: "tag: v3\n" });
-  assert.equal(await why(), `${path} is not what was approved.`);
+  assert.match(await why(), /is not what was approved\. Commit \w{7} .* changed checkout\.yaml\.$/);
   git.deleteBranch("main");
   assert.equal(await why(), "The branch main is gone.");
   host.head = async () => unreachable;
