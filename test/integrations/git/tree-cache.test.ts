@@ -17,8 +17,10 @@ function cacheIn(t: TestContext) {
       filled.push(key);
       await reserve(10);
       writeFileSync(join(directory, "file"), key);
+      return [];
     };
-  const use = (key: string, work = async (directory: string) => directory) => cache.use(key, fill(key), work);
+  const use = (key: string, work = async (directory: string) => directory) =>
+    cache.use({ repository: "r", commit: key }, fill(key), work);
   return { parent, cache, filled, use };
 }
 
@@ -55,7 +57,7 @@ test("a half-written tree is removed and fetched again", async (t) => {
     throw new Error("cut off");
   };
   await assert.rejects(
-    cache.use("a", broken, async () => assert.fail("used")),
+    cache.use({ repository: "r", commit: "a" }, broken, async () => assert.fail("used")),
     /cut off/,
   );
   const directory = await use("a");

@@ -28,8 +28,10 @@ async function served(t: TestContext, files: FakeChanges) {
     const headers = { authorization: `Bearer ${goodToken}` };
     const api = new JsonApi({ system: "Gitea", base: server.url, ca, headers, privateAddresses: true });
     const host = giteaHost({ api, name: git.name, credential: { client: async () => api } });
-    const folder = { directory, reserve: async () => undefined };
-    return catchRefusal(() => writeTree(host, git.get("main").id, folder, { ...treeLimits, ...limits }));
+    const folder = { directory, reserve: async () => undefined, related: () => [] } as never;
+    return catchRefusal(
+      async () => void (await writeTree(host, git.get("main").id, folder, { ...treeLimits, ...limits })),
+    );
   };
   return { git, server, beside, directory, write };
 }

@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { refuse } from "../../../core/refusal.ts";
 import { type ArchivedFile, readArchiveFiles } from "./archive.ts";
 import { Refused } from "./calls.ts";
-import { objectId, parentFolder, readContent, rootEntry, treeId } from "./files.ts";
+import { isInAny, objectId, parentFolder, readContent, rootEntry, treeId } from "./files.ts";
 import { type Host, modes, type TreeEntry } from "./host.ts";
 
 export const treeLimits = { files: 50_000, bytes: 250_000_000, fileBytes: 20_000_000, calls: 200, ms: 180_000 };
@@ -17,9 +17,8 @@ export interface Budget {
   refuse(why: string): Refused;
 }
 
-export function createTreeBudget(name: string, limits = treeLimits): Budget {
+export function createTreeBudget(name: string, limits: typeof treeLimits, timeout: AbortSignal): Budget {
   const spent = { files: 0, bytes: 0, calls: 0 };
-  const timeout = AbortSignal.timeout(limits.ms);
   const refused = (why: string) =>
     new Refused(refuse("unreadable-file", `The bot can't read ${name}: ${why}.`, "Make this change in Git by hand."));
   return {
@@ -36,13 +35,18 @@ export function createTreeBudget(name: string, limits = treeLimits): Budget {
   };
 }
 
+interface CommitFiles {
+  readonly files: readonly File[];
+  readonly folders: readonly TreeEntry[];
+}
+
 /** Compares the archive's folders with the host's by their Git ids, and fetches what differs. Submodules are left out. */
-export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<readonly ArchivedFile[]> {
+export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<CommitFiles> {
   const archived = await archivedFiles(await host.archive(commit), commit, budget);
   const folderIds = await computeFolderIds(archived, commit, budget);
   const byPath = new Map(archived.map((file) => [file.path, file]));
   const matchingFolders = new Set<string>();
-  const singleFiles: ArchivedFile[] = [];
+  const singleFiles: File[] = [];
   const folders = [rootEntry(commit)];
   for (const folder of folders) {
     budget.spend("calls", 1);
@@ -57,9 +61,11 @@ export async function commitFiles(host: Host, commit: string, budget: Budget): P
       else folders.push(entry);
     }
   }
-  const isInMatchingFolder = (path: string): boolean =>
-    path !== "" && (matchingFolders.has(parentFolder(path)) || isInMatchingFolder(parentFolder(path)));
-  return [...singleFiles, ...archived.filter(({ path }) => isInMatchingFolder(path))];
+  const matching = [...folderIds].filter(([path]) => matchingFolders.has(path) || isInAny(matchingFolders, path));
+  return {
+    files: [...singleFiles, ...archived.filter(({ path }) => isInAny(matchingFolders, path))],
+    folders: [...folders.slice(1), ...matching.map(([path, id]) => ({ path, mode: modes.folder, id }))],
+  };
 }
 
 async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promise<readonly File[]> {
@@ -78,7 +84,7 @@ async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promi
   return files;
 }
 
-async function fetchFile(host: Host, entry: TreeEntry, budget: Budget): Promise<ArchivedFile> {
+async function fetchFile(host: Host, entry: TreeEntry, budget: Budget): Promise<File> {
   budget.spend("calls", 1);
   const content = await readContent(host, entry);
   const file = { ...entry, size: content.length, content: async () => content };
@@ -87,7 +93,7 @@ async function fetchFile(host: Host, entry: TreeEntry, budget: Budget): Promise<
 }
 
 /** Git itself checks out no path with `..` or `.git`. */
-function checkAndCount({ path, size }: ArchivedFile, budget: Budget): void {
+export function checkAndCount({ path, size }: Pick<ArchivedFile, "path" | "size">, budget: Budget): void {
   const names = path.split("/");
   if (path.length > 1_000 || names.length > 50 || names.some((name) => /^(\.{0,2}|\.git)$|[\\\0]/i.test(name)))
     throw budget.refuse(`the path ${JSON.stringify(path.slice(0, 100))} is not allowed`);

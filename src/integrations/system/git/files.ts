@@ -24,6 +24,9 @@ export function treeId(entries: readonly TreeEntry[], like = ""): string {
 
 export const parentFolder = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf("/")));
 
+export const isInAny = (folders: ReadonlySet<string>, path: string): boolean =>
+  path !== "" && (folders.has(parentFolder(path)) || isInAny(folders, parentFolder(path)));
+
 export function rootEntry(commit: string): TreeEntry {
   if (isObjectId(commit)) return { path: "", mode: modes.folder, id: commit };
   const hint = "Name a branch, or a commit by its full id.";

@@ -66,7 +66,8 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
     withTree: (id, use) =>
       catchRefusal(async () => {
         const { writeTree } = await import("./write-tree.ts");
-        return treeCache().use(`${urls[0]} ${rootEntry(id).id}`, (folder) => writeTree(host, id, folder), use);
+        const key = { repository: `${urls[0]}`, commit: rootEntry(id).id };
+        return treeCache().use(key, (folder) => writeTree(host, id, folder), use);
       }),
     readFile: (id, path) => catchRefusal(() => readText(host, id, path)),
     commitsBetween: (from, to) => catchRefusal(() => host.commitsBetween(rootEntry(from).id, rootEntry(to).id)),

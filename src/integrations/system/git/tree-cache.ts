@@ -6,18 +6,42 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { refuse } from "../../../core/refusal.ts";
 import { Refused } from "./calls.ts";
+import type { TreeEntry } from "./host.ts";
+
+export interface CachedEntry extends TreeEntry {
+  readonly size: number;
+  /** Of a link, also of one that was not created because it leads outside. */
+  readonly target?: string;
+}
+
+export interface CachedTree {
+  readonly directory: string;
+  /** All its files, links and folders. */
+  readonly entries: readonly CachedEntry[];
+}
 
 /** Writes a tree into an empty folder. It must await `reserve` for the bytes before it writes them. */
-export type Fill = (folder: Folder) => Promise<void>;
+export type Fill = (folder: Folder) => Promise<CachedTree["entries"]>;
 
 export interface Folder {
   readonly directory: string;
+  /** Replaces an earlier reservation. */
   reserve(bytes: number): Promise<void>;
+  /** The trees of the same repository that were used last, the most recent first. */
+  related(): readonly CachedTree[];
+  /** These trees are not evicted until `use` has ended. Returns null if one is gone already. */
+  keeping<T>(trees: readonly CachedTree[], use: () => Promise<T>): Promise<T | null>;
 }
+
+/** Enough for a few branches, and for the commits that their apps have synced. */
+const maxRelated = 4;
 
 interface Tree {
   readonly name: string;
+  readonly repository: string;
   filled?: Promise<string>;
+  /** Set once it is filled. */
+  content?: CachedTree;
   bytes: number;
   users: number;
 }
@@ -39,8 +63,13 @@ export class TreeCache {
   }
 
   /** Calls at the same time share one `fill`. Nobody gets a folder whose `fill` has not succeeded. */
-  async use<T>(key: string, fill: Fill, use: (directory: string) => Promise<T>): Promise<T> {
-    const tree = this.#trees.get(key) ?? { name: String(this.#count++), bytes: 0, users: 0 };
+  async use<T>(
+    { repository, commit }: { readonly repository: string; readonly commit: string },
+    fill: Fill,
+    use: (directory: string) => Promise<T>,
+  ): Promise<T> {
+    const key = `${repository} ${commit}`;
+    const tree = this.#trees.get(key) ?? { name: String(this.#count++), repository, bytes: 0, users: 0 };
     this.#trees.delete(key);
     this.#trees.set(key, tree);
     tree.users += 1;
@@ -64,7 +93,13 @@ export class TreeCache {
       const root = await this.#opening;
       directory = join(root, tree.name);
       await mkdir(directory, { mode: 0o700 });
-      await fill({ directory, reserve: (bytes) => this.#reserve(root, tree, bytes) });
+      const entries = await fill({
+        directory,
+        reserve: (bytes) => this.#reserve(root, tree, bytes),
+        related: () => this.#related(tree),
+        keeping: (trees, use) => this.#keeping(trees, use),
+      });
+      tree.content = { directory, entries };
       return directory;
     } catch (error) {
       this.#trees.delete(key);
@@ -74,7 +109,27 @@ export class TreeCache {
     }
   }
 
+  #related({ repository }: Tree): readonly CachedTree[] {
+    const ofRepository = [...this.#trees.values()].filter((other) => other.repository === repository);
+    return ofRepository
+      .flatMap(({ content }) => content ?? [])
+      .slice(-maxRelated)
+      .reverse();
+  }
+
+  async #keeping<T>(wanted: readonly CachedTree[], use: () => Promise<T>): Promise<T | null> {
+    const trees = [...this.#trees.values()].filter(({ content }) => content !== undefined && wanted.includes(content));
+    if (trees.length < wanted.length) return null;
+    for (const tree of trees) tree.users += 1;
+    try {
+      return await use();
+    } finally {
+      for (const tree of trees) tree.users -= 1;
+    }
+  }
+
   async #reserve(root: string, tree: Tree, bytes: number): Promise<void> {
+    tree.bytes = 0;
     const sum = (trees: readonly Tree[]) => trees.reduce((all, cached) => all + cached.bytes, bytes);
     if (sum([...this.#trees.values()].filter(({ users }) => users > 0)) > this.#maxBytes)
       throw new Refused(refuse("busy", "The cache of repositories is full.", "Try again in a moment."));
@@ -83,7 +138,7 @@ export class TreeCache {
       if (sum([...this.#trees.values()]) <= this.#maxBytes) break;
       if (cached.users === 0 && this.#trees.delete(key)) evicted.push(cached);
     }
-    tree.bytes += bytes;
+    tree.bytes = bytes;
     for (const { name } of evicted) await remove(join(root, name));
   }
 
