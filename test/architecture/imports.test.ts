@@ -66,6 +66,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(systems.map(({ name }) => [`integrations/${name}`, system])),
   // It finds the series of a workload by the names of its pods.
   "integrations/prometheus": [...system, "kubernetes"],
+  // A cloud's registry takes the bot's identity in that cloud.
+  "integrations/helm-repositories": [...system, "integrations/cloud"],
   // It writes manifests as YAML.
   "integrations/dataos": [...system, "kubernetes"],
   // It shares the protocol with the kit.

@@ -176,6 +176,7 @@ export const slowFiles: readonly string[] = [
   "test/integrations/github-actions/actions.test.ts",
   "test/integrations/github/target.test.ts",
   "test/integrations/helm-repositories/charts.test.ts",
+  "test/integrations/helm-repositories/cloud-sign-in.test.ts",
   "test/integrations/kubernetes/cache.test.ts",
   "test/integrations/kubernetes/exec-plugins.test.ts",
   "test/integrations/kubernetes/recent-changes.test.ts",

@@ -1,4 +1,4 @@
-// Fakes on loopback for STS, AWS's sign-in portal, Pod Identity, the three metadata services, Google's OAuth and Entra ID.
+// Fakes on loopback for STS, ECR's API, AWS's sign-in portal, Pod Identity, the three metadata services, Google's OAuth and Entra ID.
 // Until the test ends, this process has no cloud's variables or files but these, and may dial nothing else.
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -134,6 +134,11 @@ function answerTo(calls: readonly CloudCall[]): readonly [number, object | strin
       200,
       `<${action}Response><${action}Result><Credentials>${xml.join("")}</Credentials></${action}Result></${action}Response>`,
     ];
+  }
+  if (headers["x-amz-target"] === "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken") {
+    const number = calls.filter((one) => one.headers["x-amz-target"] === headers["x-amz-target"]).length;
+    const data = { authorizationToken: btoa(`AWS:ecr-password-${number}`), expiresAt: Date.now() / 1000 + 43_200 };
+    return [200, { authorizationData: [data] }];
   }
   const ofAgent = (role: string) => ({ ...keysOf(role), Token: "session", Expiration: inAnHour.toISOString() });
   if (path === "/v1/credentials") return [200, ofAgent("pod")];

@@ -5,6 +5,7 @@ import type { Manifests } from "./manifests.ts";
 
 export interface ChartVersion {
   readonly name: string;
+  /** For a registry, it may be the digest of the chart's manifest. */
   readonly version: string;
 }
 
@@ -39,3 +40,4 @@ export interface ChartRepository extends ChartSource {
 /** Names and versions are checked strictly, because they become parts of URLs. */
 export const isChartName = (text: string): boolean => /^[A-Za-z0-9][\w.-]{0,127}$/.test(text);
 export const isChartVersion = (text: string): boolean => /^v?\d[\w.+-]{0,127}$/.test(text);
+export const isDigest = (text: string): boolean => /^sha256:[0-9a-f]{64}$/.test(text);

@@ -109,7 +109,7 @@ function parseErrorCode(text: string): string {
   const code =
     /\b(AADSTS\d{4,9})\b/.exec(text) ??
     /<Code>([A-Za-z]{1,40})<\/Code>/.exec(text) ??
-    /"(?:error|status)":\s*"([A-Za-z_]{1,40})"/.exec(text);
+    /"(?:error|status|__type)":\s*"([A-Za-z_]{1,40})"/.exec(text);
   return code === null ? "" : ` (${code[1]})`;
 }
 

@@ -52,7 +52,7 @@ async function presignedToken(
   return `k8s-aws-v1.${Buffer.from(`${url.origin}/?${pairs.join("&")}`).toString("base64url")}`;
 }
 
-function regionDomain(region: string): string {
+export function regionDomain(region: string): string {
   if (region.startsWith("cn-")) return "amazonaws.com.cn";
   return region.startsWith("eusc-") ? "amazonaws.eu" : "amazonaws.com";
 }

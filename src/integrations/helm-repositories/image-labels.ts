@@ -2,7 +2,7 @@
 
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import type { ImageVersion } from "../../core/ports/chart-repositories.ts";
+import { type ImageVersion, isDigest } from "../../core/ports/chart-repositories.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { download } from "./download.ts";
@@ -32,7 +32,7 @@ export async function imageLabels(
   if (isRefusal(session) || session.answer.refusal !== null) return {};
   const fetchDescriptor = async (folder: string, descriptor: Json | undefined): Promise<Json | undefined> => {
     const digest = textAt(descriptor, "digest");
-    if (!/^sha256:[0-9a-f]{64}$/.test(digest)) return undefined;
+    if (!isDigest(digest)) return undefined;
     const answer = await download(api, registryUrl(`${folder}/${digest}`), { ...ask, as: session.as });
     return isRefusal(answer) || answer.refusal !== null ? undefined : tryJson(answer.bytes.toString());
   };

@@ -57,6 +57,7 @@ function extractEntry(text: string, { name, version }: ChartVersion): string | n
 
 /** Descriptions and annotations are most of an entry, and may hold anything. */
 function keepNeededKeys(item: string, depth: number): string {
+  if (item.startsWith("{")) return item;
   const indent = " ".repeat(depth);
   const keys = item.split(new RegExp(`\\n${indent}(?=[\\w"'])`));
   return keys.filter((key) => /^["']?(?:version|digest|urls)["']?:/.test(key)).join(`\n${indent}`);

@@ -2,7 +2,7 @@
 
 import { listAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import type { ChartArchive, ChartVersion } from "../../core/ports/chart-repositories.ts";
+import { type ChartArchive, type ChartVersion, isDigest } from "../../core/ports/chart-repositories.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
 import { download, hasSafeProtocol, maxArchiveBytes, verifyArchive } from "./download.ts";
@@ -29,12 +29,16 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
   const { answer, as, isHidden } = session;
   if (answer.status === 404 || isHidden) return null;
   if (answer.refusal !== null) return answer.refusal;
+  const manifest = verifyArchive(api, chart, {
+    bytes: answer.bytes,
+    listed: isDigest(chart.version) ? chart.version : "",
+  });
+  if (isRefusal(manifest)) return manifest;
   const [layer, ...others] = listAt(tryJson(answer.bytes.toString()), "layers").filter((entry) =>
     chartLayers.includes(textAt(entry, "mediaType")),
   );
   const listed = textAt(layer, "digest");
-  if (others.length > 0 || !/^sha256:[0-9a-f]{64}$/.test(listed))
-    return api.message(`${chart.name}:${chart.version} is not a Helm chart`);
+  if (others.length > 0 || !isDigest(listed)) return api.message(`${chart.name}:${chart.version} is not a Helm chart`);
   const blob = await download(api, registryUrl(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
   if (isRefusal(blob)) return blob;
   return blob.refusal ?? verifyArchive(api, chart, { bytes: blob.bytes, listed });

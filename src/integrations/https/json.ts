@@ -158,6 +158,11 @@ export class JsonApi {
     });
   }
 
+  /** The same server with another authenticator, which may build on the configured one. */
+  withAuthenticator(make: (configured: Authenticator | undefined) => Authenticator): JsonApi {
+    return new JsonApi({ ...this.#settings, authenticator: make(this.#settings.authenticator) });
+  }
+
   /** The same server with further headers on every call. */
   withHeaders(headers: Readonly<Record<string, string>>): JsonApi {
     return new JsonApi({ ...this.#settings, headers: { ...this.#settings.headers, ...headers } });

@@ -192,6 +192,7 @@ test("an index is read in each layout, also beside megabytes of other charts", a
     asHelm.replaceAll("\n", "\r\n"),
     JSON.stringify(index),
     flow,
+    `entries:\n  shop:\n${entries.shop.map((one) => `    - ${JSON.stringify(one)}\n`).join("")}`,
   ]) {
     assert.deepEqual(await findEntry(text, metadata, manifests), { url: "shop-1.0.0.tgz", digest: "of-1.0.0" });
     for (const absent of [
