@@ -42,6 +42,8 @@ export interface GitTestEnvOptions extends TestEnvOptions {
   readonly apps?: readonly JsonObject[];
   /** Called when the host has handled a call, before its answer is sent. */
   readonly onAnswer?: (answer: FakeSystemAnswer) => void;
+  /** Gives the plain manifests that Argo CD deploys for a commit's files. By default they are those files. */
+  readonly build?: (files: ReadonlyMap<string, string>) => ReadonlyMap<string, string>;
   /** Further keys of the repository in the configuration. */
   readonly settings?: JsonObject;
 }
@@ -93,7 +95,9 @@ export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = 
   for (const object of [...definitions, ...surroundings, ...appRights("countersign:bots", ["patch"])])
     objects.put(object);
   for (const app of apps) objects.put({ ...app, operation: { sync: { revision: repository.get("main").id } } });
-  const argo = await startArgo(testEnv, hasWebhook ? hostedFrom(repository) : withoutWebhook(hostedFrom(repository)));
+  const plain = hostedFrom(repository);
+  const hosted = { ...plain, filesAt: (id: string) => options.build?.(plain.filesAt(id)) ?? plain.filesAt(id) };
+  const argo = await startArgo(testEnv, hasWebhook ? hosted : withoutWebhook(hosted));
   stopArgo = argo.stop;
 
   const app = (name = "coupons") => objects.get({ kind: "Application", namespace: appsNamespace, name }) ?? {};

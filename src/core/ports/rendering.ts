@@ -35,6 +35,8 @@ export interface RenderInput {
   readonly path: string;
   /** `folder`: every file in it counts, even a new one. `defaults`: a chart's own values.yaml. */
   readonly role: "manifest" | "kustomization" | "patch" | "values" | "defaults" | "folder" | "other";
+  /** For the values of a chart that Kustomize renders: the folder of the kustomization that has the chart. */
+  readonly namedBy?: string;
 }
 
 export interface Renderer {

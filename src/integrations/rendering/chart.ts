@@ -1,7 +1,7 @@
 // Collects the files of a chart, with the dependencies that `helm dependency build` would add.
 import { posix } from "node:path";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { isChartVersion } from "../../core/ports/chart-repositories.ts";
+import { isChartVersion, isDigest } from "../../core/ports/chart-repositories.ts";
 import { type Files, joinInside } from "./files.ts";
 import { addCopy, type Copies } from "./program.ts";
 import { cannotRender } from "./refused.ts";
@@ -40,17 +40,17 @@ export async function copyChart(work: Work, chart: ChartFolder): Promise<Copies>
   return copies;
 }
 
-/** For a range, returns the version that Chart.lock or the app's controller has already chosen. */
+/** For a range, returns the version or the digest that Chart.lock or the app's controller has already chosen. */
 export function exactVersion(name: string, requested: string, chosen: string): string {
   const version = [requested, chosen].find(
-    (candidate) => /^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(candidate) && isChartVersion(candidate),
+    (candidate) => isDigest(candidate) || (/^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(candidate) && isChartVersion(candidate)),
   );
   if (version !== undefined) return version;
   const why = `chart ${name} has the range “${requested}”, and nothing says which version is in use`;
   throw cannotRender(why, "Name an exact version, or commit the Chart.lock.");
 }
 
-async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies; to: string }): Promise<void> {
+export async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies; to: string }): Promise<void> {
   const { files, folder, isIgnored } = chart;
   await files.use(posix.join(folder, "values.yaml"), "defaults");
   await files.use(folder, "folder");

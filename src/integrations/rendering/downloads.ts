@@ -8,7 +8,7 @@ import { listFiles } from "../kubernetes/helm/archive.ts";
 import { makeCache } from "./cache.ts";
 import { createFiles, type Files, memoryStorage } from "./files.ts";
 import { cannotRender, orThrow } from "./refused.ts";
-import { allowedAddress, download } from "./remote.ts";
+import { allowedAddress, allowedUrl, download } from "./remote.ts";
 
 interface ChartLocation extends ChartVersion {
   /** The URL of the chart's repository, or the path above the chart in a registry. */
@@ -22,6 +22,8 @@ type Remote =
 export interface Downloads {
   chart(chart: ChartLocation, cluster: string): Promise<Buffer>;
   remote(address: string, allowed: readonly string[]): Promise<Remote>;
+  /** For an address that can only be a file, whatever its name: a patch, a schema, a values file. */
+  file(address: string, allowed: readonly string[]): Promise<Buffer>;
 }
 
 export interface DownloadParts {
@@ -35,6 +37,9 @@ const maxKept = 8;
 
 /** Argo CD writes a registry without `oci://`. */
 const withoutScheme = (url: string): string => url.replace(/^oci:\/\//, "").replace(/\/+$/, "");
+
+/** In an index, Helm takes v1.2.3 for 1.2.3, and the other way round. */
+const otherSpelling = (version: string): string => (version.startsWith("v") ? version.slice(1) : `v${version}`);
 
 export function openDownloads({ clock, chartRepositories }: DownloadParts, manifests: Manifests): Downloads {
   const cache = makeCache<Buffer>(maxKept);
@@ -51,11 +56,17 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
           `The bot's admin must add it to ${chartSystem} in the configuration: see docs/use/delivery/helm.md.`,
         );
       return cached(`${url} ${name} ${version}`, async () => {
-        const archive = orThrow(await repository.fetch({ name, version }, manifests));
+        const fetch = async (listed: string) => orThrow(await repository.fetch({ name, version: listed }, manifests));
+        const isIndexed = /^https?:/.test(repository.url ?? "");
+        const archive = (await fetch(version)) ?? (isIndexed ? await fetch(otherSpelling(version)) : null);
         if (archive === null)
           throw cannotRender(`Helm repository ${repository.name} has no version ${version} of chart ${name}`);
         return Buffer.from(archive.bytes);
       });
+    },
+    async file(text, allowed) {
+      const { href } = allowedUrl(text, allowed);
+      return cached(href, () => download({ urls: [href], folder: null }, allowed));
     },
     async remote(text, allowed) {
       const address = allowedAddress(text, allowed);

@@ -5,14 +5,19 @@ import { withoutFileSecrets } from "../../core/secrets/secrets.ts";
 const holdsSecrets = /\bkind["']?\s*:\s*["']?Secret\b|\bstringData\b|\bsecretGenerator\b/;
 const isManifest = /\bapiVersion["']?\s*:/;
 /** These files of a chart hold no values. Their words also appear in Helm's own messages. */
-const holdsNoValues = /^chart\/.*(?:\btemplates\/|(?:\.tgz|\.md|\.lock|\.helmignore|LICENSE)$)/;
+const holdsNoValues = /^(?:chart|helm-charts)\/.*(?:\btemplates\/|(?:\.tgz|\.md|\.lock|\.helmignore|LICENSE)$)/;
 const harmlessLine = /^[\s-]*(?:apiVersion|kind|name|namespace|type):[^{,]*$/;
 const word = /[^\s"'`{}[\],:=\\]{4,}/g;
+/** kustomize appends it to Helm's error. It has only the bot's temporary paths. */
+const helmCommandLine = /\s*(?:Use --debug flag[^\n]*\s*)?: unable to run: '.*/s;
 const maxScannedCharacters = 1_000_000;
 
 export async function safeError(error: string, files: ReadonlyMap<string, string | Buffer>): Promise<string> {
   // Go prints a non-text value as a list of bytes, and the YAML parser quotes a value's start.
-  let excerpt = error.slice(0, 5_000).replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
+  let excerpt = error
+    .slice(0, 5_000)
+    .replace(helmCommandLine, "")
+    .replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
   const pause = timeSlices();
   for (const [name, data] of files) {
     if (holdsNoValues.test(name)) continue;

@@ -24,7 +24,7 @@ export interface Files {
   read(file: string): Promise<Buffer>;
   text(file: string): Promise<string>;
   /** Records that the render depends on the path, if it exists. */
-  use(path: string, role: RenderInput["role"]): Promise<void>;
+  use(path: string, role: RenderInput["role"], namedBy?: string): Promise<void>;
 }
 
 const maxFileBytes = 30_000_000;
@@ -102,9 +102,9 @@ export function createFiles(storage: Storage, { edited, used }: Overlay = {}): F
       if (typeof text !== "string") throw cannotRender(`${file} ${text.message}`);
       return text;
     },
-    async use(path, role) {
+    async use(path, role, namedBy) {
       const found = await find(storage, path, maxLinks);
-      if (found !== null) used?.({ path: found.path, role });
+      if (found !== null) used?.({ path: found.path, role, ...(namedBy !== undefined && { namedBy }) });
     },
   };
 }

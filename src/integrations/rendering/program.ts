@@ -1,24 +1,17 @@
 // Runs `kustomize` or `helm` on a copy of the inputs, with nothing of the bot's environment, and within limits.
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { safeError } from "./error-text.ts";
+import { execute, type ProgramLimits } from "./execute.ts";
 import { cannotRender } from "./refused.ts";
 
 export type Program = "kustomize" | "helm";
 /** File contents by their paths in the program's working directory. */
 export type Copies = Map<string, string | Buffer>;
 export type RunProgram = (program: Program, args: readonly string[], files: Copies) => Promise<string>;
-
-export interface ProgramLimits {
-  readonly withinMs: number;
-  readonly outputBytes: number;
-  /** This limit is enforced only on systems with /proc. */
-  readonly memoryBytes: number;
-}
 
 const defaultLimits: ProgramLimits = { withinMs: 120_000, outputBytes: 50_000_000, memoryBytes: 1_000_000_000 };
 const maxCopiedBytes = 100_000_000;
@@ -27,6 +20,13 @@ const prefix = "countersign-render-";
 export function findProgram(program: Program, searchPath: string): string | null {
   const files = searchPath.split(delimiter).map((directory) => join(directory, program));
   return files.find((file) => isAbsolute(file) && existsSync(file)) ?? null;
+}
+
+function requireProgram(program: Program, searchPath: string): string {
+  const path = findProgram(program, searchPath);
+  if (path !== null) return path;
+  const hint = `The bot's admin must install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`;
+  throw cannotRender(`the ${program} program is not on its PATH`, hint);
 }
 
 export function addCopy(files: Copies, path: string, data: string | Buffer): void {
@@ -42,10 +42,12 @@ export function programRunner(searchPath: string, overrides: Partial<ProgramLimi
   const runLimited = limitConcurrency(Math.min(availableParallelism(), 4));
   return (program, args, files) =>
     runLimited(async () => {
-      const path = findProgram(program, searchPath);
-      const installHint = `The bot's admin must install ${program}, or use the bot's image: see docs/use/delivery/rendering.md.`;
-      if (path === null) throw cannotRender(`the ${program} program is not on its PATH`, installHint);
-      const { output, error } = await withTempFolder(files, (home) => execute(path, args, { ...limits, home }));
+      const path = requireProgram(program, searchPath);
+      // The programs have no PATH.
+      const helm = args.includes("--enable-helm") ? [`--helm-command=${requireProgram("helm", searchPath)}`] : [];
+      const { output, error } = await withTempFolder(files, (home) =>
+        execute(path, [...args, ...helm], { ...limits, home }),
+      );
       if (error === null) return output;
       throw cannotRender(
         `${program} failed: ${await safeError(error, files)}`,
@@ -100,31 +102,4 @@ function isAlive(pid: number): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code !== "ESRCH";
   }
-}
-
-function execute(
-  program: string,
-  args: readonly string[],
-  { home, withinMs, outputBytes, memoryBytes }: ProgramLimits & { readonly home: string },
-): Promise<{ readonly output: string; readonly error: string | null }> {
-  const env = { HOME: home, TMPDIR: home, HELM_NO_PLUGINS: "1" };
-  const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: outputBytes } as const;
-  return new Promise((resolve) => {
-    let killReason = `it took more than ${withinMs / 1_000} s`;
-    const child = execFile(program, args, options, (failure, output, errors) => {
-      clearInterval(memoryTimer);
-      if (failure?.code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER")
-        killReason = `it printed more than ${outputBytes / 1e6} MB`;
-      const errorText = /^Error: (.*)/ms.exec(errors)?.[1]?.replaceAll(`${home}/`, "");
-      const error = child.killed ? killReason : (errorText ?? `it ended with ${failure?.signal ?? failure?.code}`);
-      resolve({ output, error: failure === null ? null : error });
-    });
-    child.stdin?.on("error", () => undefined).end();
-    const memoryTimer = setInterval(async () => {
-      const status = await readFile(`/proc/${child.pid}/status`, "utf8").catch(() => "");
-      if (Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0) * 1_024 <= memoryBytes) return;
-      killReason = `it needed more than ${memoryBytes / 1e6} MB of memory`;
-      child.kill("SIGKILL");
-    }, 100);
-  });
 }

@@ -14,8 +14,7 @@ export interface RemoteAddress {
 const maxBytes = 30_000_000;
 const maxRedirects = 5;
 
-/** Splits an address as kustomize does: internal/git/repospec.go. */
-export function allowedAddress(address: string, allowed: readonly string[]): RemoteAddress {
+export function allowedUrl(address: string, allowed: readonly string[]): URL {
   const normalized = address.replace(/^git::/, "").replace(/^github\.com\//, "https://$&");
   if (!isAllowed(normalized, allowed))
     throw cannotRender(
@@ -24,6 +23,12 @@ export function allowedAddress(address: string, allowed: readonly string[]): Rem
     );
   const url = URL.parse(normalized);
   if (url === null || !/^https?:$/.test(url.protocol)) throw unsupported(`${address}, which is no address of https`);
+  return url;
+}
+
+/** Splits an address as kustomize does: internal/git/repospec.go. */
+export function allowedAddress(address: string, allowed: readonly string[]): RemoteAddress {
+  const url = allowedUrl(address, allowed);
   if (/\.(?:ya?ml|json)$/.test(url.pathname)) return { urls: [url.href], folder: null };
   const [, repository, folder = ""] =
     /^(\/.+?)(?:\.git(?:\/|$)|\/\/)(.*)$/.exec(url.pathname) ?? /^(\/[^/]+\/[^/]+)(.*)$/.exec(url.pathname) ?? [];

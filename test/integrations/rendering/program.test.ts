@@ -5,7 +5,8 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { type ProgramLimits, programRunner } from "../../../src/integrations/rendering/program.ts";
+import type { ProgramLimits } from "../../../src/integrations/rendering/execute.ts";
+import { programRunner } from "../../../src/integrations/rendering/program.ts";
 import { treeOf } from "./jobs.ts";
 
 function run(t: TestContext, script: string, limits: Partial<ProgramLimits> = {}, files = {}): Promise<string> {
@@ -28,6 +29,13 @@ test("Guarantee (git): a render ends at its limits of time, output and memory", 
   await assert.rejects(run(t, "exec yes", { outputBytes: 10_000 }), /it printed more than 0.01 MB/);
   if (process.platform === "linux")
     await assert.rejects(run(t, "exec sleep 600", { memoryBytes: 1_000 }), /MB of memory/);
+});
+
+test("Guarantee (git): the limits of time and memory also end a program's children, such as kustomize's Helm", async (t) => {
+  // The run ends only when the child no longer holds the output open.
+  await assert.rejects(run(t, "sleep 600 & wait", { withinMs: 50 }), /it took more than 0.05 s/);
+  const child = `"${process.execPath}" -e "setTimeout(() => {}, 600_000)" & wait`;
+  if (process.platform === "linux") await assert.rejects(run(t, child, { memoryBytes: 15_000_000 }), /15 MB of memory/);
 });
 
 test("Guarantee (git): a failed render quotes no secret of the repository", async (t) => {

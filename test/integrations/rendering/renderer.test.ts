@@ -100,9 +100,9 @@ test("the inputs of a kustomization go from the overlay to the base, and follow 
     "patch prod/second.yaml",
     "patch prod/first.yaml",
     "other prod/settings.txt",
+    "values prod/redis.yaml",
     "kustomization base/kustomization.yml",
     "manifest base/web.yaml",
-    "values prod/redis.yaml",
   ]);
   assert.equal(
     await renderer.inputs(jobOf(argo({ path: "prod" }), tree)),
@@ -181,13 +181,25 @@ const everyField = (reference: string): readonly JsonObject[] => [
     [{ files: [`key=${reference}`] }, { envs: [reference] }, { env: reference }].map((one) => ({ [key]: [one] })),
   ),
   { openapi: { path: reference } },
+  ...[{ valuesFile: reference }, { additionalValuesFiles: [reference] }, { ValuesFile: reference }].map((values) => ({
+    helmGlobals: { chartHome: ".." },
+    helmCharts: [{ name: "chart", ...values }],
+  })),
+  ...[
+    { kind: "PatchJson6902Transformer", path: reference },
+    { kind: "PatchStrategicMergeTransformer", paths: [reference] },
+    { kind: "ReplacementTransformer", replacements: [{ path: reference }] },
+    { kind: "ReplacementTransformer", replacements: [{ Path: reference }] },
+    { kind: "ConfigMapGenerator", files: [reference] },
+    { kind: "HelmChartInflationGenerator", chartHome: "..", name: "chart", valuesFile: reference },
+  ].map((plugin) => ({ generators: [stringify({ apiVersion: "builtin", ...plugin })] })),
   { Resources: [reference] },
   { transformers: [stringify({ apiVersion: "builtin", kind: "PatchTransformer", path: reference })] },
 ];
 
 test("Guarantee (git): no path or link in a repository makes a render read a file outside it", async (t) => {
   const outside = treeOf(t, { "secret.yaml": configMap("secret") }).directory;
-  const says = /leads out of the repository|does not support “(Path|Resources)”/;
+  const says = /leads out of the repository|does not support “(Path|Resources|ValuesFile)”/;
   const tree = treeOf(t, {
     ...chart,
     ...withKustomization({}),
@@ -215,7 +227,7 @@ test("Guarantee (git): no path or link in a repository makes a render read a fil
 });
 
 test("Guarantee (git): a render loads no remote base or file that the repository's settings do not allow", async (t) => {
-  const tree = treeOf(t, { ...withKustomization({ resources: ["../base"] }), "base/kustomization.yaml": "" });
+  const tree = treeOf(t, { ...chart, ...withKustomization({ resources: ["../base"] }), "base/kustomization.yaml": "" });
   const server = await serveFiles(t);
   const job = jobOf(argo({ path: "app" }), { ...tree, allowedRemotes: [`${server.url}/acme`] });
   const render = (content: JsonObject) =>
@@ -247,12 +259,12 @@ test("Guarantee (git): what the bot can't render as the controller would is refu
     [app, { "app/main.jsonnet": "{}" }, /Jsonnet/],
     [app, { "app/loop.yaml": "-> loop.yaml" }, /leads in a circle/],
     [app, withKustomization({ generators: [plugin] }), /the plugin ksops/],
-    [app, withKustomization({ generators: [inflator] }), /HelmChartInflationGenerator/],
-    [app, withKustomization({ helmCharts: [{ name: "a" }] }), /“helmCharts”/],
+    [app, withKustomization({ generators: [inflator] }), /has no “repo”, and there is no folder/],
+    [fluxKustomization({ path: "app" }), withKustomization({ helmCharts: [{ name: "a" }] }), /Flux does not render/],
     [argo({ path: "app", kustomize: { version: "v3" } }), withKustomization({}), /“version”/],
     [inChart({ future: true }), {}, /“future”/],
     [inChart({ valueFiles: ["secrets://values.yaml"] }), {}, /as a values file/],
-    [inChart({ parameters: [{ name: "tag", value: "$ARGOCD_APP_REVISION" }] }), {}, /ARGOCD_APP_REVISION/],
+    [inChart({ valueFiles: ["{a,b}/*.yaml"] }), {}, /the pattern/],
     [inChart({ releaseName: "--post-renderer=sh" }), {}, /not a valid name/],
     [
       argo({ repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0" }),
@@ -268,6 +280,48 @@ test("Guarantee (git): what the bot can't render as the controller would is refu
   ];
   for (const [one, files, says] of cases)
     assertRefused(await renderer.render(jobOf(one, treeOf(t, { ...chart, ...files }))), says);
+});
+
+test("Guarantee (git): no field of helmCharts becomes a flag of Helm, an address or a path outside the repository", async (t) => {
+  const tree = treeOf(t, { ...chart, ...withKustomization({}), "base/kustomization.yaml": "" });
+  const entry = (more: JsonObject) => ({ helmGlobals: { chartHome: ".." }, helmCharts: [{ name: "chart", ...more }] });
+  const cases: readonly (readonly [JsonObject, RegExp])[] = [
+    ...["releaseName", "namespace", "kubeVersion"].map(
+      (field) => [entry({ [field]: "--debug" }), new RegExp(`not a valid ${field}`)] as const,
+    ),
+    [entry({ apiVersions: ["v1", "--debug"] }), /not a valid apiVersions/],
+    [entry({ nameTemplate: '{{ env "HOME" }}' }), /not a valid nameTemplate/],
+    [entry({ extraArgs: ["--debug"] }), /“extraArgs”/],
+    [{ namespace: "--debug", resources: ["../base"] }, /not a valid namespace/],
+    [entry({ name: "../chart" }), /leads out of the repository/],
+    [{ ...entry({}), helmGlobals: { chartHome: tree.directory } }, /leads out of the repository/],
+    [entry({ name: "--debug", repo: "https://127.0.0.1:1", version: "1.0.0" }), /no configured chart repository/],
+    [entry({ name: "web", repo: "oci://127.0.0.1:1", version: "1.0.0" }), /no configured chart repository/],
+    [entry({ name: "web", repo: "oci://127.0.0.1:1" }), /the range “\*”/],
+    [{ helmChartInflationGenerator: [{ chartName: "chart" }] }, /“helmChartInflationGenerator”/],
+  ];
+  for (const [content, says] of cases) {
+    const edited = new Map(
+      Object.entries({ app: content, base: entry({}) }).map(([folder, one]) => [
+        `${folder}/kustomization.yaml`,
+        stringify(one),
+      ]),
+    );
+    assertRefused(await renderer.render({ ...jobOf(argo({ path: "app" }), tree), edited }), says);
+  }
+});
+
+test("patterns give the values files in Argo CD's order, and a file that is named keeps its own place", async (t) => {
+  const names = ["a.yaml", "z.yaml", "last.yaml", "eu/b.yaml", "eu/notes.txt", "x1.yml", "x2.yml"];
+  const tree = treeOf(t, { ...chart, ...Object.fromEntries(names.map((name) => [`envs/${name}`, ""])) });
+  const valueFiles = ["../envs/**/*.yaml", "/envs/x[!1].y?l", "../envs/last.yaml"];
+  const roles = rolesOf(await renderer.inputs(jobOf(argo({ path: "chart", helm: { valueFiles } }), tree)));
+  assert.deepEqual(
+    roles.filter((role) => role.startsWith("values")).toReversed(),
+    ["a.yaml", "z.yaml", "eu/b.yaml", "x2.yml", "last.yaml"].map((name) => `values envs/${name}`),
+  );
+  const unmatched = argo({ path: "chart", helm: { valueFiles: ["none-*.yaml"] } });
+  assertRefused(await renderer.render(jobOf(unmatched, tree)), /no values file matches chart\/none-\*\.yaml/);
 });
 
 test("a missing program is refused with what to install", async (t) => {

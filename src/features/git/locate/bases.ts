@@ -6,6 +6,8 @@ import { appFolders, isWithin, listFiles, pathsNamedBy } from "./readers.ts";
 import { readInTree } from "./sources.ts";
 
 const baseFolderPattern = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
+/** A variable or a pattern may name the file. */
+const isNamedIndirectly = /ARGOCD_|"valueFiles":\[[^\]]*[*?[]/;
 const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
 
 /** Outside the app's folder, only an overlay that no other kustomization includes is the app's own. */
@@ -32,7 +34,8 @@ export async function makeBaseFileTest(
   return ({ path, role }) => {
     if (role === "defaults") return false;
     // A values file that the app does not name is the target of a link.
-    if (role === "values") return !namedPaths.includes(path) && !JSON.stringify(app.object.spec).includes("ARGOCD_");
+    if (role === "values")
+      return !namedPaths.includes(path) && !isNamedIndirectly.test(JSON.stringify(app.object.spec));
     if (folderOf(path) !== undefined) return isInnerBase({ path, role }) && isIncluded(path);
     const isInOverlay = overlays.some((folder) => isWithin(path, folder)) && !isNamedBase(path);
     return !isInOverlay || role === "manifest" || included.has(path) || included.has(dirname(path));

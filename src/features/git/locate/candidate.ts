@@ -11,7 +11,7 @@ import type { Source } from "./sources.ts";
 import type { Search } from "./wanted.ts";
 
 /** A file that the app or its parent reads. */
-export interface Input extends Source {
+export interface Input extends Source, Pick<RenderInput, "namedBy"> {
   readonly role: RenderInput["role"];
   readonly isParents: boolean;
   /** Whether it is a base that other environments may use, including ones that the bot does not know. */

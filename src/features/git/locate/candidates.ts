@@ -8,6 +8,7 @@ import { parseImage } from "../../../kubernetes/locate/image.ts";
 import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { withOldType } from "../../../kubernetes/locate/matches.ts";
 import type { Candidate, Input } from "./candidate.ts";
+import { chartEntryCandidates, withoutChartEntries } from "./chart-entries.ts";
 import { helmCandidates, markParentBases } from "./helm-layers.ts";
 import { findMatchingObjects, findObjects, inPlaceCandidates, isFromVariable, type WrittenObject } from "./in-place.ts";
 import { generatorCandidates, imageEntryCandidates, kustomizeOverrides } from "./kustomize.ts";
@@ -34,7 +35,8 @@ export function findCandidates(inputs: readonly Input[], goal: Goal, search: Sea
   return [
     ...generated,
     ...[...specs, ...kustomizations].flatMap((written) => imageEntryCandidates(written, goal)),
-    ...helmCandidates(inputs, definitions, goal),
+    ...helmCandidates(withoutChartEntries(inputs), definitions, goal),
+    ...chartEntryCandidates(inputs, goal),
     ...inPlaceCandidates(markParentBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : [...kustomizeOverrides(kustomizations, goal), ...patches]),
   ].toSorted(byNarrowness);

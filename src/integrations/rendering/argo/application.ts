@@ -13,6 +13,7 @@ import { blockRender, findTree, textsAt, type Work } from "../work.ts";
 import { renderDirectory } from "./directory.ts";
 import { renderHelm } from "./helm.ts";
 import { renderKustomize } from "./kustomize.ts";
+import { renderForAnyRevision } from "./revision.ts";
 import { instanceName, type Source, sourceTree } from "./source.ts";
 
 const specFields = "source sources destination project syncPolicy ignoreDifferences info revisionHistoryLimit";
@@ -35,14 +36,17 @@ export async function renderApplication(work: Work): Promise<readonly KubeObject
     const source = await openSource(work, spec, index);
     if (isJsonObject(source.spec.plugin)) throw unsupported("config management plugins");
     blockRender(work, checkKeys(source.spec, sourceFields, "the Application's source"));
-    rendered.unshift(await renderers[await detectTool(source)](work, source));
+    rendered.unshift(await renderForAnyRevision(work, source, renderers[await detectTool(source)]));
   }
   return keepLastDuplicate(withDefaultNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
 }
 
+/** Such an address includes the chart's name. Argo CD ignores `chart` beside it, and `path` is within the chart. */
+const isOci = (spec: JsonObject): boolean => textAt(spec, "repoURL").startsWith("oci://");
+
 async function openSource(work: Work, originalSpec: JsonObject, index: number): Promise<Source> {
-  const isChart = textAt(originalSpec, "chart") !== "";
-  const folder = isChart ? "." : joinInside(".", textAt(originalSpec, "path"));
+  const isChart = isOci(originalSpec) || textAt(originalSpec, "chart") !== "";
+  const folder = isChart && !isOci(originalSpec) ? "." : joinInside(".", textAt(originalSpec, "path"));
   const tree = isChart ? await loadChart(work, originalSpec, index) : findTree(work, ...sourceTree(originalSpec));
   const files = work.isRendering || (await tree?.find(folder))?.kind === "folder" ? tree : null;
   const names = [".argocd-source.yaml", `.argocd-source-${instanceName(work.job.app.object)}.yaml`];
@@ -65,7 +69,9 @@ async function openSource(work: Work, originalSpec: JsonObject, index: number): 
 
 async function loadChart(work: Work, spec: JsonObject, index: number): Promise<Files | null> {
   if (!work.isRendering) return null;
-  const [[url, revision], name] = [sourceTree(spec), textAt(spec, "chart")];
+  const [address, revision] = sourceTree(spec);
+  const whole = isOci(spec) ? address.replace(/\/+$/, "") : `${address}/${textAt(spec, "chart")}`;
+  const [, url = "", name = ""] = /^(.*)\/([^/]*)$/.exec(whole) ?? [];
   const sync = mapAt(work.job.app.object, "status", "sync");
   const isCurrent = textAt(argoSources(sync.comparedTo)[index], "targetRevision") === revision;
   const version = exactVersion(

@@ -3,13 +3,14 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { copyChart } from "../chart.ts";
-import { type Files, joinInside } from "../files.ts";
+import { createFiles, type Files, joinInside, memoryStorage } from "../files.ts";
 import { helmTemplate } from "../helm.ts";
 import { parseObjects } from "../objects.ts";
 import { addCopy } from "../program.ts";
-import { checkKeys, unsupported } from "../refused.ts";
+import { cannotRender, checkKeys, unsupported } from "../refused.ts";
 import { blockRender, findTree, textsAt, type Work } from "../work.ts";
-import { expandArgoVariables, type Source, sourceTree } from "./source.ts";
+import { capabilities, expandArgoVariables, type Source, sourceTree } from "./source.ts";
+import { expandPattern, isPattern } from "./value-patterns.ts";
 
 const fields = `valueFiles ignoreMissingValueFiles values valuesObject parameters fileParameters releaseName namespace
   version passCredentials kubeVersion apiVersions skipCrds skipTests skipSchemaValidation`;
@@ -21,7 +22,7 @@ interface FileLocation {
 
 export async function renderHelm(work: Work, source: Source): Promise<readonly KubeObject[]> {
   const { files, folder } = source;
-  const { app, cluster } = work.job;
+  const { app } = work.job;
   const settings = mapAt(source.spec, "helm");
   blockRender(work, checkKeys(settings, fields, "the Application's helm"));
   const setFiles = listAt(settings, "fileParameters").map((parameter) => ({
@@ -43,12 +44,10 @@ export async function renderHelm(work: Work, source: Source): Promise<readonly K
   const values: (string | Buffer)[] = [];
   for (const file of valueFiles) values.push(await file.files.read(file.path));
   values.push(settings.valuesObject ? JSON.stringify(settings.valuesObject) : textAt(settings, "values"));
-  const apiVersions = textsAt(settings, "apiVersions");
   const documents = await helmTemplate(work, {
     name: textAt(settings, "releaseName") || textAt(app.object, "metadata", "name"),
     namespace: textAt(settings, "namespace") || textAt(app.object, "spec", "destination", "namespace"),
-    kubeVersion: /\d+\.\d+(?:\.\d+)?/.exec(textAt(settings, "kubeVersion") || cluster.version)?.[0] ?? "",
-    apiVersions: apiVersions.length > 0 ? apiVersions : cluster.apiVersions,
+    ...capabilities(work, settings),
     copies,
     values,
     flags,
@@ -70,23 +69,41 @@ function parameterArgs(work: Work, source: Source): readonly string[] {
   });
 }
 
-/** A file that is listed twice keeps its first position. */
+/** A file that is listed twice keeps its first position. A pattern leaves out the files that are listed by name. */
 async function resolveValueFiles(work: Work, source: Source): Promise<readonly FileLocation[]> {
   const settings = mapAt(source.spec, "helm");
-  const found: FileLocation[] = [];
+  const mayBeMissing = settings.ignoreMissingValueFiles === true;
+  const listed: FileLocation[] = [];
   for (const text of textsAt(settings, "valueFiles")) {
+    const file = /^https?:/.test(text) ? await downloadFile(work, source, text) : locateFile(work, source, text);
+    if (file !== null) listed.push(file);
+  }
+  const isAmong = (all: readonly FileLocation[], file: FileLocation) =>
+    all.some(({ files, path }) => files === file.files && path === file.path);
+  const found: FileLocation[] = [];
+  for (const file of listed) {
     await work.step();
-    const file = locateFile(work, source, text);
-    if (file === null || found.some(({ files, path }) => files === file.files && path === file.path)) continue;
-    if (/[*?[]/.test(file.path)) throw unsupported(`the pattern “${text}” in valueFiles`);
-    if (settings.ignoreMissingValueFiles !== true || (await file.files.find(file.path)) !== null) found.push(file);
+    const { files, path } = file;
+    if (isPattern(path)) {
+      const matches = (await expandPattern(work, files, path)).map((match) => ({ files, path: match }));
+      if (matches.length === 0 && !mayBeMissing) blockRender(work, cannotRender(`no values file matches ${path}`));
+      found.push(...matches.filter((match) => !isAmong(listed, match) && !isAmong(found, match)));
+    } else if (!isAmong(found, file) && (!mayBeMissing || (await files.find(path)) !== null)) found.push(file);
   }
   return found;
 }
 
+/** Returns null while the inputs are being listed. */
+async function downloadFile(work: Work, source: Source, address: string): Promise<FileLocation | null> {
+  await work.step();
+  if (!work.isRendering) return null;
+  const data = await work.downloads.file(expandArgoVariables(work, source, address), work.job.trees[0].allowedRemotes);
+  return { files: createFiles(memoryStorage(new Map([["values.yaml", data]]))), path: "values.yaml" };
+}
+
 /** `$NAME/` means the root of the source with that `ref`, and `/` the root of this source. */
 function locateFile(work: Work, source: Source, text: string): FileLocation | null {
-  // This also covers helm-secrets, which marks the files that it decrypts with a URL scheme.
+  // helm-secrets marks the files that it decrypts with a URL scheme.
   if (/^[a-z][a-z\d+.-]*:/i.test(text)) throw unsupported(`the address ${text} as a values file`);
   const [first = "", ...rest] = text.split("/");
   const refSource = argoSources(work.job.app.object.spec).find(

@@ -6,7 +6,7 @@ import { kustomize, readKustomization } from "../kustomize.ts";
 import { parseObjects } from "../objects.ts";
 import { cannotRender, checkKeys, isEmpty } from "../refused.ts";
 import { blockRender, textsAt, type Work } from "../work.ts";
-import { expandArgoVariables, type Source } from "./source.ts";
+import { capabilities, expandArgoVariables, type Source } from "./source.ts";
 
 const fields = `namePrefix nameSuffix namespace images replicas patches components ignoreMissingComponents commonLabels
   forceCommonLabels labelWithoutSelector labelIncludeTemplates commonAnnotations forceCommonAnnotations
@@ -16,7 +16,12 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
   const { files, folder } = source;
   if (files === null) return [];
   const settings = mapAt(source.spec, "kustomize");
-  blockRender(work, checkKeys(settings, fields, "the Application's kustomize"));
+  const { version, ...others } = settings;
+  // It names one of Argo CD's programs. Older major versions order and patch objects differently.
+  blockRender(
+    work,
+    checkKeys(/^v?5\b/.test(String(version)) ? others : settings, fields, "the Application's kustomize"),
+  );
   const base = await readKustomization(work, files, folder);
   if (base === null) throw cannotRender(`${folder} has no kustomization.yaml`);
   const components = new Set(textsAt(base, "components"));
@@ -38,7 +43,10 @@ export async function renderKustomize(work: Work, source: Source): Promise<reado
     ...overrideReplicas(base, listAt(settings, "replicas")),
     ...overrideMetadata(base, settings, fill),
   };
-  return parseObjects(work, await kustomize(work, { files, folder, kustomization }));
+  return parseObjects(
+    work,
+    await kustomize(work, { files, folder, kustomization, helm: capabilities(work, settings) }),
+  );
 }
 
 /** A later entry replaces an earlier one of the same name. The result is sorted, as by `kustomize edit`. */

@@ -2,8 +2,8 @@
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Files } from "../files.ts";
-import { unsupported } from "../refused.ts";
-import type { Work } from "../work.ts";
+import type { Release } from "../helm.ts";
+import { textsAt, type Work } from "../work.ts";
 
 export interface Source {
   /** The source's spec, with the overrides of `.argocd-source.yaml` applied. */
@@ -11,6 +11,8 @@ export interface Source {
   /** null for a chart or another repository, but only while the inputs are being listed. */
   readonly files: Files | null;
   readonly folder: string;
+  /** What `$ARGOCD_APP_REVISION` gives in this render. */
+  readonly revision?: string;
 }
 
 export const sourceTree = (spec: JsonObject): readonly [url: string, revision: string] => [
@@ -25,21 +27,34 @@ export function instanceName(app: KubeObject): string {
 }
 
 /** Expands variables like `newEnv` in reposerver/repository/repository.go and Go's `os.Expand`. Unknown ones are empty. */
-export function expandArgoVariables(work: Work, { spec }: Source, text: string): string {
+export function expandArgoVariables(work: Work, { spec, revision = "" }: Source, text: string): string {
   const app = work.job.app.object;
   const variables = new Map([
     ["$", "$"],
     ["ARGOCD_APP_NAME", instanceName(app)],
     ["ARGOCD_APP_NAMESPACE", textAt(app, "spec", "destination", "namespace")],
     ["ARGOCD_APP_PROJECT_NAME", textAt(app, "spec", "project")],
+    ["ARGOCD_APP_REVISION", revision],
+    ["ARGOCD_APP_REVISION_SHORT", revision.slice(0, 7)],
+    ["ARGOCD_APP_REVISION_SHORT_8", revision.slice(0, 8)],
     ["ARGOCD_APP_SOURCE_REPO_URL", textAt(spec, "repoURL")],
     ["ARGOCD_APP_SOURCE_PATH", textAt(spec, "path")],
     ["ARGOCD_APP_SOURCE_TARGET_REVISION", textAt(spec, "targetRevision")],
   ]);
-  return text.replaceAll(/\$(?:\{([^}$]*)\}|([*#$@!?\d-]|\w+))/g, (_, braced?: string, bare?: string) => {
-    const name = braced ?? bare ?? "";
-    if (name.startsWith("ARGOCD_APP_REVISION") && work.isRendering)
-      throw unsupported(`${name}, which is not known before the commit`);
-    return variables.get(name) ?? "";
-  });
+  return text.replaceAll(
+    /\$(?:\{([^}$]*)\}|([*#$@!?\d-]|\w+))/g,
+    (_, braced?: string, bare?: string) => variables.get(braced ?? bare ?? "") ?? "",
+  );
+}
+
+/** What a chart is told about the cluster. `settings` are the source's `helm` or `kustomize`. */
+export function capabilities(
+  { job: { cluster } }: Work,
+  settings: JsonObject,
+): Pick<Release, "kubeVersion" | "apiVersions"> {
+  const apiVersions = textsAt(settings, "apiVersions");
+  return {
+    kubeVersion: /\d+\.\d+(?:\.\d+)?/.exec(textAt(settings, "kubeVersion") || cluster.version)?.[0] ?? "",
+    apiVersions: apiVersions.length > 0 ? apiVersions : cluster.apiVersions,
+  };
 }

@@ -63,11 +63,13 @@ async function loadChart(work: Work, source: JsonObject): Promise<ChartFolder | 
     return artifact === null ? null : { ...artifact, folder: joinInside(".", `./${chart}`) };
   }
   const { url: address, ref } = mapAt(source, "spec");
-  const isArtifact = source.kind === "OCIRepository" && textAt(ref, "digest") === "";
+  const isArtifact = source.kind === "OCIRepository";
   if (source.kind !== "HelmRepository" && !isArtifact) throw unsupported(`a chart from this ${source.kind}`);
   if (!work.isRendering) return null;
   const [, url = "", name = ""] = /^(.*)\/([^/]*)$/.exec(isArtifact ? String(address) : `${address}/${chart}`) ?? [];
-  const requested = isArtifact ? textAt(ref, "semver") || textAt(ref, "tag") : String(version ?? "*");
+  const requested = isArtifact
+    ? textAt(ref, "digest") || textAt(ref, "semver") || textAt(ref, "tag")
+    : String(version ?? "*");
   const exact = exactVersion(name, requested, runningVersion(release).replace(/\+.*/, ""));
   return {
     files: await unpack(

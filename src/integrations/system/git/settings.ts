@@ -29,7 +29,7 @@ const repository = s.object("One repository.", ["name"], {
     { default: [] },
   ),
   allowedRemotes: s.list(
-    "Beginnings of the addresses from which a render may load Kustomize bases.",
+    "Beginnings of the addresses from which a render may load Kustomize bases, patches and values files.",
     s.text("The beginning of an address.", { examples: ["https://github.com/acme/"] }),
     { default: [] },
   ),
