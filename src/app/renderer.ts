@@ -17,6 +17,7 @@ export function lazyRenderer(systems: Pick<Systems, "instances">, clock: Clock):
   return {
     inputs: async (job) => (await open()).inputs(job),
     render: async (job) => (await open()).render(job),
+    chartDefaults: async (job) => (await open()).chartDefaults(job),
     close: async () => (await opened)?.close(),
   };
 }

@@ -2,7 +2,7 @@
 
 import type { JsonObject } from "../core/json/json.ts";
 import { approvedGroup } from "../core/kube/approved-group.ts";
-import { appKinds, gitRepositories } from "../core/kube/gitops-app.ts";
+import { appKinds, gitRepositories, imageUpdaters } from "../core/kube/gitops-app.ts";
 import { botObjectName, type Installation } from "../core/kube/installation.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
@@ -135,11 +135,13 @@ export const cacheRules = ({
     resources: [resource],
     verbs: ["list", "watch"],
   })),
-  ...(commits === true ? [...Object.values(appKinds), gitRepositories] : []).map(({ group, resource }) => ({
-    apiGroups: [group],
-    resources: [resource],
-    verbs: ["list"],
-  })),
+  ...(commits === true ? [...Object.values(appKinds), gitRepositories, imageUpdaters] : []).map(
+    ({ group, resource }) => ({
+      apiGroups: [group],
+      resources: [resource],
+      verbs: ["list"],
+    }),
+  ),
 ];
 
 function impersonationRules(input: RbacInput, approved: readonly string[]): readonly Rule[] {

@@ -143,6 +143,7 @@ export const slowFiles: readonly string[] = [
   "test/features/canary/plan.test.ts",
   "test/features/forms/forms.test.ts",
   "test/features/git/locate/locate.test.ts",
+  "test/features/git/locate/places.test.ts",
   "test/features/promotion/policy.test.ts",
   "test/features/watches/alerts/alerts.test.ts",
   "test/features/watches/clusters.test.ts",

@@ -65,7 +65,7 @@ function listedKindsText({ watches }: Config, { commits }: Rights): string {
   const kinds = [
     "namespaces",
     ...(hasWatches ? ["Jobs, CronJobs, Spark applications, backups and database clusters"] : []),
-    ...(commits === true ? ["GitOps apps and their sources"] : []),
+    ...(commits === true ? ["GitOps apps and their sources", "ImageUpdaters"] : []),
   ];
   return ` It lists all ${kinds.join(", ")}.`;
 }

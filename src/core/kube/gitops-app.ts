@@ -8,6 +8,8 @@ export const appKinds = {
 
 export const gitRepositories = { group: "source.toolkit.fluxcd.io", resource: "gitrepositories" } as const;
 
+export const imageUpdaters = { group: "argocd-image-updater.argoproj.io", resource: "imageupdaters" } as const;
+
 export const appResources = Object.values(appKinds).map(({ group, resource }) => `${resource}.${group}`);
 
 /** The states of an app, the worst first. */

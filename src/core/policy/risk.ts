@@ -39,6 +39,8 @@ export const riskKinds = {
   "gitops-owns": "A GitOps controller owns the object and will revert the change.",
   "helm-owns": "Helm owns the object; the next upgrade undoes the change.",
   "kubectl-owns": "The object carries kubectl's last-applied annotation; the next kubectl apply undoes the change.",
+  "tool-owns-file":
+    "A commit changes a file that another tool writes, such as Kargo; its next run may undo the change.",
   "pdb-blocks": "A PodDisruptionBudget allows no disruption now.",
   "takes-fields": "Fields are taken over from other field managers.",
   "incomplete-dry-run": "A part could not be dry-run.",

@@ -7,6 +7,8 @@ import type { Refusal } from "../refusal.ts";
 export interface ConfiguredPlace {
   /** `CLUSTER:NAMESPACE/NAME` */
   readonly workload: string;
+  /** `workload` has wildcards, and `file` and `path` may have parts to fill in. */
+  readonly isPattern?: true;
   readonly value: "image" | "replicas";
   /** The container's name, or null for any container. */
   readonly container: string | null;

@@ -1,5 +1,6 @@
 // The port that renders an app of Argo CD or Flux from a repository's files, as the app's controller would.
 
+import type { JsonObject } from "../json/json.ts";
 import type { KubeObject } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -39,12 +40,21 @@ export interface RenderInput {
   readonly namedBy?: string;
 }
 
+/** What a chart offers, with its subcharts below their keys. */
+export interface ChartDefaults {
+  readonly values: JsonObject;
+  /** The paths of the values that its templates read. */
+  readonly valuesRead: readonly (readonly string[])[];
+}
+
 export interface Renderer {
   /**
    * Lists the input files without running a program. The most specific comes first: the app's overlay before a base,
    * and a later values file before an earlier one.
    */
   inputs(job: RenderJob): Promise<readonly RenderInput[] | Refusal>;
+  /** One for each of the app's charts. It downloads them as a render does, and runs no program. */
+  chartDefaults(job: RenderJob): Promise<readonly ChartDefaults[] | Refusal>;
   /** The objects as the files give them, with the namespace that the app would give them. They may hold secrets. */
   render(job: RenderJob): Promise<readonly KubeObject[] | Refusal>;
 }

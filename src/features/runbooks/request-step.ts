@@ -190,10 +190,13 @@ async function findApprovalExcess(
   )
     return "Somebody has changed its replicas since the schedule set them.";
   // A service must not stay down because restoring its earlier state has a minor risk. The policy is still asked. The
-  // undo of a rollback always goes to a revision that was rolled back.
+  // undo of a rollback always goes to a revision that was rolled back. A commit gets here only in a run that needs no approval,
+  // and a mark in its file must not stop such a run.
   const risk = risks.find(
     ({ kind, level }) =>
-      !step.risks.includes(kind) && (undone === undefined || (level === "high" && kind !== "bad-revision")),
+      kind !== "tool-owns-file" &&
+      !step.risks.includes(kind) &&
+      (undone === undefined || (level === "high" && kind !== "bad-revision")),
   );
   return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
 }

@@ -9,6 +9,7 @@ import { argoSources } from "../../kubernetes/gitops/argo-history.ts";
 import { renderApplication } from "./argo/application.ts";
 import { sourceTree } from "./argo/source.ts";
 import { makeCache } from "./cache.ts";
+import { readChartDefaults } from "./chart-defaults.ts";
 import { type DownloadParts, openDownloads } from "./downloads.ts";
 import type { ProgramLimits } from "./execute.ts";
 import { createFiles, diskStorage, type Storage } from "./files.ts";
@@ -52,7 +53,11 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
   const knownInputs = makeCache<readonly RenderInput[]>(maxCachedApps);
   const pause = timeSlices();
 
-  const walk = async (job: RenderJob, used?: (input: RenderInput) => void): Promise<readonly KubeObject[]> => {
+  const walk = async (
+    job: RenderJob,
+    used?: (input: RenderInput) => void,
+    run = shared.run,
+  ): Promise<readonly KubeObject[]> => {
     const kind = textAt(job.app.object, "kind");
     const render = renderers.get(kind);
     if (render === undefined) throw unsupported(`apps of the kind ${kind}`);
@@ -65,7 +70,7 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
     let steps = 0;
     const step = (): Promise<void> =>
       ++steps > maxSteps ? Promise.reject(cannotRender("it has too many files")) : pause();
-    return render({ ...shared, job, trees, step, isRendering: used === undefined });
+    return render({ ...shared, run, job, trees, step, isRendering: used === undefined });
   };
   const inputs = async (job: RenderJob): Promise<readonly RenderInput[]> => {
     const found = new Map<string, RenderInput>();
@@ -79,6 +84,7 @@ export function openRenderer(parts: RendererParts): OpenRenderer {
   return {
     inputs: (job) => cachedInputs(job).catch(asRefusal),
     render: (job) => walk(job).catch(asRefusal),
+    chartDefaults: (job) => readChartDefaults(yaml, (run) => walk(job, undefined, run)).catch(asRefusal),
     close: () => yaml.close(),
   };
 }

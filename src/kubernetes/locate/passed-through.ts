@@ -66,7 +66,15 @@ function guesses(paths: readonly Keys[], { path, names }: Goal, index: number): 
   if (!isInContainer && (parent !== "spec" || /containers$/i.test(key))) return [];
   const keys = key === "env" ? ["env", "extraEnv", "extraEnvVars", "extraEnvs"] : [key];
   const besideImage = paths.filter((item) => item.at(-1) === "image").map((item) => item.slice(0, -1));
-  const prefixes = [...besideImage, [], ...names.slice(1).map((name) => [name])];
+  // A library chart has a map for each container: `controllers.NAME.containers.CONTAINER`.
+  const isContainer = (item: Keys) =>
+    isInContainer && item.at(-1) === parent.name && /containers$/i.test(item.at(-2) ?? "");
+  const prefixes = [
+    ...besideImage.filter(isContainer),
+    ...besideImage.filter((item) => !isContainer(item)),
+    [],
+    ...names.slice(1).map((name) => [name]),
+  ];
   return prefixes.flatMap((prefix) => keys.map((item) => [...prefix, item]));
 }
 

@@ -2,7 +2,7 @@
 import type { Assignment, Path } from "./assignments.ts";
 import type { Rank } from "./choose.ts";
 import type { Goal } from "./goal.ts";
-import { imageAttempts, parseImage } from "./image.ts";
+import { guessKeys } from "./guesses.ts";
 import { type Layer, passedThroughCandidates, type ValuesCandidate } from "./layers.ts";
 import { listLeaves } from "./leaves.ts";
 import { findMatches } from "./matches.ts";
@@ -30,7 +30,7 @@ export function valuesCandidates<L extends Layer>(
     if (path.some((step) => typeof step === "number")) return here;
     return [...here, ...targets.flatMap((target) => candidatesAt(target, path, attempts, { tier: "override", fit }))];
   });
-  const guessed = guesses(goal).flatMap(({ path, attempts }, index) => {
+  const guessed = guessKeys(goal, effective, read).flatMap(({ path, attempts }, index) => {
     const beside = effective.filter((leaf) => leaf.path.slice(0, -1).join() === path.slice(0, -1).join());
     const siblings = new Map(beside.map((leaf) => [String(leaf.path.at(-1)), String(leaf.value ?? "")]));
     return overriding(layers).flatMap((target) =>
@@ -46,25 +46,3 @@ const candidatesAt = <L>(
   attempts: readonly (readonly Assignment[])[],
   rank: Rank,
 ): readonly ValuesCandidate<L>[] => attempts.map((assignments) => ({ layer, path, assignments, ...rank }));
-
-interface Guess {
-  readonly path: Path;
-  readonly attempts: (siblings: ReadonlyMap<string, string>) => readonly (readonly Assignment[])[];
-}
-
-/** The usual keys, for a chart whose defaults are not in the repository. A subchart's are below its name. */
-function guesses(goal: Goal): readonly Guess[] {
-  if (goal.kind === "other") return [];
-  const [, chart, part] = goal.names;
-  const names = new Set([...goal.names.slice(1), goal.item ?? []].flat());
-  const prefixes = [[], ...[...names].map((name) => [name]), ...(chart && part ? [[chart, part]] : [])];
-  const [from, to] = [parseImage(String(goal.current)), parseImage(String(goal.value))];
-  const keys = goal.kind === "image" ? [["image", "tag"]] : [["replicaCount"], ["replicas"]];
-  return keys.flatMap((key) =>
-    prefixes.map((prefix): Guess => {
-      const path = [...prefix, ...key];
-      if (goal.kind === "replicas") return { path, attempts: () => [[{ path, value: goal.value }]] };
-      return { path, attempts: (siblings) => imageAttempts({ tag: path, siblings }, from, to) };
-    }),
-  );
-}

@@ -8,19 +8,38 @@ import { lineEnd } from "./new-text.ts";
 import { nodeAt } from "./nodes.ts";
 import type { AppInCluster } from "./wanted.ts";
 
-const updater = "Argo CD Image Updater";
-
-/** The annotation has `ALIAS=IMAGE:CONSTRAINT` for each image. */
-export function findAppAutomation({ object }: AppInCluster, goal: Goal): string | null {
-  const list = textAt(object, "metadata", "annotations", "argocd-image-updater.argoproj.io/image-list");
-  const names = list.split(",").map((entry) => parseImage(entry.trim().replace(/^[\w.-]+=/, "")).name);
-  const { name } = parseImage(String(goal.current));
-  return goal.kind === "image" && names.some((listed) => endsImage(name, listed) || endsImage(listed, name))
-    ? updater
-    : null;
+export interface Automation {
+  readonly name: string;
+  /** How to make the change last. */
+  readonly hint: string;
 }
 
-export function findAutomation({ input, document, path, assignments }: Candidate, goal: Goal): string | null {
+const updater: Automation = {
+  name: "Argo CD Image Updater",
+  hint: "Limit the versions that it chooses with the app's annotation `allow-tags` or `ignore-tags`, or take the image off its list.",
+};
+
+const flux: Automation = {
+  name: "Flux's image automation",
+  hint: "Limit the versions that its ImagePolicy chooses, or remove the marker `$imagepolicy` from that line.",
+};
+
+/** Either name may leave out the registry, and `listed` may end in a constraint. */
+export function namesImage(listed: string, image: string): boolean {
+  const [a, b] = [parseImage(listed).name, parseImage(image).name];
+  return endsImage(a, b) || endsImage(b, a);
+}
+
+/** The annotation has `ALIAS=IMAGE:CONSTRAINT` for each image. */
+export function findAppAutomation({ object }: AppInCluster, goal: Goal): Automation | null {
+  const list = textAt(object, "metadata", "annotations", "argocd-image-updater.argoproj.io/image-list");
+  const isListed = list
+    .split(",")
+    .some((entry) => namesImage(entry.trim().replace(/^[\w.-]+=/, ""), String(goal.current)));
+  return goal.kind === "image" && isListed ? updater : null;
+}
+
+export function findAutomation({ input, document, path, assignments }: Candidate, goal: Goal): Automation | null {
   if (goal.kind === "image" && basename(input.path).startsWith(".argocd-source-")) return updater;
   const nodes = [path, ...assignments.map((assignment) => assignment.path)].flatMap(
     (nodePath) => nodeAt(document, ...nodePath) ?? [],
@@ -28,5 +47,5 @@ export function findAutomation({ input, document, path, assignments }: Candidate
   const isMarked = nodes.some(
     ({ kind, end }) => kind === "scalar" && input.text.slice(end, lineEnd(input.text, end)).includes("$imagepolicy"),
   );
-  return isMarked ? "Flux's image automation" : null;
+  return isMarked ? flux : null;
 }

@@ -1,5 +1,4 @@
 // Defines a candidate, which is one edit that may give a field its wanted value, and the files that it can be made in.
-import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { isScalar } from "../../../kubernetes/edits.ts";
@@ -8,7 +7,6 @@ import type { Rank } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";
 import type { Source } from "./sources.ts";
-import type { Search } from "./wanted.ts";
 
 /** A file that the app or its parent reads. */
 export interface Input extends Source, Pick<RenderInput, "namedBy"> {
@@ -38,13 +36,4 @@ export function soughtText({ kind, current, item, path }: Goal): string {
   const text = String(current ?? "");
   const { tag, digest } = parseImage(text);
   return kind === "replicas" ? "replica" : tag.replace(/^v/, "") || digest || text;
-}
-
-/** A place that names this container takes precedence over a place for any container. */
-export function findConfiguredPlaces({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
-  const placesOfKind = places.filter(({ value }) => value === goal.kind);
-  const containerPlaces = placesOfKind.filter(
-    ({ container }) => container !== null && (goal.kind === "replicas" || container === goal.item),
-  );
-  return containerPlaces.length > 0 ? containerPlaces : placesOfKind.filter(({ container }) => container === null);
 }

@@ -5,7 +5,7 @@ import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts"
 import { isWithin, listFiles } from "./readers.ts";
 import { readInTree } from "./sources.ts";
 
-const chartFilePattern =
+export const chartFilePattern =
   /^(templates\/|charts\/|crds\/|Chart\.|requirements\.|values\.(yaml|schema\.json)$|\.helmignore$)/;
 
 type UnusedTest = (app: RenderedApp, inputs: readonly RenderInput[], file: string) => Promise<boolean>;

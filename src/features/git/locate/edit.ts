@@ -45,7 +45,8 @@ export function splicesFor(text: string, root: YamlNode | undefined, assignments
   const parts = assignments.flatMap(({ path, value }) =>
     withPrefix(path, differingParts(nodeAt(root, ...path), value)),
   );
-  const splices = root.kind === "scalar" ? fillNull(root, parts, layout) : editCollection(root, parts, layout);
+  if (root.kind === "scalar") return editRootScalar(root, parts, layout);
+  const splices = editCollection(root, parts, layout);
   return (
     splices &&
     withoutLeadingBlank(
@@ -53,6 +54,14 @@ export function splicesFor(text: string, root: YamlNode | undefined, assignments
       splices.toSorted((a, b) => a.offset - b.offset),
     )
   );
+}
+
+/** A file that a chart reads may hold nothing but a tag. The chart takes its text, so it gets no quotes. */
+function editRootScalar(root: YamlScalar, assignments: readonly Assignment[], layout: Layout): Splices {
+  const value = assignments.length === 1 && assignments[0]?.path.length === 0 ? assignments[0].value : undefined;
+  if (isScalar(value) && root.style === "plain") return [replace(root, String(value))];
+  const splices = fillNull(root, assignments, layout);
+  return splices && withoutLeadingBlank(layout.text, splices);
 }
 
 /** An existing map or list is changed member by member, so that the other members keep their comments and quotes. */

@@ -1,12 +1,15 @@
 // Describes an edited file for a plan: its hashes, its splices, and the changed lines without secrets.
 import { hash } from "node:crypto";
 import { at } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import type { FileChange, Splice } from "../../../core/records/git.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { maskSpans, type Span } from "../../../core/secrets/secret-spans.ts";
 import { maskText, redactedMask } from "../../../core/secrets/secrets.ts";
 import { visible } from "../../../core/text/visible.ts";
+import { valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
+import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
 import { lineEnd, lineStart } from "./new-text.ts";
 import { nodeText, scalarsIn, toJson } from "./nodes.ts";
 import type { EditedFile } from "./sources.ts";
@@ -40,6 +43,16 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], secretV
     ];
   });
   return { path: before.path, before: hash("sha256", before.text), after: hash("sha256", text), splices, diff };
+}
+
+/** A value can have a secret name in the workload and a harmless one in the file. */
+export function findSecretValues(workload: KubeObject, fields: readonly WantedField[]): readonly string[] {
+  const masked = maskFields(workload, redactedMask);
+  return fields.flatMap((field) =>
+    listLeaves(valueIn(workload, field))
+      .filter(({ path, value }) => at(valueIn(masked, field), ...path) !== value)
+      .map(({ value }) => String(value)),
+  );
 }
 
 interface Hunk {

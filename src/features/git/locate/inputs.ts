@@ -9,21 +9,27 @@ import { stepName } from "../../../kubernetes/locate/fields.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
 import { makeBaseFileTest } from "./bases.ts";
-import { findConfiguredPlaces, type Input, isValues, soughtText } from "./candidate.ts";
+import { type Input, isValues, soughtText } from "./candidate.ts";
 import { nodeItems, nodeText } from "./nodes.ts";
 import { listFiles, readsFile } from "./readers.ts";
 import type { Renders } from "./renders.ts";
-import { type Edits, readInTree, readSource } from "./sources.ts";
+import { type Edits, readInTree, readSource, realPathIn } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
 
 type ListedFile = RenderInput & Pick<Input, "subchart">;
+
+interface Sought {
+  readonly goal: Goal;
+  readonly edits: Edits;
+  /** The files that configured places name. */
+  readonly configured: readonly string[];
+}
 
 /** Returns the files, narrowest first, or none if the renderer can't list them. */
 export async function readInputs(
   renders: Renders,
   app: AppInCluster,
-  goal: Goal,
-  edits: Edits,
+  { goal, edits, configured }: Sought,
 ): Promise<readonly Input[] | Refusal> {
   const { search } = renders;
   const listed = await renders.inputs(app);
@@ -35,7 +41,6 @@ export async function readInputs(
   const listedFiles = listed.filter(
     ({ path, role }) => role !== "folder" && !subcharts.some((subchart) => subchart.path === path),
   );
-  const configured = findConfiguredPlaces(search, goal).map(({ file }) => file);
   const extraFiles = configured.filter(
     (file) => readsFile(listed, file) && ![...listedFiles, ...subcharts].some(({ path }) => path === file),
   );
@@ -62,6 +67,16 @@ export async function readInputs(
   return inputs.find(isRefusal) ?? inputs.flatMap((input) => (isRefusal(input) ? [] : input));
 }
 
+/** Whether the file exists, and the app or its parent reads it. */
+export async function isReadByApps(
+  { search: { app, parent, trees }, inputs }: Renders,
+  file: string,
+): Promise<boolean> {
+  const lists = await Promise.all([app, parent ?? []].flat().map(inputs));
+  const isListed = lists.some((listed) => !isRefusal(listed) && readsFile(listed, file));
+  return isListed && (await realPathIn(trees[0].directory, file)) === file;
+}
+
 async function valuesReadByTemplates({ trees: [{ directory }] }: Search, { path, subchart }: ListedFile) {
   const files = await listFiles(directory, join(dirname(path), "templates"));
   const texts = await mapConcurrently(files, 8, async (file) => (await readInTree(directory, file))?.toString() ?? "");
@@ -82,7 +97,7 @@ function parentSearchTerms({ app }: Search, { role }: RenderInput, goal: Goal): 
 }
 
 /** By default, Flux packs a chart and its values files again only when its version changes. */
-function checkChartIsRead({ object }: AppInCluster): string | null {
+export function checkChartIsRead({ object }: AppInCluster): string | null {
   const strategy = textAt(object, "spec", "chart", "spec", "reconcileStrategy");
   const isByVersion = textAt(object, "kind") === "HelmRelease" && strategy !== "Revision";
   return isByVersion ? "reaches the cluster only with a new version of the chart" : null;

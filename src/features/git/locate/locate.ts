@@ -1,32 +1,16 @@
 // Finds where a workload's fields are written in a repository, and proves the edit by rendering it.
-import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { FileChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { maskFields } from "../../../core/secrets/secret-fields.ts";
-import { redactedMask } from "../../../core/secrets/secrets.ts";
 import { isNamed } from "../../../kubernetes/locate/compare.ts";
 import { fieldsFor } from "../../../kubernetes/locate/field-changes.ts";
-import { hasValue, valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
-import { type Goal, toGoal } from "../../../kubernetes/locate/goal.ts";
-import { listLeaves } from "../../../kubernetes/locate/leaves.ts";
-import { findAppAutomation } from "./automation.ts";
-import { findConfiguredPlaces } from "./candidate.ts";
-import { candidatesAtPlace, findCandidates } from "./candidates.ts";
-import { type ChosenEdit, chooseEdit } from "./choose.ts";
+import { hasValue, type WantedField } from "../../../kubernetes/locate/fields.ts";
+import { toGoal } from "../../../kubernetes/locate/goal.ts";
+import { changeField } from "./change-field.ts";
+import type { ChosenEdit } from "./choose.ts";
 import { findAppInGit, isInDefinition } from "./definitions.ts";
-import { fileChange } from "./file-change.ts";
-import { readInputs } from "./inputs.ts";
-import type { Trial } from "./prove.ts";
-import {
-  refuseAlreadyInGit,
-  refuseAutomated,
-  refuseAutoscaled,
-  refuseFailedRender,
-  refuseNoPlace,
-  refuseNotRendered,
-  refuseSeveralPlaces,
-} from "./refusals.ts";
+import { fileChange, findSecretValues } from "./file-change.ts";
+import { refuseAlreadyInGit, refuseFailedRender, refuseNotRendered } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import { checkSecretName, checkSecretVariables } from "./secret-variables.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
@@ -61,14 +45,18 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
     const goal = toGoal(field, workload);
-    isConfigured ||= findConfiguredPlaces(search, goal).length > 0;
     const fields = search.fields.filter((other, position) => position <= index || hasValue(workload, other));
-    const chosen = await changeField(renders, goal, { edits: last?.edits ?? new Map(), fields, isConfigured });
+    const chosen = await changeField({
+      renders,
+      goal,
+      trial: { edits: last?.edits ?? new Map(), fields, isConfigured },
+    });
     if (isRefusal(chosen)) return chosen;
+    isConfigured ||= chosen.isAtPlace;
     last = chosen;
   }
   if (last === null) return refuseAlreadyInGit(search);
-  const secretValues = [original, last.workload].flatMap((workload) => findSecretValues(workload, search));
+  const secretValues = [original, last.workload].flatMap((workload) => findSecretValues(workload, search.fields));
   const files: FileChange[] = [];
   for (const file of last.edits.values()) {
     const after = await search.manifests.outline(file.text);
@@ -76,7 +64,7 @@ async function changeFields(renders: Renders, original: KubeObject): Promise<Loc
     if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
     files.push(fileChange(file, after, secretValues));
   }
-  return { files, renders: last.renders };
+  return { files, renders: last.renders, isAtPlace: isConfigured };
 }
 
 async function workloadInGit(renders: Renders, fields: readonly WantedField[]): Promise<KubeObject | Refusal> {
@@ -100,52 +88,4 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
   if (!fields.some(mayBeAhead)) return workload;
   const inGit = await findAppInGit(renders);
   return inGit === null ? workload : renderWorkload(inGit);
-}
-
-async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<ChosenEdit | Refusal> {
-  const { search } = renders;
-  const { app, parent } = search;
-  const automation = findAppAutomation(app, goal);
-  if (automation !== null) return refuseAutomated(search, goal, automation, null);
-  if (goal.kind === "replicas" && goal.current === undefined && (await hasAutoscaler(renders)))
-    return refuseAutoscaled(search);
-  const read = await Promise.all(
-    [parent ?? [], app].flat().map((reader) => readInputs(renders, reader, goal, trial.edits)),
-  );
-  const readRefusal = read.find(isRefusal);
-  if (readRefusal !== undefined) return readRefusal;
-  const inputs = read.flatMap((result) => (isRefusal(result) ? [] : result));
-  const found = findCandidates(inputs, goal, search);
-  const places = findConfiguredPlaces(search, goal);
-  const isAtPlace = places.length > 0;
-  const candidates = isAtPlace ? places.flatMap((place) => candidatesAtPlace(place, found, inputs, goal)) : found;
-  const notes = [
-    isAtPlace && "Only the place that the configuration names was tried.",
-    parent === null &&
-      isInDefinition(app, goal) &&
-      "The app's own definition may set it, and no app deploys that from this branch.",
-  ];
-  const result = await chooseEdit(renders, { goal, candidates, trial, isAtPlace });
-  if (isRefusal(result) || result.kind === "proved") return result;
-  return result.kind === "several"
-    ? refuseSeveralPlaces(search, goal, result.both)
-    : refuseNoPlace(search, goal, result.rejected, notes.filter(Boolean).join(" "));
-}
-
-async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
-  const objects = await before(search.app);
-  return (
-    !isRefusal(objects) &&
-    objects.some((object) => textAt(object, "spec", "scaleTargetRef", "name") === search.workload.name)
-  );
-}
-
-/** A value can have a secret name in the workload and a harmless one in the file. */
-function findSecretValues(workload: KubeObject, { fields }: Search): readonly string[] {
-  const masked = maskFields(workload, redactedMask);
-  return fields.flatMap((field) =>
-    listLeaves(valueIn(workload, field))
-      .filter(({ path, value }) => at(valueIn(masked, field), ...path) !== value)
-      .map(({ value }) => String(value)),
-  );
 }

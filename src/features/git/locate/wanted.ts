@@ -26,6 +26,10 @@ export interface Search extends Target {
   readonly others: readonly AppInCluster[];
   /** The configured places of this workload. Only such a place may change what other apps render. */
   readonly places: readonly ConfiguredPlace[];
+  /** An entry would match the workload if it had its pattern under `workloads`. */
+  readonly hasMisplacedPattern?: boolean;
+  /** The repository's name, for messages. */
+  readonly repository?: string;
 }
 
 export interface AppRender extends Comparison {
@@ -35,6 +39,8 @@ export interface AppRender extends Comparison {
 
 export interface Located {
   readonly files: readonly FileChange[];
+  /** A configured place was used. */
+  readonly isAtPlace: boolean;
   /** The apps whose render changes: the parent, the workload's app, the others. */
   readonly renders: readonly AppRender[];
 }

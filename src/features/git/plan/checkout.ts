@@ -13,6 +13,7 @@ import { comparedRevision, syncedRevisions } from "../../../kubernetes/gitops/ar
 import { withLiveVariables } from "../../../kubernetes/gitops/live-variables.ts";
 import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
+import { placesFor } from "../locate/places.ts";
 import { type App, readAppsOnBranch } from "./apps.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { type Branch, followedSources, isOnBranch, resolveBranch } from "./follows.ts";
@@ -25,7 +26,7 @@ export interface Checkout {
   readonly parent: App | null;
   /** All apps that follow the branch. */
   readonly apps: readonly App[];
-  /** The configuration names a place for the object. */
+  /** The configuration names a place for exactly this object. */
   readonly isAtPlace: boolean;
   readonly search: OpenSearch;
   readonly declared: Declared;
@@ -50,14 +51,15 @@ export async function withCheckout<T>(
   const appAndParent = parent === null ? [app] : [app, parent];
   const others = followers.filter(({ ref }) => !appAndParent.some((other) => fullName(other.ref) === fullName(ref)));
   const { cluster, namespace, name, kind } = input.edits.object;
-  const places = branch.repository.settings.places.filter(
-    (place) => place.workload === `${cluster}:${namespace}/${name}`,
-  );
+  const { name: repository, places } = branch.repository.settings;
+  const environment = input.clusters.get(cluster)?.info.environment ?? "";
+  const configured = { ...placesFor(places, { cluster, environment, namespace, name }), repository };
+  const isAtPlace = configured.places.some(({ isPattern }) => isPattern !== true);
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
   const { renderer, manifests } = deps;
   const repositories = deps.systems.repositories();
   const openSearchIn = (trees: RenderJob["trees"]) =>
-    openSearch({ renderer, manifests, trees, app, parent, others, workload, places });
+    openSearch({ renderer, manifests, trees, app, parent, others, workload, ...configured });
   const declaredAt = (commit: string) =>
     withTrees({ branch: { ...branch, commit }, app, repositories }, (trees) =>
       openSearchIn(trees).present(fieldsToRead(input)),
@@ -69,7 +71,7 @@ export async function withCheckout<T>(
     const withVariables = withLiveVariables(object, input.live.object, "take live");
     const declared = { object: withVariables, isAhead: !hasDeployed(source.app, branch.commit) };
     const apps = [...appAndParent, ...others];
-    return use({ branch, trees, parent, apps, isAtPlace: places.length > 0, search, declared, declaredAt });
+    return use({ branch, trees, parent, apps, isAtPlace, search, declared, declaredAt });
   });
 }
 

@@ -19,6 +19,7 @@ import { buildCommitChange, isSyncedByBot, type LocatedCommit } from "./change.t
 import type { Checkout } from "./checkout.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { commandsForNewValues } from "./new-to-git.ts";
+import { checkImageUpdaters, findToolRisks } from "./other-tools.ts";
 import { planBotSync } from "./own-sync.ts";
 import { startsFromGit } from "./present-values.ts";
 import { equivalentCommands } from "./same-as.ts";
@@ -49,6 +50,8 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   // By now "the previous revision" may be the one that the request rolls back from.
   if (decided.draft.restores !== undefined && asked !== (approved?.asked ?? asked))
     return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
+  const updaterRisks = await checkImageUpdaters(input, edits);
+  if (isRefusal(updaterRisks)) return updaterRisks;
   const located = await git.search.locate(edits.map(({ path, after }) => ({ path, value: after })));
   if (isRefusal(located)) return located;
   const secretValue = await checkRestoredValues(input, git, edits);
@@ -56,7 +59,8 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
   const renders = located.renders.flatMap((render) =>
     git.apps.filter((app) => app === render.app).map((app) => ({ ...render, app })),
   );
-  const { branch, trees, parent, isAtPlace } = git;
+  const { branch, trees, parent } = git;
+  const isAtPlace = git.isAtPlace || located.isAtPlace;
   const changeInput = { ...input, direct, parent, startsFromGit: fromGit };
   const change = await buildCommitChange(deps, changeInput, { files: located.files, renders, branch, trees });
   if (isRefusal(change)) return change;
@@ -67,11 +71,12 @@ export async function planCommit(deps: Deps, input: Input, git: Checkout): Promi
     ...equivalentCommands(change, { syncs, isAtPlace, replicasInGit }, input.clusters),
     ...(await commandsForNewValues(deps, input, git, { edits, objects: change.objects })),
   ];
+  const toolRisks = await findToolRisks(input, git, { files: located.files, apps: renders.map(({ app }) => app) });
   const replicaRisks = replicasInGit === undefined ? [] : riskFactsOf(decided.changes).map(asNewlyKnown);
   return {
     change: { ...change, asked, sameAs, ...(fromGit && { startsFromGit: true }) },
     mergeWithinMs: branch.repository.settings.mergeWithinMs,
-    risks: [...riskFactsOf(syncs), ...replicaRisks],
+    risks: [...riskFactsOf(syncs), ...replicaRisks, ...updaterRisks, ...toolRisks],
   };
 }
 

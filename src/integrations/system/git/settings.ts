@@ -51,7 +51,6 @@ export const repositories = s.list(
     repository,
     (read): HostedSettings => ({
       ...read,
-      places: read.places.map(({ container = null, path = null, ...rest }) => ({ ...rest, container, path })),
     }),
   ),
   { minItems: 1, maxItems: 100 },

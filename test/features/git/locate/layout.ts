@@ -119,6 +119,7 @@ export async function withSearch<T>(
   const rendered: string[] = [];
   const counting: Renderer = {
     inputs: (job) => renderer.inputs(job),
+    chartDefaults: (job) => renderer.chartDefaults(job),
     render(job) {
       rendered.push(String((job.app.object.metadata as JsonObject).name));
       return renderer.render(job);

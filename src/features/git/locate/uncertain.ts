@@ -1,0 +1,128 @@
+// Builds the refusal for a field without a certain place: why, which files hold its value, and the entry that would help.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { describeRejected } from "../../../kubernetes/locate/choose.ts";
+import { fieldName } from "../../../kubernetes/locate/goal.ts";
+import { isInDefinition } from "./definitions.ts";
+import { findHolders, type Holder, type Holders, valuePattern } from "./holders.ts";
+import { checkChartIsRead, isReadByApps } from "./inputs.ts";
+import { dottedPath } from "./nodes.ts";
+import { placeName } from "./refusals.ts";
+import { type Suggestion, suggestPlaces } from "./suggest.ts";
+import type { FieldSearch, Unsuccessful } from "./try-places.ts";
+import type { Search } from "./wanted.ts";
+
+const maxShown = 6;
+
+export async function refuseUncertain(field: FieldSearch, failed: Unsuccessful): Promise<Refusal> {
+  const { renders, goal } = field;
+  const { search } = renders;
+  const holders = await findHolders(renders, goal);
+  const suggestions = await suggestPlaces(field, failed, holders.files ?? []);
+  const name = fieldName(goal, search);
+  const message =
+    failed.kind === "several"
+      ? [`Two places in Git can set ${name}: ${failed.both.map((rival) => placeName(rival, search)).join(", and ")}.`]
+      : [`No place in Git changes only ${name}.`, ...(await findReasons(field, failed))];
+  const hint = [
+    ...formatWaysOut(field, failed),
+    ...(search.hasMisplacedPattern
+      ? ["An entry of `places` has a pattern under `workload`, where it matches nothing. Write `workloads`."]
+      : []),
+    ...formatSuggestions(suggestions, failed, search),
+  ];
+  return refuse("no-place-in-git", [...message, ...formatHolders(holders)].join(" "), hint.join(" "));
+}
+
+async function findReasons(field: FieldSearch, failed: Unsuccessful & { readonly kind: "none" }) {
+  const { renders, goal } = field;
+  const { app, parent } = renders.search;
+  const reasons = failed.places.length > 0 ? ["Only the place that the configuration names was tried."] : [];
+  for (const { file } of app.title === null ? [] : failed.places)
+    if (!(await isReadByApps(renders, file))) reasons.push(`The app does not read ${oneLine(file, 200)}.`);
+  if (!goal.isReachable) reasons.push("In Git it lacks the container or the item that has this field.");
+  if (isOnlyInDefinition(field))
+    reasons.push("The app's own definition may set it, and no app deploys that from this branch.");
+  const parentRender = parent === null ? null : await renders.before(parent);
+  if (parent !== null && isRefusal(parentRender))
+    reasons.push(
+      parent.title === null
+        ? "The app that deploys its app may set it, and can't be rendered."
+        : `Its parent ${parent.title} may set it. ${parentRender.message}`,
+    );
+  const rejected = describeRejected(failed.rejected, (candidate) => placeName(candidate, renders.search));
+  return [...reasons, ...(rejected.length > 0 ? rejected : [formatNoCandidate(failed, renders.search)])];
+}
+
+function isOnlyInDefinition({ renders, goal }: FieldSearch): boolean {
+  const { app, parent } = renders.search;
+  const text = JSON.stringify([app.object.spec, app.related.map(({ data }) => data)]).replaceAll("\\n", " ");
+  // A short tag is a part of many texts.
+  const hasWholeTag = goal.kind !== "image" || valuePattern(goal)?.test(text) === true;
+  return parent === null && isInDefinition(app, goal) && hasWholeTag;
+}
+
+function formatNoCandidate({ rejected, places }: Unsuccessful & { readonly kind: "none" }, search: Search): string {
+  const visible = rejected.filter(
+    ({ candidate }) => (candidate.input.isParents ? search.parent : search.app)?.title !== null,
+  );
+  const keys = [
+    ...new Set(visible.map(({ candidate }) => oneLine(dottedPath(candidate.document, candidate.path), 80))),
+  ];
+  if (keys.length > 0) return `The chart does not take it from the usual keys, such as ${keys.slice(0, 3).join(", ")}.`;
+  if (places.length > 0) return "Nothing that the bot can edit sets it there.";
+  return "No YAML or JSON file of the app sets it in a way that the bot can edit.";
+}
+
+function formatHolders({ files, isCut }: Holders): readonly string[] {
+  if (files === null) return [];
+  const format = ({ path, line }: Holder) => `${oneLine(path, 200)}:${line}`;
+  const shown = files.slice(0, maxShown);
+  const [read, unread] = [shown.filter(({ isRead }) => isRead), shown.filter(({ isRead }) => !isRead)];
+  return [
+    read.length > 0 && `The present value is in ${read.map(format).join(", ")}.`,
+    unread.length > 0 && `The app does not read ${unread.map(format).join(", ")}, where the present value is too.`,
+    files.length === 0 && "No file that the bot has searched holds the present value.",
+    (isCut || files.length > maxShown) && "Further files may hold it.",
+  ].filter((sentence) => sentence !== false);
+}
+
+function formatWaysOut(field: FieldSearch, failed: Unsuccessful): readonly string[] {
+  const { app } = field.renders.search;
+  const rejected = failed.kind === "none" ? failed.rejected.filter(({ setsField }) => setsField) : [];
+  const byVersion = checkChartIsRead(app);
+  const set = listAt(app.object, "metadata", "ownerReferences").find(
+    (owner) => textAt(owner, "kind") === "ApplicationSet",
+  );
+  const definedBy =
+    set === undefined || app.title === null
+      ? "where the app is defined"
+      : `in the ApplicationSet ${textAt(set, "name")}, or in what its generator reads`;
+  return [
+    isOnlyInDefinition(field) ? `Make this change ${definedBy}.` : "Make this change in the repository yourself.",
+    ...(byVersion !== null && rejected.some(({ candidate }) => candidate.input.locked === byVersion)
+      ? ["With `reconcileStrategy: Revision` in the HelmRelease's chart, the bot can make it."]
+      : []),
+    ...(app.title === null ? ["Somebody who can read the app gets the names of its files."] : []),
+  ];
+}
+
+/** The entries come last and in backticks, so that nothing else is copied with them. */
+function formatSuggestions(all: readonly Suggestion[], { places }: Unsuccessful, search: Search): readonly string[] {
+  if (all.length === 0) return [];
+  const others = new Set(
+    all.flatMap(({ otherApps }) => otherApps.map(({ title }) => title ?? "an app that you can't read")),
+  );
+  const which = all.length === 1 ? "this" : "one of these";
+  const list = `\`places\` of ${search.repository ?? "the repository"}`;
+  return [
+    `Or ask the bot's admin to ${places.length > 0 ? `put ${which} first in` : `add ${which} to`} the ${list}.`,
+    ...(others.size > 0
+      ? [
+          `An edit there also changes ${[...others].slice(0, maxShown).join(", ")}${others.size > maxShown ? " and more" : ""}.`,
+        ]
+      : []),
+    all.map(({ entry }) => `\`${entry}\``).join(" or "),
+  ];
+}
