@@ -94,7 +94,14 @@ export const ciTiers: readonly CiTier[] = [
     commands: [["run", "test:controllers"]],
     needs: {
       packages: ["redis-server"],
-      programs: [...clusterComponents, "helm", "argo-cd", "source-controller", "kustomize-controller"],
+      programs: [
+        ...clusterComponents,
+        "helm",
+        "argo-cd",
+        "source-controller",
+        "kustomize-controller",
+        "helm-controller",
+      ],
     },
   },
   { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"] } },

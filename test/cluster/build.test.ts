@@ -120,6 +120,13 @@ ${then}
     );
   });
 
+  test("only for helm-controller may Go fetch a newer toolchain", async () => {
+    await fakeGo("go1.26.8", 'echo "$GOTOOLCHAIN" > "$out"');
+    const built = await programsFor(settings(), ["etcd", "helm-controller"]);
+    const toolchains = await Promise.all([...built.values()].map((path) => readFile(path, "utf8")));
+    assert.deepEqual(toolchains, ["local\n", "auto\n"]);
+  });
+
   test("the cache is below the user's cache directory unless said otherwise", () => {
     assert.equal(cacheRoot({ COUNTERSIGN_TEST_BED_CACHE: "/a", XDG_CACHE_HOME: "/b" }), "/a");
     assert.equal(cacheRoot({ XDG_CACHE_HOME: "/b" }), "/b/countersign-test-bed");

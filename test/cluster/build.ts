@@ -15,7 +15,7 @@ import {
   pinned,
 } from "./components.ts";
 import { withLock } from "./lock.ts";
-import { findToolchain, isAtLeast, type Toolchain } from "./toolchain.ts";
+import { fetchingGo, findToolchain, isAtLeast, type Toolchain, toolchainSetting } from "./toolchain.ts";
 
 /** Where each program of the test bed stands on this machine. */
 export type Binaries = Readonly<Record<ClusterComponent, string>>;
@@ -84,7 +84,9 @@ async function buildMissing(settings: BuildSettings, names: readonly ComponentNa
   const places = await placesOf(names, settings.environment);
   const missing = places.filter((place) => !place.exists);
   if (missing.length === 0) return;
-  const needed = missing.map((place) => place.component.goVersion).reduce((a, b) => (isAtLeast(a, b) ? a : b));
+  const needed = missing
+    .map(({ component }) => (toolchainSetting(component.module) === "auto" ? fetchingGo : component.goVersion))
+    .reduce((a, b) => (isAtLeast(a, b) ? a : b));
   const programs = missing.map((place) => place.component.name);
   const toolchain = await findToolchain(needed, programs, settings.environment);
   settings.say(
@@ -126,11 +128,12 @@ function runGo(
   component: PinnedComponent,
   settings: BuildSettings,
 ): Promise<void> {
+  const fixed = { CGO_ENABLED: "0", GOTOOLCHAIN: toolchainSetting(component.module), GOWORK: "off" };
   return new Promise((resolve, reject) => {
     const child = spawn(toolchain.command, args, {
       cwd: component.moduleDirectory,
       // GOGC: the compiler collects garbage less often.
-      env: { GOGC: "400", ...settings.environment, CGO_ENABLED: "0", GOTOOLCHAIN: "local", GOWORK: "off" },
+      env: { GOGC: "400", ...settings.environment, ...fixed },
       stdio: ["ignore", "ignore", "pipe"],
     });
     const tail: string[] = [];

@@ -15,6 +15,7 @@ export type Component = {
     | "argo-rollouts"
     | "argo-cd"
     | "flux"
+    | "helm-controller"
     | "kube-state-metrics"
     | "nats-server";
   readonly package: string;
@@ -42,6 +43,7 @@ export type ComponentName =
   | "argo-cd"
   | "source-controller"
   | "kustomize-controller"
+  | "helm-controller"
   | "kube-state-metrics"
   | "helm"
   | "nats-server"
@@ -57,9 +59,9 @@ const kubernetesProgram = (
   stamp: stampKubernetes,
 });
 
-const fluxController = (name: "source-controller" | "kustomize-controller"): Component => ({
+const fluxController = (name: "source-controller" | "kustomize-controller" | "helm-controller"): Component => ({
   name,
-  module: "flux",
+  module: name === "helm-controller" ? name : "flux",
   package: `github.com/fluxcd/${name}`,
   requires: `github.com/fluxcd/${name}`,
   stamp: () => [],
@@ -115,6 +117,7 @@ export const components: readonly Component[] = [
   },
   fluxController("source-controller"),
   fluxController("kustomize-controller"),
+  fluxController("helm-controller"),
   {
     name: "kube-state-metrics",
     module: "kube-state-metrics",

@@ -1,4 +1,4 @@
-// Starts Flux's real source and kustomize controllers on a test cluster, and a server for their Git and Helm repositories.
+// Starts Flux's real source, kustomize and Helm controllers on a test cluster, and a server for their Git and Helm repositories.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import type { Teardown } from "../support/test-env.ts";
 import { programsFor } from "./build.ts";
 import { type Started, startProcess, tailsOf } from "./component-process.ts";
+import type { ComponentName } from "./components.ts";
 import { startEgressProxy } from "./egress.ts";
 import { filesOfModule } from "./operator-crds.ts";
 import { freePorts } from "./ports.ts";
@@ -28,11 +29,12 @@ const sourceKinds = [
 async function installCrds(cluster: TestCluster): Promise<void> {
   const of = (controller: string, kinds: readonly string[]) =>
     filesOfModule(
-      "flux",
+      controller === "helm" ? "helm-controller" : "flux",
       `github.com/fluxcd/${controller}-controller`,
       kinds.map((kind) => `config/crd/bases/${controller}.toolkit.fluxcd.io_${kind}.yaml`),
     );
-  const crds = [await of("source", sourceKinds), await of("kustomize", ["kustomizations"])].join("---\n");
+  const files = [of("source", sourceKinds), of("kustomize", ["kustomizations"]), of("helm", ["helmreleases"])];
+  const crds = (await Promise.all(files)).join("---\n");
   await output(cluster.kubectlWithInput("admin", crds, "apply", "--server-side", "-f", "-"));
   await output(cluster.kubectlWithInput("admin", crds, "wait", "--for=condition=Established", "-f", "-"));
 }
@@ -40,7 +42,11 @@ async function installCrds(cluster: TestCluster): Promise<void> {
 /** They act in all namespaces, as admin. They listen on loopback only, and all else that they dial goes to a proxy that refuses it. */
 export async function startFlux(t: Teardown, cluster: TestCluster): Promise<{ readonly logs: () => Promise<string> }> {
   const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const programs = await programsFor({ environment: process.env, say }, ["source-controller", "kustomize-controller"]);
+  const programs = await programsFor({ environment: process.env, say }, [
+    "source-controller",
+    "kustomize-controller",
+    "helm-controller",
+  ]);
   await installCrds(cluster);
   const directory = await mkdtemp(join(tmpdir(), "countersign-flux-"));
   const file = (...path: readonly string[]): string => join(directory, ...path);
@@ -62,17 +68,18 @@ export async function startFlux(t: Teardown, cluster: TestCluster): Promise<{ re
     GCE_METADATA_HOST: new URL(proxy.variables.HTTP_PROXY).host,
   };
   const storage = `127.0.0.1:${(await freePorts(1))[0]}`;
-  const flags = {
+  const flags: Partial<Record<ComponentName, readonly string[]>> = {
     "source-controller": [
       `--storage-path=${file("artifacts")}`,
       `--storage-addr=${storage}`,
       `--storage-adv-addr=${storage}`,
     ],
-    "kustomize-controller": ["--no-remote-bases"],
+    "kustomize-controller": ["--no-remote-bases", "--feature-gates=ExternalArtifact=true"],
+    // It would wait ten minutes for a running upgrade.
+    "helm-controller": ["--graceful-shutdown-timeout=1s"],
   };
   for (const [name, program] of programs) {
-    const own = name === "source-controller" ? flags[name] : flags["kustomize-controller"];
-    const args = ["--metrics-addr=0", "--health-addr=0", "--requeue-dependency=1s", ...own];
+    const args = ["--metrics-addr=0", "--health-addr=0", "--requeue-dependency=1s", ...(flags[name] ?? [])];
     started.push(
       await startProcess({ name, program, args, logFile: file("logs", `${name}.log`), environment, directory }),
     );
@@ -85,8 +92,8 @@ export interface Repositories {
   readonly helmUrl: string;
   /** Commits these files, by path, to the branch main. Returns the hash. */
   readonly commit: (files: Readonly<Record<string, object>>) => Promise<string>;
-  /** Adds a version of an empty chart. */
-  readonly publish: (chart: string, version: string) => Promise<void>;
+  /** Adds a version of a chart with one template. */
+  readonly publish: (chart: string, version: string, template: string) => Promise<void>;
 }
 
 /** Flux takes no `file://` address, so Git is served over its smart HTTP protocol. Needs `git` and `tar`. */
@@ -134,9 +141,11 @@ export async function serveRepositories(t: Teardown): Promise<Repositories> {
       await git("commit", "--message=Release");
       return git("rev-parse", "HEAD");
     },
-    async publish(name, version) {
+    async publish(name, version, template) {
       const [chart, archive] = [{ apiVersion: "v2", name, version }, `${name}-${version}.tgz`];
       await write(join(charts, name, "Chart.yaml"), chart);
+      await mkdir(join(charts, name, "templates"), { recursive: true });
+      await writeFile(join(charts, name, "templates", "object.yaml"), template);
       await run("tar", ["-czf", archive, name], { cwd: charts, env });
       entries[name] = [{ ...chart, urls: [archive] }, ...(entries[name] ?? [])];
       await write(join(charts, "index.yaml"), { apiVersion: "v1", entries });

@@ -7,8 +7,17 @@ const run = promisify(execFile);
 export type Toolchain = { readonly command: string; readonly version: string; readonly platform: string };
 
 /**
- * The `go` on the PATH, if it is at least `needed` (such as `1.26.4`). Never lets Go download another toolchain by
- * itself. Throws a sentence for the person otherwise; `programs` are the ones that are wanted and not yet built.
+ * The value of GOTOOLCHAIN for a module under go/. helm-controller needs a newer Go than all the others. For it alone,
+ * an older Go fetches the version that its go.mod names from the module proxy, checked like any module.
+ */
+export const toolchainSetting = (module: string): "auto" | "local" => (module === "helm-controller" ? "auto" : "local");
+
+/** The first Go that can fetch another toolchain. */
+export const fetchingGo = "1.21.0";
+
+/**
+ * The `go` on the PATH, if it is at least `needed` (such as `1.26.4`).
+ * Throws a sentence for the person otherwise; `programs` are the ones that are wanted and not yet built.
  */
 export async function findToolchain(
   needed: string,

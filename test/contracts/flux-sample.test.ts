@@ -4,11 +4,13 @@ import { test } from "node:test";
 import { fluxRound, sourceRound } from "../../demo/gitops/flux.ts";
 import type { Revision } from "../../demo/gitops/flux-seed.ts";
 import { definition, definitions } from "../../demo/gitops/seed.ts";
+import { mapAt } from "../../src/core/json/json.ts";
+import { generatedChartName } from "../../src/kubernetes/gitops/flux-source.ts";
 import { oneApproval } from "../support/chat.ts";
 import { helmRound, repeatRounds } from "../support/fake-helm-controller.ts";
 import { grantPrinted, startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { fluxContract, fluxNamespaces, fluxSurroundings } from "./flux.ts";
+import { fluxContract, fluxNamespaces, fluxObject, fluxSurroundings } from "./flux.ts";
 
 const copy = (value: unknown) => JSON.parse(JSON.stringify(value));
 
@@ -46,7 +48,13 @@ test("the fake Flux", async (t) => {
     failUpgrades: (why) => {
       error = why;
     },
-    put: (object) => objects.put(copy(object)),
+    put(object) {
+      objects.put(copy(object));
+      // The real helm-controller creates this itself.
+      const chart = generatedChartName(object);
+      const spec = mapAt(object, "spec", "chart", "spec");
+      if (chart !== null) objects.put(copy(fluxObject(chart.kind, `${chart.namespace}/${chart.name}`, spec)));
+    },
     edit: (kind, namespace, name, patch) => objects.edit({ kind, namespace, name }, copy(patch)),
     get: async (kind, namespace, name) => copy(objects.get({ kind, namespace, name })),
   }).finally(stop);

@@ -1,4 +1,4 @@
-// Runs the Flux contract against the real source and kustomize controllers, as a read-only user with printed RBAC.
+// Runs the Flux contract against the real controllers, as a read-only user with printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,11 +9,17 @@ import { startTestCluster } from "../cluster/start.ts";
 import { output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { oneApproval } from "../support/chat.ts";
-import { helmRound, repeatRounds } from "../support/fake-helm-controller.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
-import { fluxContract, fluxNamespaces, fluxSurroundings } from "./flux.ts";
+import { fluxContract, fluxNamespaces, namespacesAndRights } from "./flux.ts";
+
+/** The API server rejects a key with a space, so Helm stores a failed release whose error quotes it. */
+const template = `apiVersion: v1
+kind: ConfigMap
+metadata: { name: chat }
+data: { {{ (lookup "v1" "ConfigMap" "teams" "failure").data.why | default "fine" | quote }}: "" }
+`;
 
 test("the real Flux", async (t) => {
   const cluster = await startTestCluster({ name: "flux", environment: { ...process.env, TEST_KUBECONFIG: "" } });
@@ -22,10 +28,7 @@ test("the real Flux", async (t) => {
   const admin = (...args: readonly string[]) => output(cluster.kubectl("admin", ...args));
   const put = (object: unknown) =>
     output(cluster.kubectlWithInput("admin", JSON.stringify(object), "apply", "-f", "-"));
-  await put({ apiVersion: "v1", kind: "List", items: fluxSurroundings });
-  await admin("wait", "--for=condition=Established", "crd/helmreleases.helm.toolkit.fluxcd.io");
-  let error: string | null = null;
-  const stopHelm = await repeatRounds(t, cluster.kubeconfig("admin"), (world) => helmRound(world, "teams", error));
+  await put({ apiVersion: "v1", kind: "List", items: namespacesAndRights });
   await admin("-n", "flux-system", "create", "serviceaccount", "bot");
   const token = (await admin("-n", "flux-system", "create", "token", "bot")).trim();
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
@@ -50,9 +53,14 @@ test("the real Flux", async (t) => {
       repositories.commit(
         Object.fromEntries(Object.entries(deployments).map(([path, one]) => [`${path}/deployment.yaml`, one])),
       ),
-    failUpgrades: (why) => {
-      error = why;
-    },
+    publish: (chart, version) => repositories.publish(chart, version, template),
+    failUpgrades: (why) =>
+      put({
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { namespace: "teams", name: "failure" },
+        data: { why: why ?? "" },
+      }),
     put,
     edit: (kind, namespace, name, patch) =>
       admin("-n", namespace, "patch", kind, name, "--type=merge", "-p", JSON.stringify(patch)),
@@ -60,7 +68,6 @@ test("the real Flux", async (t) => {
   }).catch(async (cause) => {
     throw new Error(await flux.logs(), { cause });
   });
-  await stopHelm();
   const writers = (await cluster.auditEvents())
     .filter(({ user, verb }) => user.username === "system:serviceaccount:flux-system:bot" && verb === "patch")
     .map(({ impersonatedUser }) => impersonatedUser?.username);

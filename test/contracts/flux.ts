@@ -1,5 +1,4 @@
-// What `sync` does with Flux, on its real source and kustomize controllers and on the fakes alike.
-// helm-controller is a fake in both.
+// What `sync` does with Flux, on its real controllers and on the fakes alike.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { definition } from "../../demo/gitops/seed.ts";
@@ -15,7 +14,7 @@ export interface FluxWorld {
   /** Commits a Deployment for each path, and returns the hash. */
   readonly commit: (deployments: Readonly<Record<string, JsonObject>>) => Promise<string> | string;
   readonly publish: (chart: string, version: string) => unknown;
-  readonly failUpgrades: (error: string | null) => void;
+  readonly failUpgrades: (error: string | null) => unknown;
   readonly put: (object: JsonObject) => unknown;
   readonly edit: (kind: string, namespace: string, name: string, patch: JsonObject) => unknown;
   readonly get: (kind: string, namespace: string, name: string) => Promise<JsonObject>;
@@ -37,8 +36,7 @@ export function fluxObject(kind: string, path: string, spec: JsonObject): JsonOb
 }
 
 /** The group `oidc:readers` may read all of Flux, and write nothing. */
-export const fluxSurroundings: readonly JsonObject[] = [
-  definition("helm.toolkit.fluxcd.io", "v2", "HelmRelease"),
+export const namespacesAndRights: readonly JsonObject[] = [
   ...fluxNamespaces.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
   {
     apiVersion: `${rbac}/v1`,
@@ -57,6 +55,9 @@ export const fluxSurroundings: readonly JsonObject[] = [
     subjects: [{ apiGroup: rbac, kind: "Group", name: "oidc:readers" }],
   },
 ];
+
+/** For a fake cluster, which has no definition from helm-controller. */
+export const fluxSurroundings = [definition(`${groups[2]}`, "v2", "HelmRelease"), ...namespacesAndRights];
 
 const destinations = { cart: "store", cache: "store", invoices: "billing" };
 
@@ -148,18 +149,17 @@ export async function fluxContract(t: TestContext, world: FluxWorld): Promise<vo
   });
 
   await t.test("a sync tries an exhausted release again, and finds a new version of its chart", async () => {
-    world.failUpgrades("quota exceeded");
+    await world.failUpgrades("quota exceeded");
     await world.publish("chat", "1.0.0");
-    const chart = { chart: "chat", version: "1.x", sourceRef: { kind: "HelmRepository", name: "charts" } };
     await put(fluxObject("HelmRepository", "flux-system/charts", { url: world.helmUrl }));
-    await put(fluxObject("HelmChart", "flux-system/teams-chat", chart));
-    const spec = { ...chart, sourceRef: { ...chart.sourceRef, namespace: "flux-system" } };
+    const charts = { kind: "HelmRepository", namespace: "flux-system", name: "charts" };
+    const spec = { chart: "chat", version: "1.x", sourceRef: charts };
     await put(fluxObject("HelmRelease", "teams/chat", { chart: { spec } }));
     await settled("HelmRelease", "chat", /RetriesExceeded/);
-    world.failUpgrades("timed out");
+    await world.failUpgrades("timed out");
     const said = await requestAndComplete(place, ana, "sync teams/chat", /failed|done and verified/);
-    assert.match(said, /The sync failed: Helm upgrade failed: timed out/);
-    world.failUpgrades(null);
+    assert.match(said, /The sync failed: Helm upgrade failed: .*timed out/);
+    await world.failUpgrades(null);
     assert.match(await requestAndComplete(place, ana, "sync teams/chat"), /Flux has applied 1\.0\.0/);
     await world.publish("chat", "1.1.0");
     assert.match(await requestAndComplete(place, ana, "sync teams/chat"), /Flux has applied 1\.1\.0/);

@@ -28,6 +28,8 @@ function reconcile(
   const isReset =
     resetAt === handled.lastHandledReconcileAt && resetAt !== textAt(release, "status", "lastHandledResetAt");
   if (!isNew && !isReset && numberAt(release, 0, "status", "upgradeFailures") > 0) return handled;
+  const name = `${textAt(release, "metadata", "namespace")}/${textAt(release, "metadata", "name")}`;
+  const chart = `${textAt(release, "spec", "chart", "spec", "chart")}@${version}`;
   if (error !== null)
     return {
       ...handled,
@@ -35,7 +37,12 @@ function reconcile(
       conditions: [
         condition("Stalled", "True", "RetriesExceeded", "Failed to upgrade after 1 attempt(s)"),
         ...["Ready", "Released"].map((type) =>
-          condition(type, "False", "UpgradeFailed", `Helm upgrade failed: ${error}`),
+          condition(
+            type,
+            "False",
+            "UpgradeFailed",
+            `Helm upgrade failed for release ${name} with chart ${chart}: ${error}`,
+          ),
         ),
       ],
     };

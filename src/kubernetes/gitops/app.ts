@@ -92,7 +92,9 @@ export function formatOutOfSync(app: JsonObject, max: number): string {
 
 function fluxState(app: JsonObject): State {
   const ready = findCondition(app, "Ready");
-  if (textAt(ready, "status") === "False") return ["failing", textAt(ready, "message")];
+  // helm-controller begins with the names of the release and the chart, which leave no room for the cause.
+  const error = textAt(ready, "message").replace(/ for release \S+ with chart \S+:/, ":");
+  if (textAt(ready, "status") === "False") return ["failing", error];
   const reconciling = findCondition(app, "Reconciling");
   if (textAt(reconciling, "status") === "True") return ["syncing", textAt(reconciling, "message")];
   const isCurrent = at(app, "status", "observedGeneration") === at(app, "metadata", "generation");
