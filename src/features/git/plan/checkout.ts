@@ -15,8 +15,10 @@ import type { WantedField } from "../../../kubernetes/locate/fields.ts";
 import { type OpenSearch, openSearch } from "../locate/locate.ts";
 import { placesFor } from "../locate/places.ts";
 import { type App, readAppsOnBranch } from "./apps.ts";
+import { isBoundInFull } from "./binding.ts";
 import type { DeployingApp } from "./find-app.ts";
 import { type Branch, followedSources, isOnBranch, resolveBranch } from "./follows.ts";
+import { withoutSecretVariables } from "./secret-variables.ts";
 import { withTrees } from "./trees.ts";
 
 export interface Checkout {
@@ -56,7 +58,8 @@ export async function withCheckout<T>(
   const configured = { ...placesFor(places, { cluster, environment, namespace, name }), repository };
   const isAtPlace = configured.places.some(({ isPattern }) => isPattern !== true);
   const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
-  const { renderer, manifests } = deps;
+  const { manifests } = deps;
+  const renderer = isBoundInFull(input.commandContext.approved) ? withoutSecretVariables(deps.renderer) : deps.renderer;
   const repositories = deps.systems.repositories();
   const openSearchIn = (trees: RenderJob["trees"]) =>
     openSearch({ renderer, manifests, trees, app, parent, others, workload, ...configured });

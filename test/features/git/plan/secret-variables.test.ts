@@ -5,7 +5,11 @@ import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { type Edit, podSpecPath } from "../../../../src/core/records/edit.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import { changeFromGit } from "../../../../src/features/git/plan/objects.ts";
-import { checkRestoredValues, previewWithLiveVariables } from "../../../../src/features/git/plan/secret-variables.ts";
+import {
+  checkRestoredValues,
+  previewWithLiveVariables,
+  withoutSecretVariables,
+} from "../../../../src/features/git/plan/secret-variables.ts";
 import { applyEdits } from "../../../../src/kubernetes/edits.ts";
 import { withLiveVariables } from "../../../../src/kubernetes/gitops/live-variables.ts";
 import { formatPlaceholder } from "../../../../src/kubernetes/gitops/placeholders.ts";
@@ -89,4 +93,11 @@ test("Guarantee (git): A rollback commits no value that may have come from a Sec
   assert.equal(await check(restored, "/acme"), null);
   assert.equal(await check(restored, hidden, "ConfigMap"), null);
   assert.equal(await check({ path: [...container, "image"], after: "web:0" }, hidden), null);
+});
+
+test("for a request of an earlier version, a render with a placeholder fails as it did then", async () => {
+  const render = (domain: string) =>
+    withoutSecretVariables({ render: async () => [workload(domain, "1")] } as never).render({} as never);
+  assert.ok(isRefusal(await render(hidden)));
+  assert.deepEqual(await render("acme"), [workload("acme", "1")]);
 });
