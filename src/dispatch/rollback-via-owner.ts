@@ -59,20 +59,46 @@ async function planForWorkload(rollback: Rollback): Promise<Planned> {
   if (!isCommit) return planWithoutCommit(rollback, plan);
   const committed = await planLastHealthy(rollback, plan);
   const prospect = await assess(rollback, committed);
+  const wait = isRefusal(committed.plan) ? undefined : findCommit(committed.plan.changes)?.waitsForPerson;
+  if (!isRefusal(prospect) && wait !== undefined) return planWithoutWaiting(rollback, committed, wait);
   if (!isRefusal(prospect) && prospect.burden === null) return committed;
-  const direct = withOwner(context, "cluster");
-  const other = await planWithoutCommit({ ...rollback, context: direct }, await planVerb(planner, invoked, direct));
+  const other = await planWithoutGit(rollback);
   if (!isRefusal(prospect)) {
     const otherwise = await assess(rollback, other);
     if (isRefusal(otherwise) || !isHarder(prospect, otherwise)) return committed;
   }
   const why = `No commit: ${isRefusal(prospect) ? prospect.message : `${prospect.burden}, and the policy asks more for that.`}`;
-  return {
-    ...other,
-    plan: isRefusal(other.plan)
-      ? { ...other.plan, message: `${other.plan.message} ${why}` }
-      : { ...other.plan, highlights: [...(other.plan.highlights ?? []), why] },
-  };
+  return withRemark(other, why);
+}
+
+const withRemark = ({ invoked, plan }: Planned, remark: string): Planned => ({
+  invoked,
+  plan: isRefusal(plan)
+    ? { ...plan, message: `${plan.message} ${remark}` }
+    : { ...plan, highlights: [...(plan.highlights ?? []), remark] },
+});
+
+async function planWithoutGit(rollback: Rollback): Promise<Planned> {
+  const context = withOwner(rollback.context, "cluster");
+  return planWithoutCommit({ ...rollback, context }, await planVerb(rollback.planner, rollback.invoked, context));
+}
+
+/**
+ * The bot can't wake a reviewer on the Git host. So it rolls back first and lets the pull request wait, or takes a way
+ * without Git that lasts. The commit remains if the policy allows neither.
+ */
+async function planWithoutWaiting(rollback: Rollback, committed: Planned, wait: string): Promise<Planned> {
+  const { args, invocation } = committed.invoked;
+  const withNow = { ...invocation, args: { ...invocation.args, now: "" } };
+  const invoked = { ...committed.invoked, args: { ...(args as object), now: true }, invocation: withNow };
+  const plan = await planVerb(rollback.planner, invoked, withOwner(rollback.context, "git"));
+  if (!isRefusal(plan) && plan.end !== undefined && (await refusalReason(rollback, { invoked, plan })) === null)
+    return withRemark({ invoked, plan }, "The rollback does not wait for that, as with --now.");
+  const other = await planWithoutGit({ ...rollback, invoked: committed.invoked });
+  const lasts = !isRefusal(other.plan) && !other.plan.risks.some(({ kind }) => kind === "gitops-owns");
+  return lasts && (await refusalReason(rollback, other)) === null
+    ? withRemark(other, `No commit: it would wait for somebody at ${wait}.`)
+    : committed;
 }
 
 async function planLastHealthy({ planner, invoked: typed, context }: Rollback, plan: Plan | Refusal): Promise<Planned> {

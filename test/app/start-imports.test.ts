@@ -49,6 +49,8 @@ const optionalParts = {
     "src/features/git/run/merge.ts",
     "src/integrations/rendering",
     "src/kubernetes/locate",
+    "src/integrations/system/git/checks.ts",
+    "src/integrations/system/git/obstacles.ts",
     "src/integrations/system/git/write-tree.ts",
   ],
   Helm: ["src/integrations/kubernetes/helm", "src/integrations/helm-repositories/registry.ts"],

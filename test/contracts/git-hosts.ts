@@ -18,6 +18,7 @@ export interface GitBed {
   protect(branch: string, rules: FakeProtection): Promise<void>;
   setCheck(commit: string, name: string, state: FakeCheckState): Promise<void>;
   approve(number: number): Promise<void>;
+  archive(isArchived: boolean): Promise<void>;
   modeOf(commit: string, path: string): Promise<string | undefined>;
 }
 
@@ -37,7 +38,18 @@ export const contractFiles = {
   "base/id.txt": { content: "$Format:%H$\n" },
 };
 
-export const contractBranches = ["release/direct", "moved", "guarded", "merged", "pushed", "conflict"];
+export const contractBranches = [
+  "release/direct",
+  "moved",
+  "guarded",
+  "merged",
+  "pushed",
+  "conflict",
+  "ruled",
+  "optional",
+  "behind",
+  "signed",
+];
 
 export function given<T>(value: T | Refusal | null): T {
   assert.ok(value !== null && !isRefusal(value), JSON.stringify(value));
@@ -70,7 +82,11 @@ export async function propose(git: GitRepository, base: string): Promise<PullReq
 }
 
 /** A real host works some things out in the background. */
-async function settled(git: GitRepository, number: number, isSo: (pull: PullRequest) => boolean): Promise<PullRequest> {
+export async function settled(
+  git: GitRepository,
+  number: number,
+  isSo: (pull: PullRequest) => boolean,
+): Promise<PullRequest> {
   for (let tries = 0; ; tries += 1) {
     const pull = given(await git.pullRequest(number));
     if (isSo(pull)) return pull;
@@ -126,6 +142,11 @@ export function gitHostContract(host: string, bed: GitBed): void {
     const next = await bed.push(branch, "notes.txt", "two\n");
     const { commits, isComplete } = given(await git.commitsBetween(parent, next));
     assert.deepEqual([commits.map(({ id }) => id), commits[1], isComplete], [[next, made.id], made, true]);
+    const changed = given(await git.changedFiles(parent, next)).toSorted((a, b) => a.path.localeCompare(b.path));
+    assert.deepEqual(
+      changed,
+      [values, "notes.txt", "run.sh"].map((path) => ({ path, isEdited: true })),
+    );
     assert.deepEqual(await git.commitsBetween(next, parent), { commits: [], isComplete: true });
     refused(await git.commitsBetween("1".repeat(40), next));
     refused(await git.commitsBetween(next, "1".repeat(40)));
@@ -203,5 +224,59 @@ export function gitHostContract(host: string, bed: GitBed): void {
     await bed.push("conflict", values, before.replace("shop:1", "shop:3"));
     await blockedBy(number, "conflict");
     refusalIn(await git.merge(number, head, deadlineMs));
+  });
+
+  const kindsOf = async (branch: string, settings: JsonObject = {}) => {
+    const preview = { ownBranch: "bot/new", message: "Set shop to 2", paths: [values] };
+    return given(await bed.open(settings).obstacles(branch, preview)).map(({ kind }) => kind);
+  };
+
+  test(`${host}: checks, reviews, a protection and an archive are known before a commit`, async () => {
+    await bed.protect("ruled", { checks: ["ci/test"], needsReview: true });
+    assert.deepEqual(await kindsOf("ruled"), ["wait", "person"]);
+    assert.deepEqual(await kindsOf("ruled", { delivery: "commit" }), ["blocked"]);
+    assert.deepEqual(await kindsOf("main", { delivery: "commit" }), []);
+    await bed.archive(true);
+    assert.match(given(await git.obstacles("main"))[0]?.message ?? "", /is archived/);
+    await bed.archive(false);
+  });
+
+  test(`${host}: a rule about signatures blocks a bot whose commits the host neither signs nor exempts`, async () => {
+    await bed.protect("signed", { needsSignatures: true });
+    assert.deepEqual(await kindsOf("signed"), host.startsWith("GitLab") ? [] : ["blocked"]);
+  });
+
+  test(`${host}: the newest run of a check counts, and only one that is not required can be ignored`, async () => {
+    const lenient = bed.open({ checksStartWithin: "0s", ignoreChecks: ["title*"] });
+    const { number, head } = await propose(git, "optional");
+    for (const state of ["failed", "passed"] as const) await bed.setCheck(head, "ci/test", state);
+    await blockedBy(number, null);
+    await bed.setCheck(head, "title lint", "failed");
+    assert.match((await blockedBy(number, "failed")).statusText, /^title lint\. .*`ignoreChecks`/);
+    assert.equal(given(await lenient.pullRequest(number)).blockedBy, null);
+    await bed.protect("optional", { checks: ["title lint"] });
+    assert.doesNotMatch(
+      (await settled(lenient, number, (one) => one.blockedBy === "failed")).statusText,
+      /ignoreChecks/,
+    );
+  });
+
+  test(`${host}: a pull request that is behind is brought up to date, and then has only its own change`, async () => {
+    const updating = bed.open({ checksStartWithin: "0s", rebase: true });
+    const { number, head } = await propose(git, "behind");
+    const onto = await bed.push("behind", "notes.txt", "two\n");
+    await bed.protect("behind", { needsUpToDate: true });
+    await settled(updating, number, (one) => one.blockedBy === "behind");
+    refusalIn(await updating.merge(number, head, deadlineMs));
+    const update = { number, head, onto, branch: "bot/behind", message: "Update", files: changeOf("", "").files };
+    doneWith(await updating.updateBranch(update, deadlineMs));
+    const next = (await settled(updating, number, (one) => one.head !== head && one.blockedBy === null)).head;
+    assert.equal((await updating.updateBranch(update, deadlineMs)).kind, "moved");
+    const added = given(await git.commitsBetween(onto, next)).commits;
+    assert.equal(added.find(({ id }) => id === next)?.parents.at(-1), onto);
+    assert.ok(added.every(({ id }) => id === next || id === head));
+    assert.deepEqual(await git.changedFiles(onto, next), [{ path: values, isEdited: true }]);
+    const merged = doneWith(await updating.merge(number, next, deadlineMs));
+    assert.deepEqual([await git.readFile(merged, values), await git.readFile(merged, "notes.txt")], [after, "two\n"]);
   });
 }

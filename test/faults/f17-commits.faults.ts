@@ -1,11 +1,12 @@
-// F17: kills the bot and loses answers at a commit, a pull request and a merge; each is made once, and only when approved.
+// F17: kills the bot and loses answers at a commit, a pull request, a merge and a queue; each is made once, and only when approved.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fakeGithubRepositories } from "../../demo/fakes/github-repositories/fake.ts";
 import type { FakeWrite } from "../../demo/fakes/system/git/fake-host.ts";
 import { imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
 import type { Delivery } from "../../src/core/records/git.ts";
-import { approve, idOf, requestChange } from "../support/chat.ts";
+import { approve, idOf, messageText, requestChange } from "../support/chat.ts";
 import { type GitTestEnv, startGitTestEnv } from "../support/git.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { ana, ben, finn } from "../support/test-env.ts";
@@ -28,7 +29,11 @@ interface Case {
   readonly isClosed?: true;
 }
 
-const writesOf: Record<Delivery, readonly FakeWrite[]> = {
+/** `queue` is a pull request through GitHub's merge queue. */
+type Way = Delivery | "queue";
+
+const writesOf: Record<Way, readonly FakeWrite[]> = {
+  queue: ["enqueue"],
   pullRequest: ["commit", "open", "merge"],
   commit: ["commit"],
 };
@@ -40,7 +45,7 @@ const closed: Case = {
   isClosed: true,
 };
 
-const casesOf = (delivery: Delivery): readonly Case[] => [
+const casesOf = (delivery: Way): readonly Case[] => [
   ...(["before", "after"] as const).flatMap((when) => [
     ...writesOf[delivery].map((write) => ({ name: `killed ${when} ${write}`, lost: [write], when, isKilled: true })),
     { name: `502 ${when} each call`, lost: writesOf[delivery], when, isKilled: false },
@@ -66,7 +71,7 @@ interface Run {
 }
 
 for (const backend of backends)
-  for (const delivery of ["pullRequest", "commit"] as const) {
+  for (const delivery of ["pullRequest", "commit", "queue"] as const) {
     const chosen = casesOf(delivery).filter(({ name }) =>
       sized(true, miniature[`${backend.name} ${delivery}`]?.includes(name)),
     );
@@ -75,12 +80,15 @@ for (const backend of backends)
       const record = await backend.open(t);
       const clock = new JumpClock();
       const git = await startGitTestEnv(t, {
-        delivery,
+        ...(delivery === "queue"
+          ? { gitHost: ["github-repositories", fakeGithubRepositories], settings: { mergeQueue: true } }
+          : { delivery }),
         config,
         databaseUrl: record.databaseUrl,
         slack: { clock: { ...systemClock, now: () => clock.now() } },
         onAnswer: ({ status }) => status === 502 && run.onLost(),
       });
+      if (delivery === "queue") git.repository.protections.set("main", { hasQueue: true });
       const run: Run = { git, backend, fleet: new Fleet(t, { testEnv: git, clock, backend }), onLost() {} };
       const recorder = new Recorder({ testEnv: git, part: "F17", seed: givenSeed(), backend: record });
       await run.fleet.start();
@@ -106,7 +114,13 @@ for (const backend of backends)
         pullRequests.flatMap(({ body }) => requestOf(body)),
         delivery === "commit" ? [] : ids,
       );
-      assert.ok(!JSON.stringify(git.api.calls).includes(idOf(unapproved)));
+      assert.equal(
+        git.host.writes.filter((write) => write === "enqueue").length,
+        delivery === "queue" ? ids.length : 0,
+      );
+      // A plan asks GitHub for the rules of the branch that it would create.
+      const calls = git.api.calls.filter(({ path }) => !path.includes("/rules/branches/"));
+      assert.ok(!JSON.stringify(calls).includes(idOf(unapproved)));
       const figures = [count(`commits, delivery ${delivery}`, chosen.length, committed.length)];
       report(t, { part: "F17", backend: backend.name, seed: givenSeed(), figures });
     });
@@ -138,6 +152,11 @@ async function play(run: Run, { name, lost, when, isKilled, isClosed }: Case, ta
     await fleet.start();
   }
   const says = () => slack.messages(card.channel).find(({ ts }) => ts === card.ts)?.text ?? "";
+  if (lost.includes("enqueue")) {
+    const shown = () => messageText(slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card);
+    await eventually(`the queue: ${name}`, () => shown().includes("It is in the merge queue"));
+    for (const pull of repository.pullRequests.slice(-1)) repository.merge(pull);
+  }
   await eventually(`the end: ${name}`, () =>
     /is done and verified|failed|not confirmed|interrupted|superseded|is no longer watched/.test(says()),
   ).catch((cause) => {

@@ -30,6 +30,8 @@ import { startTestEnv, type Teardown, type TestEnv, type TestEnvOptions } from "
 import { startTlsApi, type TlsApi } from "./tls-api.ts";
 
 export interface GitTestEnvOptions extends TestEnvOptions {
+  /** The section of the configuration, and its fake. Default: Gitea. */
+  readonly gitHost?: readonly [section: string, fake: (repository: FakeRepository) => FakeGitHost];
   /** Default: pullRequest. */
   readonly delivery?: Delivery;
   /** Of `coupons` and `referrals`. Default: automated, with self-heal. */
@@ -69,7 +71,8 @@ export interface GitTestEnv extends TestEnv {
 export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = {}): Promise<GitTestEnv> {
   const { delivery = "pullRequest", sync = "automated", hasWebhook = true } = options;
   const repository = new FakeRepository(repositoryName, { ...firstFiles, ...options.files });
-  const host = fakeGitea(repository);
+  const [section, fake] = options.gitHost ?? ["gitea", fakeGitea];
+  const host = fake(repository);
   const api = await startTlsApi((call) => {
     const answer = host.answer(call);
     options.onAnswer?.(answer);
@@ -81,7 +84,7 @@ export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = 
     allowPrivateNetwork: true,
     repositories: [{ name: repositoryName, delivery, urls: [repositoryUrl], ...options.settings }],
   };
-  const withHost = (text: string) => `${text}gitea: ${JSON.stringify([server])}\n`;
+  const withHost = (text: string) => `${text}${section}: ${JSON.stringify([server])}\n`;
   // Hooks run in the order in which they were given, and Argo CD must end before its cluster.
   let stopArgo = async (): Promise<void> => undefined;
   t.after(() => stopArgo());

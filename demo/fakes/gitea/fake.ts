@@ -27,6 +27,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
     () =>
       ok({
         default_branch: git.defaultBranch,
+        archived: git.isArchived,
         permissions: { push: git.isWritable },
         allow_merge_commits: git.mergeMethods.includes("merge"),
         allow_rebase: git.mergeMethods.includes("rebase"),
@@ -39,12 +40,21 @@ const reads = (git: FakeRepository): readonly Route[] => [
       const [id, rules] = [git.branches.get(name), git.protections.get(name)];
       const shown = {
         protected: rules !== undefined,
+        effective_branch_protection_name: rules === undefined ? "" : name,
         required_approvals: rules?.needsReview ? 1 : 0,
         enable_status_check: rules?.checks !== undefined,
         status_check_contexts: rules?.checks ?? [],
         user_can_push: rules === undefined || Object.keys(rules).length > 0,
       };
       return id === undefined ? undefined : ok({ name, commit: { id }, ...shown });
+    },
+  ],
+  [
+    "GET /branch_protections/(.+)",
+    (name) => {
+      const rules = git.protections.get(name);
+      const { needsUpToDate = false, needsSignatures = false } = rules ?? {};
+      return rules && ok({ block_on_outdated_branch: needsUpToDate, require_signed_commits: needsSignatures });
     },
   ],
   ["GET /git/commits/(\\w+)", (id) => git.find(id) && ok(shownCommit(git.get(id)))],
@@ -164,11 +174,22 @@ const pulls = (git: FakeRepository): readonly Route[] => [
     "close",
   ],
   [
+    "POST /pulls/(\\d+)/update",
+    onPull(git, (pull) => {
+      if (git.compare(pull).hasConflict) return failed(409, "merge failed because of conflict");
+      git.update(pull, "merge");
+      return { status: 200, text: "" };
+    }),
+    "update",
+  ],
+  [
     "POST /pulls/(\\d+)/merge",
     onPull(git, (pull, { body }) => {
       const method = git.mergeMethods.find((one) => one === textAt(body, "Do"));
       if (pull.state !== "open" || method === undefined) return failed(405, "Not allowed to merge");
       if (git.compare(pull).hasConflict) return failed(405, "Please try again later");
+      if (git.isBehind(pull))
+        return failed(405, "not allowed to merge [reason: The head branch is behind the base branch]");
       if (![pull.head, ""].includes(textAt(body, "head_commit_id"))) return failed(409, "head out of date");
       const squashed = `${textAt(body, "MergeTitleField") || pull.title}\n\n${textAt(body, "MergeMessageField")}`;
       git.merge(pull, method, { author: fakeBot, ...(method === "squash" && { message: squashed }) });

@@ -3,12 +3,14 @@
 import { textAt } from "../../../src/core/json/json.ts";
 import { failed, ok, onPull, pageOf, type Route } from "../system/git/fake-host.ts";
 import { type FakePullRequest, type FakeRepository, fakeBot } from "../system/git/fake-repository.ts";
+import { nodeId } from "./fake-graphql.ts";
 
 const conclusions = { passed: "success", pending: null, failed: "failure" };
 
 function listed(git: FakeRepository, pull: FakePullRequest) {
   return {
     number: pull.number,
+    node_id: nodeId(pull),
     html_url: `https://github.example.com/${git.name}/pull/${pull.number}`,
     state: pull.state === "open" ? "open" : "closed",
     merge_commit_sha: pull.mergedAs ?? "f".repeat(40),
@@ -20,7 +22,9 @@ function listed(git: FakeRepository, pull: FakePullRequest) {
 
 function shown(git: FakeRepository, pull: FakePullRequest) {
   const isBlocked = git.lacks(pull) !== null || pull.review === "changes";
-  const state = git.compare(pull).hasConflict ? "dirty" : isBlocked ? "blocked" : "clean";
+  const isStable = [...(git.checks.get(pull.head)?.values() ?? [])].every((check) => check === "passed");
+  const mergeable = git.isBehind(pull) ? "behind" : isBlocked ? "blocked" : isStable ? "clean" : "unstable";
+  const state = git.compare(pull).hasConflict ? "dirty" : mergeable;
   return { ...listed(git, pull), draft: false, merged: pull.state === "merged", mergeable_state: state };
 }
 
@@ -29,8 +33,11 @@ export const pulls = (git: FakeRepository): readonly Route[] => [
   [
     "GET /commits/(\\w+)/check-runs",
     (id, call) => {
-      const checks = pageOf([...(git.checks.get(id) ?? [])], call);
-      return ok({ check_runs: checks.map(([name, state]) => ({ name, conclusion: conclusions[state] })) });
+      // Each run is in a suite of its own, so GitHub lists them all.
+      const runs = git.runs.flatMap(({ commit, name, state }, index) =>
+        commit === id ? [{ id: index + 1, name, conclusion: conclusions[state], app: { id: 1 } }] : [],
+      );
+      return ok({ check_runs: pageOf(runs.reverse(), call) });
     },
   ],
   [

@@ -5,11 +5,14 @@ import { objectId } from "../../../src/integrations/system/git/files.ts";
 import { type FakeGitHost, failed, fakeHost, ok, pageOf, type Route, shownCommit } from "../system/git/fake-host.ts";
 import { type FakeCommit, FakeRepository, fakeBot } from "../system/git/fake-repository.ts";
 import { archiveOf, findBlob, findTree, shownEntry, treesOf } from "../system/git/fake-trees.ts";
+import { graphql, toRoute } from "./fake-graphql.ts";
 import { pulls } from "./fake-pulls.ts";
 
 export function fakeGithubRepositories(repository = new FakeRepository()): FakeGitHost {
-  const routes = [...reads(repository), ...writes(repository), ...pulls(repository)];
-  return fakeHost(repository, `/repos/${repository.name}`, routes);
+  const routes = [...reads(repository), ...writes(repository), ...pulls(repository), ...graphql(repository)];
+  const home = `/repos/${repository.name}`;
+  const host = fakeHost(repository, home, routes);
+  return { ...host, answer: (call) => host.answer(call.path.endsWith("/graphql") ? toRoute(home, call) : call) };
 }
 
 const rootId = (commit: FakeCommit) => treesOf(commit).get("")?.id;
@@ -27,7 +30,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
       ok({
         id: 1,
         default_branch: git.defaultBranch,
-        archived: false,
+        archived: git.isArchived,
         permissions: { push: git.isWritable },
         allow_merge_commit: git.mergeMethods.includes("merge"),
         allow_rebase_merge: git.mergeMethods.includes("rebase"),
@@ -48,7 +51,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
   [
     "GET /rules/branches/(.+)",
     (name, call) => {
-      const { checks = [], needsReview } = git.protections.get(name) ?? {};
+      const { checks = [], needsReview, needsSignatures, hasQueue } = git.protections.get(name) ?? {};
       const rules = [
         {
           type: "pull_request",
@@ -58,6 +61,8 @@ const reads = (git: FakeRepository): readonly Route[] => [
           type: "required_status_checks",
           parameters: { required_status_checks: checks.map((context) => ({ context })) },
         },
+        ...(needsSignatures ? [{ type: "required_signatures" }] : []),
+        ...(hasQueue ? [{ type: "merge_queue" }] : []),
       ];
       return ok(pageOf(git.protections.has(name) ? rules : [], call));
     },

@@ -7,7 +7,7 @@ import { type FakePullRequest, type FakeRepository, fakeBot } from "../system/gi
 function listed(git: FakeRepository, pull: FakePullRequest) {
   const lacking = { checks: "ci_must_pass", review: "not_approved" };
   const lacks = git.lacks(pull);
-  const reviewed = pull.review === "changes" ? "requested_changes" : "mergeable";
+  const reviewed = pull.review === "changes" ? "requested_changes" : git.isBehind(pull) ? "need_rebase" : "mergeable";
   return {
     iid: pull.number,
     web_url: `https://gitlab.example.com/${git.name}/-/merge_requests/${pull.number}`,
@@ -27,10 +27,64 @@ function listed(git: FakeRepository, pull: FakePullRequest) {
 function shown(git: FakeRepository, pull: FakePullRequest) {
   const states = [...(git.checks.get(pull.head)?.values() ?? [])];
   const status = states.includes("failed") ? "failed" : states.includes("pending") ? "running" : "success";
-  return { ...listed(git, pull), ...(states.length > 0 && { head_pipeline: { id: pull.number, status } }) };
+  return {
+    ...listed(git, pull),
+    ...(states.length > 0 && { head_pipeline: { id: pull.number, sha: pull.head, status } }),
+  };
 }
 
+const jobStates = { passed: "success", pending: "running", failed: "failed" };
+const isOnTrain = ({ state, queue }: FakePullRequest): boolean => state === "open" && queue === "queued";
+const carOf = ({ number, base }: FakePullRequest) => ({ id: number, target_branch: base, status: "fresh" });
+
+const trains = (git: FakeRepository): readonly Route[] => [
+  [
+    "GET /merge_trains/merge_requests/(\\d+)",
+    onPull(git, (pull) => (isOnTrain(pull) ? ok(carOf(pull)) : failed(404, "404 Not found"))),
+  ],
+  [
+    "POST /merge_trains/merge_requests/(\\d+)",
+    onPull(git, (pull, { body }) => {
+      if (![pull.head, ""].includes(textAt(body, "sha")))
+        return failed(409, "SHA does not match HEAD of source branch");
+      if (pull.state !== "open") return failed(400, "Failed to merge");
+      pull.queue = "queued";
+      return ok([carOf(pull)], 201);
+    }),
+    "enqueue",
+  ],
+  [
+    "POST /merge_requests/(\\d+)/cancel_merge_when_pipeline_succeeds",
+    onPull(git, (pull) => {
+      if (!isOnTrain(pull)) return ok({ status: "error", message: "Can't cancel the automatic merge" }, 201);
+      pull.queue = "removed";
+      return ok({ status: "success" }, 201);
+    }),
+    "dequeue",
+  ],
+];
+
 export const mergeRequests = (git: FakeRepository): readonly Route[] => [
+  ...trains(git),
+  [
+    "GET /repository/commits/(\\w+)/statuses",
+    (id, call) => {
+      const jobs = [...(git.checks.get(id) ?? [])].map(([name, state], index) => ({
+        id: index + 1,
+        name,
+        status: jobStates[state],
+      }));
+      return ok(pageOf(jobs, call));
+    },
+  ],
+  [
+    "PUT /merge_requests/(\\d+)/rebase",
+    onPull(git, (pull) => {
+      if (!git.compare(pull).hasConflict) git.update(pull, "rebase");
+      return ok({ rebase_in_progress: true }, 202);
+    }),
+    "update",
+  ],
   [
     "GET /merge_requests",
     (_, call) => {

@@ -32,8 +32,11 @@ const reads = (git: FakeRepository): readonly Route[] => [
       ok({
         default_branch: git.defaultBranch,
         permissions: { project_access: { access_level: git.isWritable ? 40 : 20 } },
-        archived: false,
-        merge_trains_enabled: false,
+        archived: git.isArchived,
+        merge_trains_enabled: [...git.protections.values()].some(({ hasQueue }) => hasQueue),
+        merge_method: [...git.protections.values()].some(({ needsUpToDate }) => needsUpToDate)
+          ? "rebase_merge"
+          : "merge",
         squash_option: git.mergeMethods.join() === "squash" ? "always" : "default_off",
         only_allow_merge_if_pipeline_succeeds: [...git.protections.values()].some(({ checks }) => checks !== undefined),
       }),

@@ -16,6 +16,7 @@ const stepCodes: ReadonlySet<AuditCode> = new Set<AuditCode>([
   ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
   ...(["write.intended", "write.done", "write.failed", "identity.begun", "identity.proven"] as const),
   ...(["pull-request.opened", "pull-request.merged", "pull-request.closing", "pull-request.closed"] as const),
+  ...(["pull-request.updated", "pull-request.queued", "pull-request.dequeuing", "pull-request.dequeued"] as const),
   ...([
     "grant.handed-over",
     "grant.ending",

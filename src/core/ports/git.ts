@@ -25,6 +25,12 @@ export interface RepositorySettings {
   readonly branches: readonly string[];
   /** How long a pull request may wait for checks and reviews. */
   readonly mergeWithinMs: number;
+  /** How long the checks of a new head may take to show up. */
+  readonly checksStartWithinMs: number;
+  /** The bot may use GitHub's merge queue or GitLab's merge train. */
+  readonly mergeQueue?: boolean;
+  readonly titleTemplate?: string;
+  readonly branchTemplate?: string;
   /** URL prefixes from which a render may load Kustomize bases. */
   readonly allowedRemotes: readonly string[];
   readonly places: readonly ConfiguredPlace[];
@@ -57,7 +63,7 @@ export interface NewCommit {
 export type HostAnswer<T> =
   | { readonly kind: "done"; readonly value: T }
   /** Certainly not done, because the branch, a file or the pull request's head is not as expected. */
-  | { readonly kind: "moved"; readonly message: string }
+  | { readonly kind: "moved"; readonly message: string; readonly isBehind?: true }
   /** Certainly not done, for another reason, such as a protected branch. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** It may or may not have happened. */
@@ -73,12 +79,46 @@ export interface PullRequest {
   /** The commit in `base`, once it is merged. */
   readonly mergedAs: string | null;
   /**
-   * Why an open pull request can't be merged. `checks` and `review` may pass with time. `failed` checks and a
-   * `conflict` don't.
+   * Why an open pull request can't be merged. `checks` and `review` may pass with time, and one that is `behind` can be
+   * updated. `failed` checks, a `conflict` and a `rule` that the settings don't let the bot meet are final.
    */
-  readonly blockedBy: "checks" | "review" | "failed" | "conflict" | null;
-  /** Names the checks or the rule. */
+  readonly blockedBy: "checks" | "review" | "behind" | "failed" | "conflict" | "rule" | null;
+  /** Names the checks or the rule, or says why the host removed it from its queue. */
   readonly statusText: string;
+  /** Only if the branch has a merge queue. `removed`: the host shows that it was in there before. */
+  readonly queue?: "outside" | "queued" | "removed";
+}
+
+/** What stands between a new commit and its branch. */
+export interface Obstacle {
+  /** `wait` and `queue` pass with time, `person` needs somebody on the host, and `blocked` needs other settings. */
+  readonly kind: "wait" | "queue" | "person" | "unknown" | "blocked";
+  /** A clause, such as "the branch requires a review". */
+  readonly message: string;
+  /** A sentence: what follows from it, or the way out. */
+  readonly hint: string;
+}
+
+/** What a host's rules about names, messages and paths are applied to. */
+export interface CommitPreview {
+  /** The branch of the pull request. */
+  readonly ownBranch: string;
+  readonly message: string;
+  readonly paths: readonly string[];
+}
+
+export interface ChangedFile {
+  readonly path: string;
+  /** It is a regular file before and after, with the same mode. */
+  readonly isEdited: boolean;
+}
+
+export interface BranchUpdate extends Pick<PullRequest, "number" | "head"> {
+  readonly branch: string;
+  /** The commit of the base branch on which `files` were read. A host may take a newer one. */
+  readonly onto: string;
+  readonly message: string;
+  readonly files: NewCommit["files"];
 }
 
 export interface NewPullRequest {
@@ -108,7 +148,11 @@ export interface GitRepository {
   readFile(commit: string, path: string): Promise<string | null | Refusal>;
   /** Lists the commits that are in `to` but not in `from`, newest first. Empty if `from` contains `to`. */
   commitsBetween(from: string, to: string): Promise<CommitList | Refusal>;
+  /** Compares by Git ids, so links, modes and submodules count too. A new or removed folder is one entry. */
+  changedFiles(from: string, to: string): Promise<readonly ChangedFile[] | Refusal>;
 
+  /** All that can be known beforehand, for the configured delivery. Rules about texts and paths need the `preview`. */
+  obstacles(branch: string, preview?: CommitPreview): Promise<readonly Obstacle[] | Refusal>;
   /**
    * Returns why the bot could not merge a pull request into the branch in this time without a person, or why it can't tell.
    * Returns null if only checks could block the merge.
@@ -125,6 +169,12 @@ export interface GitRepository {
   pullRequest(number: number): Promise<PullRequest | Refusal>;
   /** Merges now, and only while the pull request's head is `head`. Gives the commit in the base branch. */
   merge(number: number, head: string, deadlineMs: number): Promise<HostAnswer<string>>;
+  /** Adds it to the merge queue, and only while its head is `head`. The host merges it later, without the bot. */
+  enqueue(number: number, head: string, deadlineMs: number): Promise<HostAnswer<null>>;
+  /** Only a later read shows whether the queue merged it first. */
+  dequeue(number: number): Promise<HostAnswer<null>>;
+  /** Brings a pull request that is behind up to date. Its new head may show later, and the caller must check it. */
+  updateBranch(update: BranchUpdate, deadlineMs: number): Promise<HostAnswer<null>>;
   closePullRequest(number: number): Promise<HostAnswer<null>>;
 }
 

@@ -22,7 +22,18 @@ export interface CommitProgress {
   readonly parent?: string;
   /** When a call was sent to the host, if its outcome is still unknown. */
   readonly sentAt?: number | null;
+  /** The branch of the pull request, if a template has named it. It is stored before the branch is created. */
+  readonly branch?: string;
   readonly commit?: LinkedCommit;
+  /** The updates of a branch that was behind. `sentAt` is set until the new head is checked. `earlier` are the heads before `commit`. */
+  readonly updates?: {
+    readonly count: number;
+    readonly sentAt: number | null;
+    readonly seenAt?: number;
+    readonly earlier: readonly string[];
+  };
+  /** The pull request's place in a merge queue. `stop` is why the bot last wanted it out, which `late` was too late for. */
+  readonly queue?: { readonly state: "sent" | "in" | "leaving" | "out" | "late"; readonly stop?: string };
   readonly pullRequest?: { readonly number: number; readonly url: string; readonly mergeBy: number };
   /** The commit in the branch that the apps follow. `isExact`: the bot made it on `parent`. */
   readonly landed?: LinkedCommit & { readonly at: number; readonly isExact: boolean };

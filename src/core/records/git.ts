@@ -75,6 +75,8 @@ export interface CommitChange {
   readonly rendered?: RenderedParts;
   /** Why it is not the commit that was approved before, in sentences. It is outside the digest. */
   readonly drift?: readonly string[];
+  /** Why the cluster would change only after somebody has acted on the Git host. It is outside the digest. */
+  readonly waitsForPerson?: string;
 }
 
 export interface RenderedParts {

@@ -91,7 +91,7 @@ function outcomeOf(undo: Request, why: string): Pick<UnarmedUndo, "state" | "say
   if (state === "expired")
     return { state: "not-undone", says: `${why} NOT undone: the undo ${id} was on hold until its window ended.` };
   if (execution === null) return { state: "not-undone", says: `${why} NOT undone by ${id}: ${says}` };
-  const isWithdrawn = isUnmerged(undo) && typeof execution.commit?.sentAt !== "number";
+  const isWithdrawn = isUnmerged(undo) && typeof execution.commit?.sentAt !== "number" && !execution.commit?.queue;
   if (isWithdrawn) return { state: "not-undone", says: `${why} NOT undone: the undo ${id} is withdrawn. ${says}` };
   return { state: "not-undone", says: `${why} The undo ${id} began, and is not confirmed: ${says}` };
 }

@@ -8,7 +8,8 @@ import { isOver, type Request } from "../../core/records/request.ts";
 const linkTo = ({ id, url }: LinkedCommit): Text => [{ kind: "link", url, text: id.slice(0, 7) }];
 
 export function commitStepParts(request: Request): readonly Part[] {
-  const { commit, pullRequest, landed, isSynced, isSuspended, cleanUp, sentAt } = request.execution?.commit ?? {};
+  const { commit, pullRequest, landed, isSynced, isSuspended, cleanUp, sentAt, queue } =
+    request.execution?.commit ?? {};
   if (commit === undefined) return [];
   const statusOf = (isDone: boolean, isBegun: boolean): Step["status"] => {
     if (isDone) return "done";
@@ -21,8 +22,10 @@ export function commitStepParts(request: Request): readonly Part[] {
   const steps: Step[] = [{ label: "Committed", status: "done", detail: linkTo(commit) }];
   if (pullRequest !== undefined) {
     const link = { kind: "link", url: pullRequest.url, text: `pull request #${pullRequest.number}` } as const;
-    const closing = cleanUp === "done" ? " is closed" : " is being closed";
-    const unmerged = typeof sentAt === "number" ? " is being merged" : isOver(request) ? closing : " is open";
+    const isQueued = queue !== undefined && queue.state !== "out";
+    const closing = isQueued ? " is being taken out of the merge queue, which may still merge it" : " is being closed";
+    const open = isOver(request) ? closing : isQueued ? " is in the merge queue" : " is open";
+    const unmerged = typeof sentAt === "number" ? " is being merged" : cleanUp === "done" ? " is closed" : open;
     const detail = [link, ...(landed === undefined ? [unmerged] : [" as ", ...linkTo(landed)])];
     steps.push({
       label: landed === undefined ? "Merge" : "Merged",
@@ -36,5 +39,7 @@ export function commitStepParts(request: Request): readonly Part[] {
     toStep(isSynced ? synced : "Sync", statusOf(isSynced === true, landed !== undefined)),
     toStep(isDone ? "Rolled out and healthy" : "Rollout", statusOf(isDone, isSynced === true)),
   );
-  return [...leftCommitParts(request), { kind: "steps", title: "From Git to the pods", steps }];
+  const tooLate = `The merge queue merged it before the bot could take it out. ${queue?.stop}`;
+  const late: readonly Part[] = queue?.state === "late" ? [{ kind: "text", icon: "warn", text: [tooLate] }] : [];
+  return [...late, ...leftCommitParts(request), { kind: "steps", title: "From Git to the pods", steps }];
 }

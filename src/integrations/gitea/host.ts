@@ -44,14 +44,10 @@ export function giteaHost(connection: Connection): Host {
       const hasRules = numberAt(found, 0, "required_approvals") > 0 || at(found, "enable_status_check") === true;
       return at(found, "protected") === true && (hasRules || at(found, "user_can_push") !== true);
     },
-    async mergeObstacle(branch) {
-      const found = await calls.read(`/branches/${encodePath(branch)}`);
-      if (at(found, "protected") === false) return null;
-      const approvals = numberAt(found, -1, "required_approvals");
-      if (approvals < 0) throw calls.notUnderstood();
-      if (approvals > 0) return "the branch requires a review";
-      return at(found, "user_can_merge") === false ? "the bot may not merge into the branch" : null;
-    },
+    obstacles: async (branch, preview) => (await import("./obstacles.ts")).listObstacles(calls, branch, preview),
+    // Gitea merges the base branch's present head into the branch.
+    updateBranch: ({ number }) =>
+      calls.write({ method: "POST", path: `/pulls/${number}/update?style=merge`, moved: /^409/, value: () => true }),
     commit: (input) => commit(calls, input),
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/branches/${encodePath(branch)}`, value: () => true }),

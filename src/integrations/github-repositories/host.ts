@@ -6,14 +6,20 @@ import { toCommitInfo, toTreeEntry, validCommitOrNull } from "../system/git/answ
 import { Calls, type Connection, encodePath, Refused } from "../system/git/calls.ts";
 import { githubWeb } from "../system/git/clone-url.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
-import { readProtection } from "./protection.ts";
+import { Graphql } from "./graphql.ts";
+import { needsPullRequest } from "./protection.ts";
 import { pullRequests } from "./pull-requests.ts";
 
 export function githubHost(connection: Connection, authKind: "app" | "token"): Host {
   const { api, name } = connection;
   const calls = new Calls(connection, `/repos/${name}`);
+  const github = { calls, graphql: new Graphql(connection) };
   return {
-    ...pullRequests(calls),
+    ...pullRequests(github),
+    queue: {
+      add: async (pull) => (await import("./queue.ts")).addToQueue(github, pull),
+      remove: async (number) => (await import("./queue.ts")).removeFromQueue(github, number),
+    },
     calls,
     web: githubWeb(api.base.href),
     commitPath: "/commit/",
@@ -39,8 +45,14 @@ export function githubHost(connection: Connection, authKind: "app" | "token"): H
       const commits = listAt(found, "commits").map(toCommitInfo).reverse();
       return { commits, isComplete: commits.length === numberAt(found, -1, "total_commits") };
     },
-    needsPullRequest: async (branch) => (await readProtection(calls, branch)).needsPullRequest,
-    mergeObstacle: async (branch) => (await readProtection(calls, branch)).mergeObstacle,
+    needsPullRequest: (branch) => needsPullRequest(calls, branch),
+    async obstacles(branch, preview) {
+      const write = { branch, preview, authKind, isInstalled: (found: Json) => isInstalled(connection, found) };
+      return (await import("./obstacles.ts")).listObstacles(github, write);
+    },
+    // GitHub's own call for this would take whatever the base branch has by then, and write its own message.
+    updateBranch: ({ head, onto, ...update }) =>
+      commit(calls, { ...update, parent: onto, isNewBranch: false }, [head, onto]),
     commit: (input) => commit(calls, input),
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/git/refs/heads/${encodePath(branch)}`, value: () => true }),
@@ -55,7 +67,7 @@ async function isInstalled(connection: Connection, repository: Json): Promise<bo
 }
 
 /** Only the last call changes the repository. If the branch has moved, that call is not a fast-forward, and is refused. */
-async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+async function commit(calls: Calls, input: CheckedCommit, parents = [input.parent]): Promise<HostAnswer<CommitInfo>> {
   const { branch, parent, message } = input;
   const store = async (path: string, body: Json): Promise<Json> => {
     const answer = await calls.write({
@@ -78,7 +90,7 @@ async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<Co
   // Without a base tree, the commit would delete every other file.
   if (baseTree === "") throw calls.notUnderstood();
   const newTree = textAt(await store("/git/trees", { base_tree: baseTree, tree }), "sha");
-  const created = toCommitInfo(await store("/git/commits", { message, tree: newTree, parents: [parent] }));
+  const created = toCommitInfo(await store("/git/commits", { message, tree: newTree, parents }));
   return calls.write({
     ...(input.isNewBranch
       ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: created.id } }

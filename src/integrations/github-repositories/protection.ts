@@ -1,60 +1,97 @@
 // Reads what protects a branch on GitHub: its rulesets, and a classic protection rule.
 
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { oneLine } from "../../core/text/one-line.ts";
 import { type Calls, encodePath } from "../system/git/calls.ts";
+import type { Github } from "./graphql.ts";
 
 export interface Protection {
-  readonly needsPullRequest: boolean;
+  /** The rules of all rulesets. */
+  readonly rules: readonly Json[];
+  readonly isClassic: boolean;
   readonly checks: readonly string[];
   readonly hasMergeQueue: boolean;
-  /** What a merge needs besides its checks. */
-  readonly mergeObstacle: string | null;
+  readonly needsReview: boolean;
+  readonly needsSignatures: boolean;
+  readonly hasMessageRule: boolean;
   /** The merge methods that the rules allow, in order of preference. */
   readonly methods: readonly string[];
 }
 
 /** The rules that an ordinary commit on top of the branch can't break. Any other rule makes the bot open a pull request. */
-const harmlessRules = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
+export const harmlessRules = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
 
-/** Rulesets are listed whether or not the caller may bypass them. A classic rule's details need admin rights. */
-export async function readProtection(calls: Calls, branch: string): Promise<Protection> {
+/** `refUpdateRule` has only what binds the caller, so what it lacks may still be required. */
+const classicQuery = `query ClassicRule($owner: String!, $name: String!, $branch: String!, $ref: String!) {
+  repository(owner: $owner, name: $name) {
+    mergeQueue(branch: $branch) { id }
+    ref(qualifiedName: $ref) {
+      refUpdateRule { requiredApprovingReviewCount requiresCodeOwnerReviews requiresSignatures }
+    }
+  }
+}`;
+
+/** Rulesets are listed whether or not the caller may bypass them. */
+async function readRules(calls: Calls, branch: string) {
   const found = await calls.find(`/branches/${encodePath(branch)}`);
   // On a GitHub plan without branch protection, asking for the rules gives a 403.
   const isProtected = found !== null && at(found, "protected") !== false;
   const rules = isProtected ? await calls.all(`/rules/branches/${encodePath(branch)}`) : [];
   const isClassic = isProtected && (at(found, "protection", "enabled") !== false || rules.length === 0);
-  const types = rules.map((rule) => textAt(rule, "type"));
+  return { found, rules, isClassic, types: rules.map((rule) => textAt(rule, "type")) };
+}
+
+export async function needsPullRequest(calls: Calls, branch: string): Promise<boolean> {
+  const { isClassic, types } = await readRules(calls, branch);
+  return isClassic || types.some((type) => !harmlessRules.includes(type));
+}
+
+export async function readProtection({ calls, graphql }: Github, branch: string): Promise<Protection> {
+  const { found, rules, isClassic, types } = await readRules(calls, branch);
+  const classic = isClassic ? await graphql.find(classicQuery, { branch, ref: `refs/heads/${branch}` }) : null;
+  const classicRule = at(classic, "ref", "refUpdateRule");
   const required = rules.flatMap((rule) => listAt(rule, "parameters", "required_status_checks"));
   const limits = rules.map((rule) => listAt(rule, "parameters", "allowed_merge_methods"));
-  // A classic rule may ask for a linear history.
-  const methods = isClassic ? ["squash", "rebase", "merge"] : ["merge", "squash", "rebase"];
+  const needsSignatures = types.includes("required_signatures") || at(classicRule, "requiresSignatures") === true;
+  const hasMessageRule = types.includes("commit_message_pattern");
+  // A classic rule may ask for a linear history. A squash adds no message but the bot's.
+  const methods = isClassic || hasMessageRule ? ["squash", "rebase", "merge"] : ["merge", "squash", "rebase"];
   return {
-    needsPullRequest: isClassic || types.some((type) => !harmlessRules.includes(type)),
+    rules,
+    isClassic,
     checks: [
       ...listAt(found, "protection", "required_status_checks", "contexts").map((check) => textAt(check)),
       ...required.map((check) => textAt(check, "context")),
     ],
-    hasMergeQueue: types.includes("merge_queue"),
-    mergeObstacle:
-      rules.map(findMergeObstacle).find((obstacle) => obstacle !== null) ??
-      (isClassic
-        ? "the branch has a classic protection rule, and only an admin can read whether it requires a review"
-        : null),
+    hasMergeQueue: types.includes("merge_queue") || textAt(classic, "mergeQueue", "id") !== "",
+    needsReview:
+      rules.some(asksForReview) ||
+      numberAt(classicRule, 0, "requiredApprovingReviewCount") > 0 ||
+      at(classicRule, "requiresCodeOwnerReviews") === true,
+    needsSignatures,
+    hasMessageRule,
     methods: methods
       .filter((method) => method !== "merge" || !types.includes("required_linear_history"))
+      // GitHub can't sign the commits that it rebases.
+      .filter((method) => method !== "rebase" || !needsSignatures)
       .filter((method) => limits.every((allowed) => allowed.length === 0 || allowed.includes(method))),
   };
 }
 
-function findMergeObstacle(rule: Json): string | null {
-  const [type, parameters] = [textAt(rule, "type"), at(rule, "parameters")];
-  if (type === "merge_queue") return "the branch has a merge queue";
-  if (harmlessRules.includes(type) || type === "required_status_checks" || type === "workflows") return null;
-  if (type !== "pull_request") return `the bot can't tell what the branch's rule “${oneLine(type, 60)}” requires`;
-  const needsReview =
-    numberAt(parameters, 1, "required_approving_review_count") > 0 ||
-    listAt(parameters, "required_reviewers").length > 0 ||
-    ["require_code_owner_review", "require_last_push_approval"].some((key) => at(parameters, key) === true);
-  return needsReview ? "the branch requires a review" : null;
+function asksForReview(rule: Json): boolean {
+  const parameters = at(rule, "parameters");
+  return (
+    at(rule, "type") === "pull_request" &&
+    (numberAt(parameters, 1, "required_approving_review_count") > 0 ||
+      listAt(parameters, "required_reviewers").length > 0 ||
+      ["require_code_owner_review", "require_last_push_approval"].some((key) => at(parameters, key) === true))
+  );
 }
+
+const methodSettings: Readonly<Record<string, string>> = {
+  merge: "allow_merge_commit",
+  squash: "allow_squash_merge",
+  rebase: "allow_rebase_merge",
+};
+
+export const chooseMethod = ({ methods }: Protection, repository: Json): string | undefined =>
+  methods.find((name) => at(repository, methodSettings[name] ?? "") !== false);

@@ -1,18 +1,12 @@
 // Opens, reads and merges the pull requests of GitHub. Source: docs.github.com/rest/pulls.
 
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { blockOfChecks, type CheckResult, unblocked, undecidedBlock } from "../system/git/answers.ts";
-import type { Calls } from "../system/git/calls.ts";
-import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
-import { readProtection } from "./protection.ts";
+import type { HostedPullRequest, PullRequests } from "../system/git/host.ts";
+import type { Github } from "./graphql.ts";
+import { chooseMethod, readProtection } from "./protection.ts";
 
-const methodSettings: Readonly<Record<string, string>> = {
-  merge: "allow_merge_commit",
-  squash: "allow_squash_merge",
-  rebase: "allow_rebase_merge",
-};
-
-export function pullRequests(calls: Calls): PullRequests {
+export function pullRequests(github: Github): PullRequests {
+  const { calls } = github;
   const parsePullRequest = (pull: Json): HostedPullRequest => {
     const isMerged = at(pull, "merged") === true;
     return {
@@ -24,7 +18,7 @@ export function pullRequests(calls: Calls): PullRequests {
       // Before the merge, this is a trial merge.
       mergedAs: (isMerged && textAt(pull, "merge_commit_sha")) || null,
       createdAtMs: Date.parse(textAt(pull, "created_at")),
-      block: () => findBlocker(calls, pull),
+      block: async () => (await import("./blockers.ts")).findBlocker(github, pull),
     };
   };
   return {
@@ -44,14 +38,14 @@ export function pullRequests(calls: Calls): PullRequests {
           return numberAt(pull, 0, "number");
       return null;
     },
-    async merge({ number, head, base }) {
-      const repository = await calls.read("");
-      const { methods } = await readProtection(calls, base);
-      const method = methods.find((name) => at(repository, methodSettings[name] ?? "") !== false);
+    async merge({ number, head, base }, ownMessage) {
+      const protection = await readProtection(github, base);
+      const method = chooseMethod(protection, await calls.read(""));
       if (method === undefined)
         return { kind: "refused", refusal: calls.api.message(`no merge method is allowed for ${base}`) };
-      // A squash would otherwise take its message from the repository's settings.
-      const message = method === "squash" ? textAt(await calls.read(`/git/commits/${head}`), "message") : "";
+      // GitHub would otherwise write a message of its own, which lacks the trailers or breaks the rule.
+      const message =
+        method === "squash" || (method === "merge" && protection.hasMessageRule) ? await ownMessage() : "";
       const [title = "", ...lines] = message.split("\n");
       return calls.write({
         method: "PUT",
@@ -74,43 +68,4 @@ export function pullRequests(calls: Calls): PullRequests {
         value: () => true,
       }),
   };
-}
-
-/** Maps `mergeable_state` to a blocker. GitHub reports `blocked` even to a caller who may bypass the rules. */
-const states: ReadonlyMap<string, Block> = new Map([
-  ["clean", unblocked],
-  ["has_hooks", unblocked],
-  ["unstable", { blockedBy: "checks", statusText: "not all checks have passed" }],
-  [
-    "blocked",
-    { blockedBy: "review", statusText: "the branch's protection asks for a review, or has another unmet rule" },
-  ],
-  ["draft", { blockedBy: "review", statusText: "it is a draft" }],
-  ["dirty", { blockedBy: "conflict", statusText: "it conflicts with the base branch" }],
-  [
-    "behind",
-    { blockedBy: "conflict", statusText: "the base branch has moved, and takes only branches that are up to date" },
-  ],
-]);
-
-async function findBlocker(calls: Calls, pull: Json): Promise<Block> {
-  const byState = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? undecidedBlock;
-  if (byState.blockedBy === "conflict") return byState;
-  const protection = await readProtection(calls, textAt(pull, "base", "ref"));
-  if (protection.hasMergeQueue)
-    return { blockedBy: "failed", statusText: "the branch has a merge queue, which the bot does not use" };
-  const commit = `/commits/${textAt(pull, "head", "sha")}`;
-  const runs = await calls.all(`${commit}/check-runs`, { key: "check_runs" });
-  const statuses = await calls.all(`${commit}/status`, { key: "statuses" });
-  const checks = [
-    ...runs.map((run) => toCheckResult(textAt(run, "name"), textAt(run, "conclusion") || "pending")),
-    ...statuses.map((status) => toCheckResult(textAt(status, "context"), textAt(status, "state"))),
-  ];
-  const missing = protection.checks.filter((name) => !checks.some((check) => check.name === name));
-  return blockOfChecks(checks, missing) ?? byState;
-}
-
-function toCheckResult(name: string, result: string): CheckResult {
-  if (["success", "neutral", "skipped"].includes(result)) return { name, state: "passed" };
-  return { name, state: ["pending", "action_required"].includes(result) ? "pending" : "failed" };
 }

@@ -1,14 +1,12 @@
 // Reads and commits to a project of GitLab. Source: docs.gitlab.com/api/repositories and /api/commits.
 
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
-import { matchesGlob, toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
+import { toTreeEntry, validCommitOrNull } from "../system/git/answers.ts";
 import { Calls, type Connection } from "../system/git/calls.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
-import { mergeRequests } from "./merge-requests.ts";
-
-const [developer, maintainer] = [30, 40];
-const branchPath = (branch: string): string => `/repository/branches/${encodeURIComponent(branch)}`;
+import { mergeRequests, mergeTrain } from "./merge-requests.ts";
+import { botAccessLevel, branchPath, developer, needsMergeRequest } from "./protection.ts";
 
 export function gitlabHost(connection: Connection): Host {
   const { api, name } = connection;
@@ -43,16 +41,18 @@ export function gitlabHost(connection: Connection): Host {
       return { commits: commits.map(toCommitInfo).reverse(), isComplete: true };
     },
     needsPullRequest: (branch) => needsMergeRequest(calls, branch),
-    mergeObstacle: (branch) => mergeObstacle(calls, branch),
+    obstacles: async (branch, preview) =>
+      (await import("./obstacles.ts")).listObstacles(connection, calls, { branch, preview }),
+    queue: mergeTrain(calls),
+    // GitLab has no call that merges the base into a branch. It rebases in the background.
+    updateBranch: async ({ number }) =>
+      calls.settings.rebase === true
+        ? calls.write({ method: "PUT", path: `/merge_requests/${number}/rebase`, moved: /^409/, value: () => true })
+        : { kind: "refused", refusal: api.message("the bot may not rebase without `rebase: true`") },
     commit: (input) => commit(calls, input),
     deleteBranch: (branch) => calls.write({ method: "DELETE", path: branchPath(branch), value: () => true }),
   };
 }
-
-const botAccessLevel = (project: Json): number =>
-  Math.max(
-    ...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")),
-  );
 
 function toCommitInfo(commit: Json): CommitInfo {
   return {
@@ -61,34 +61,6 @@ function toCommitInfo(commit: Json): CommitInfo {
     message: textAt(commit, "message"),
     author: textAt(commit, "author_name"),
   };
-}
-
-/** Anyone who may push to a protected branch skips its pipelines and approvals. */
-async function needsMergeRequest(calls: Calls, branch: string): Promise<boolean> {
-  const found = await calls.find(branchPath(branch));
-  if (at(found, "protected") !== true) return false;
-  if (at(found, "can_push") !== true) return true;
-  return at(await calls.read(""), "only_allow_merge_if_pipeline_succeeds") === true || needsReview(calls, branch);
-}
-
-async function mergeObstacle(calls: Calls, branch: string): Promise<string | null> {
-  const [project, found] = [await calls.read(""), await calls.read(branchPath(branch))];
-  if (at(project, "merge_trains_enabled") === true) return "the project has merge trains";
-  if (await needsReview(calls, branch)) return "the branch requires a review";
-  const isForMaintainers = at(found, "protected") === true && at(found, "developers_can_merge") === false;
-  return isForMaintainers && botAccessLevel(project) < maintainer ? "the bot may not merge into the branch" : null;
-}
-
-async function needsReview(calls: Calls, branch: string): Promise<boolean> {
-  const protections = await calls.all("/protected_branches");
-  const covers = (value: Json) => matchesGlob(textAt(value, "name"), branch);
-  if (protections.some((rule) => covers(rule) && at(rule, "code_owner_approval_required") === true)) return true;
-  // The free edition has no approval rules.
-  const rules = listAt(await calls.find("/approval_rules", { per_page: "100" }));
-  return rules.some((rule) => {
-    const branches = listAt(rule, "protected_branches");
-    return numberAt(rule, 0, "approvals_required") > 0 && (branches.length === 0 || branches.some(covers));
-  });
 }
 
 async function commit(calls: Calls, input: CheckedCommit): Promise<HostAnswer<CommitInfo>> {

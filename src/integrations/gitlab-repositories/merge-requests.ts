@@ -1,9 +1,11 @@
 // Opens, reads and merges the merge requests of GitLab. Source: docs.gitlab.com/api/merge_requests.
 
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { blockOfChecks, unblocked, undecidedBlock } from "../system/git/answers.ts";
 import type { Calls } from "../system/git/calls.ts";
-import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
+import type { Host, HostedPullRequest, PullRequests } from "../system/git/host.ts";
+import { readPushRule } from "./protection.ts";
+
+const mustSquash = async (calls: Calls): Promise<boolean> => at(await calls.read(""), "squash_option") === "always";
 
 export function mergeRequests(calls: Calls): PullRequests {
   const parseMergeRequest = (request: Json): HostedPullRequest => {
@@ -20,7 +22,7 @@ export function mergeRequests(calls: Calls): PullRequests {
       base: textAt(request, "target_branch"),
       mergedAs: (state === "merged" && merged) || null,
       createdAtMs: Date.parse(textAt(request, "created_at")),
-      block: () => findBlocker(calls, request),
+      block: async () => (await import("./blockers.ts")).findBlocker(calls, request),
     };
   };
   return {
@@ -39,13 +41,19 @@ export function mergeRequests(calls: Calls): PullRequests {
         if (at(request, "source_project_id") === at(request, "target_project_id")) return numberAt(request, 0, "iid");
       return null;
     },
-    async merge({ number, head }) {
-      const squash = at(await calls.read(""), "squash_option") === "always";
-      const message = squash ? textAt(await calls.read(`/repository/commits/${head}`), "message") : "";
+    async merge({ number, head }, ownMessage) {
+      const squash = await mustSquash(calls);
+      // GitLab's own message for a merge commit would break a rule about messages.
+      const hasRule = textAt(await readPushRule(calls), "commit_message_regex") !== "";
+      const message = squash || hasRule ? await ownMessage() : "";
+      const messages = {
+        ...(squash && { squash_commit_message: message }),
+        ...(hasRule && { merge_commit_message: message }),
+      };
       return calls.write({
         method: "PUT",
         path: `/merge_requests/${number}/merge`,
-        body: { sha: head, squash, ...(message && { squash_commit_message: message }) },
+        body: { sha: head, squash, ...(message && messages) },
         moved: /^409/,
         value: (body) => parseMergeRequest(body).mergedAs,
       });
@@ -60,35 +68,21 @@ export function mergeRequests(calls: Calls): PullRequests {
   };
 }
 
-/** Maps `detailed_merge_status` to a blocker. Any other status, such as `not_approved`, counts as waiting for a review. */
-const statuses: ReadonlyMap<string, Block> = new Map([
-  ["mergeable", unblocked],
-  ...["unchecked", "checking", "preparing", "approvals_syncing", "not_open"].map(
-    (status) => [status, undecidedBlock] as const,
-  ),
-  ["ci_must_pass", { blockedBy: "checks", statusText: "a pipeline must pass" }],
-  ["ci_still_running", { blockedBy: "checks", statusText: "the pipeline has not finished" }],
-  ["status_checks_must_pass", { blockedBy: "checks", statusText: "the external status checks must pass" }],
-  ["conflict", { blockedBy: "conflict", statusText: "it conflicts with the base branch" }],
-  [
-    "need_rebase",
-    { blockedBy: "conflict", statusText: "the base branch has moved, and takes only branches that are up to date" },
-  ],
-]);
-
-async function findBlocker(calls: Calls, request: Json): Promise<Block> {
-  const status = textAt(request, "detailed_merge_status");
-  const byStatus = statuses.get(status) ?? {
-    blockedBy: "review",
-    statusText: `its status is “${status.replaceAll("_", " ")}”`,
-  };
-  if (byStatus.blockedBy === "conflict") return byStatus;
-  if (at(await calls.read(""), "merge_trains_enabled") === true)
-    return { blockedBy: "failed", statusText: "the project has merge trains, which the bot does not use" };
-  const result = textAt(request, "head_pipeline", "status");
-  if (["", "success", "skipped"].includes(result)) return byStatus;
-  const name = `pipeline ${numberAt(request, 0, "head_pipeline", "id")}`;
-  return (
-    blockOfChecks([{ name, state: ["failed", "canceled"].includes(result) ? "failed" : "pending" }], []) ?? byStatus
-  );
-}
+/** Source: docs.gitlab.com/api/merge_trains. */
+export const mergeTrain = (calls: Calls): NonNullable<Host["queue"]> => ({
+  add: async ({ number, head }) =>
+    calls.write({
+      method: "POST",
+      path: `/merge_trains/merge_requests/${number}`,
+      body: { sha: head, squash: await mustSquash(calls) },
+      moved: /^409/,
+      value: (body) => body,
+    }),
+  remove: (number) =>
+    calls.write({
+      method: "POST",
+      path: `/merge_requests/${number}/cancel_merge_when_pipeline_succeeds`,
+      // GitLab reports a failure here with the status 201.
+      value: (body) => (at(body, "status") === "error" ? null : true),
+    }),
+});

@@ -2,13 +2,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Request } from "../../../src/core/records/request.ts";
-import { buildCommitText } from "../../../src/features/git/run/message.ts";
+import { buildCommitText, composeCommitText, nameBranch } from "../../../src/features/git/run/message.ts";
+
+const target = { cluster: "eu_1", namespace: "shop", name: "web.api" };
+const naming = { id: "r-4k7m2qx" as Request["id"], verb: "set image", target, isPrivate: false };
 
 function textsWith(typed: string) {
   const person = { name: typed };
   const vote = { choice: "approve", voter: person, withdrawnAt: null, voidedAt: null, version: 1, digest: "d" };
   const request = { id: "r-4k7m2qx", version: 1, reason: typed, requester: person, votes: [vote] };
-  return buildCommitText({ ...request, plan: { title: `Scale ${typed}`, digest: "d" } } as unknown as Request);
+  return buildCommitText({}, naming, {
+    ...request,
+    plan: { title: `Scale ${typed}`, digest: "d" },
+  } as unknown as Request);
 }
 
 const triggers: readonly (readonly [string, RegExp])[] = [
@@ -34,4 +40,28 @@ test("Guarantee (git): People's text in a commit or a pull request skips no chec
 test("a commit names the reason, the requester, the approvers and the request", () => {
   const lines = ["Reason: a fix", "", "Requested-by: a fix", "Approved-by: a fix", "Countersign-Request: r-4k7m2qx"];
   assert.equal(textsWith("a fix").message, ["Scale a fix", "", ...lines, ""].join("\n"));
+});
+
+const templates = {
+  titleTemplate: "chore({namespace}): {title} [{id}]",
+  branchTemplate: "{cluster}/{verb}/{workload}-{id}",
+};
+const typed = { title: "Set {workload} $& [skip ci]", reason: "why", people: ["Requested-by: ana"] };
+
+test("a title and a branch follow their templates, and a value is neither a template nor a trigger", () => {
+  assert.equal(
+    composeCommitText(templates, naming, typed).title,
+    "chore(shop): Set {workload} $＆ ［skip ci］ [r-4k7m2qx]",
+  );
+  assert.equal(nameBranch(templates, naming), "eu-1/set-image/web-api-r-4k7m2qx");
+  assert.equal(nameBranch({}, naming), "countersign/r-4k7m2qx");
+});
+
+test("Guarantee (git): With any template, the commit and the branch of a private incident reveal only the request's id", () => {
+  const hidden = { ...naming, isPrivate: true };
+  assert.equal(
+    composeCommitText(templates, hidden, typed).message,
+    "chore(private): Countersign request r-4k7m2qx [r-4k7m2qx]\n\nCountersign-Request: r-4k7m2qx\n",
+  );
+  assert.equal(nameBranch(templates, hidden), "private/private/private-r-4k7m2qx");
 });

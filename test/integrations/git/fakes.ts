@@ -3,8 +3,10 @@ import assert from "node:assert/strict";
 import { fakeGitea } from "../../../demo/fakes/gitea/fake.ts";
 import { fakeGithubRepositories } from "../../../demo/fakes/github-repositories/fake.ts";
 import { fakeGitlabRepositories } from "../../../demo/fakes/gitlab-repositories/fake.ts";
+import type { FakeSystem } from "../../../demo/fakes/system/fake.ts";
 import type { FakeGitHost } from "../../../demo/fakes/system/git/fake-host.ts";
 import { FakeRepository } from "../../../demo/fakes/system/git/fake-repository.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { gitea } from "../../../src/integrations/gitea/index.ts";
 import { githubRepositories } from "../../../src/integrations/github-repositories/index.ts";
 import { gitlabRepositories } from "../../../src/integrations/gitlab-repositories/index.ts";
@@ -30,10 +32,30 @@ export async function fakeBed(t: Teardown, system: AnySystem, fake: FakeGitHost)
   return {
     open: (settings = {}) => open(settings),
     push: async (branch, path, content) => git.push(branch, { [path]: content }).id,
-    protect: async (branch, rules) => void git.protections.set(branch, rules),
+    // GitLab's rules hold for the whole project, so each test's rules replace those before.
+    async protect(branch, rules) {
+      git.protections.clear();
+      git.protections.set(branch, rules);
+    },
     setCheck: async (commit, name, state) => git.setCheck(commit, name, state),
     approve: async (number) =>
       void Object.assign(git.pullRequests[number - 1] ?? assert.fail(), { review: "approved" }),
+    archive: async (isArchived) => void Object.assign(git, { isArchived }),
     modeOf: async (commit, path) => git.get(commit).files.get(path)?.mode,
   };
+}
+
+export type Patches = Readonly<Record<string, object>>;
+
+/** A fake whose answers to reads, by the end of their paths, are replaced by a list or get further fields. */
+export async function patched(t: Teardown, host: string, patches: Patches, settings: JsonObject = {}) {
+  const [system, fakeOf] = hosts.find(([{ name }]) => name.startsWith(host)) ?? assert.fail(host);
+  const fake = fakeOf(contractRepository());
+  const answer: FakeSystem["answer"] = (call) => {
+    const usual = fake.answer(call);
+    const [, patch] = Object.entries(patches).find(([end]) => call.path.endsWith(end)) ?? [];
+    if (patch === undefined || call.method !== "GET" || Number(call.query.get("page")) > 1) return usual;
+    return { status: 200, body: Array.isArray(patch) ? patch : { ...(usual.body as object), ...patch } };
+  };
+  return { git: fake.repository, port: (await openFake(t, system, { ...fake, answer }, settings)).repository };
 }

@@ -19,14 +19,21 @@ gitHostContract("A real Gitea", {
     const content = Buffer.from(text).toString("base64");
     return textAt(await api("PUT", `/contents/${encodePath(path)}`, { branch, sha, content }), "commit", "sha");
   },
-  async protect(branch, { checks = [], needsReview }) {
-    const rules = { enable_status_check: true, status_check_contexts: checks, required_approvals: needsReview ? 1 : 0 };
+  async protect(branch, { checks, needsReview, needsUpToDate = false, needsSignatures = false }) {
+    const rules = {
+      enable_status_check: checks !== undefined,
+      status_check_contexts: checks ?? [],
+      required_approvals: needsReview ? 1 : 0,
+      block_on_outdated_branch: needsUpToDate,
+      require_signed_commits: needsSignatures,
+    };
     // Gitea itself would let the bot push.
     await api("POST", "/branch_protections", { rule_name: branch, enable_push: true, ...rules });
   },
   setCheck: async (commit, context, state) =>
     void (await api("POST", `/statuses/${commit}`, { context, state: states[state] })),
   approve: async (number) => void (await api("POST", `/pulls/${number}/reviews`, { event: "APPROVED" })),
+  archive: async (archived) => void (await api("PATCH", "", { archived })),
   async modeOf(commit, path) {
     return textAt(
       listAt(await api("GET", `/git/trees/${commit}`), "tree").find((one) => textAt(one, "path") === path),

@@ -1,30 +1,13 @@
 // Tests what only one host has: GitHub's App and rules, GitLab's trains, Gitea's checks.
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
-import { type TestContext, test } from "node:test";
+import { test } from "node:test";
 import { fakeGithubRepositories } from "../../../demo/fakes/github-repositories/fake.ts";
-import type { FakeSystem } from "../../../demo/fakes/system/fake.ts";
 import { githubRepositories } from "../../../src/integrations/github-repositories/index.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { changeOf, deadlineMs, given, propose } from "../../contracts/git-hosts.ts";
-import { openFake } from "../../support/git-hosts.ts";
 import { startTlsApi } from "../../support/tls-api.ts";
-import { contractRepository, hosts } from "./fakes.ts";
-
-type Patches = Readonly<Record<string, object>>;
-
-/** A fake whose answers to reads, by the end of their paths, are replaced by a list or get further fields. */
-async function patched(t: TestContext, host: string, patches: Patches) {
-  const [system, fakeOf] = hosts.find(([{ name }]) => name.startsWith(host)) ?? assert.fail(host);
-  const fake = fakeOf(contractRepository());
-  const answer: FakeSystem["answer"] = (call) => {
-    const usual = fake.answer(call);
-    const [, patch] = Object.entries(patches).find(([end]) => call.path.endsWith(end)) ?? [];
-    if (patch === undefined || call.method !== "GET" || Number(call.query.get("page")) > 1) return usual;
-    return { status: 200, body: Array.isArray(patch) ? patch : { ...(usual.body as object), ...patch } };
-  };
-  return { git: fake.repository, port: (await openFake(t, system, { ...fake, answer })).repository };
-}
+import { patched } from "./fakes.ts";
 
 const ruled = (type: string) => ({ "/rules/branches/main": [{ type }], "deploy/branches/main": { protected: true } });
 const classic = { protected: true, protection: { enabled: true, required_status_checks: { contexts: ["ci"] } } };
@@ -32,12 +15,12 @@ const pattern = { enable_status_check: true, status_check_contexts: ["ci / *"] }
 const status = (context: string) => ({ statuses: [{ context, status: "success" }] });
 
 for (const [host, what, patches, expected] of [
-  ["github", "a merge queue", ruled("merge_queue"), "failed"],
+  ["github", "a merge queue", ruled("merge_queue"), "rule"],
   ["github", "a classic rule's check", { "deploy/branches/main": classic }, "checks"],
   ["github", "a failed status", { "/status": { statuses: [{ context: "ci", state: "error" }] } }, "failed"],
   ["github", "an undecided state", { "/pulls/1": { mergeable_state: "unknown" } }, "checks"],
-  ["github", "a branch that is behind", { "/pulls/1": { mergeable_state: "behind" } }, "conflict"],
-  ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, "failed"],
+  ["github", "a branch that is behind", { "/pulls/1": { mergeable_state: "behind" } }, "behind"],
+  ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, "rule"],
   ["gitlab", "an unknown status", { "/merge_requests/1": { detailed_merge_status: "new_rule" } }, "review"],
   ["gitea", "an unfinished look for conflicts", { "/pulls/1": { mergeable: false } }, "checks"],
   ["gitea", "a pattern without its check", { "/branches/main": pattern, "/status": status("lint") }, "checks"],

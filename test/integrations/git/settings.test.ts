@@ -113,3 +113,23 @@ for (const [host, url, page, same, other] of [
       same,
     );
   });
+
+test("a template has only known placeholders, and gives each request a valid branch and a title that can be merged", () => {
+  const withKey = (key: string, text: string) =>
+    load(`gitea: [${server("https://git.example.com", JSON.stringify({ name: "a/b", [key]: text }))}]`);
+  valid(withKey("branchTemplate", "deploy/{cluster}/{workload}-{id}"));
+  valid(withKey("titleTemplate", "chore({namespace}): {title}"));
+  for (const [key, text, says] of [
+    ["branchTemplate", "deploy/{workload}", /must contain \{id\}/],
+    ["branchTemplate", "{title}/{id}", /The placeholders are/],
+    ...["a/../{id}", "{id}.lock", "a b/{id}", "/{id}", "refs/heads/{id}"].map(
+      (name) => ["branchTemplate", name, /not a branch's name/] as const,
+    ),
+    ["titleTemplate", "{Title}", /The placeholders are/],
+    ["titleTemplate", "{title}\n/merge", /one line/],
+    ["titleTemplate", "Draft: {title}", /makes a draft/],
+  ] as const) {
+    const config = withKey(key, text);
+    assert.match(isConfigErrors(config) ? renderConfigErrors(config) : "", says, text);
+  }
+});

@@ -7,7 +7,7 @@ import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../fake.ts";
 import type { FakeCommit, FakePullRequest, FakeRepository } from "./fake-repository.ts";
 
 /** The calls by which the bot changes something that others see. */
-export type FakeWrite = "commit" | "open" | "merge" | "close" | "deleteBranch";
+export type FakeWrite = "commit" | "open" | "merge" | "update" | "enqueue" | "dequeue" | "close" | "deleteBranch";
 
 export interface FakeGitHost extends FakeSystem<HostSettings> {
   readonly repository: FakeRepository;

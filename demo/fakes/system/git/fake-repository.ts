@@ -31,6 +31,7 @@ export interface FakePullRequest {
   state: "open" | "merged" | "closed";
   mergedAs: string | null;
   review: "approved" | "changes" | null;
+  queue?: "queued" | "removed";
   /** Long ago, so that nothing waits for `checksStartWithin`. */
   createdAtMs: number;
 }
@@ -39,6 +40,10 @@ export interface FakePullRequest {
 export interface FakeProtection {
   readonly checks?: readonly string[];
   readonly needsReview?: boolean;
+  readonly needsUpToDate?: boolean;
+  readonly needsSignatures?: boolean;
+  /** Gitea has none. A test plays the queue: it merges the pull request, or marks it as removed. */
+  readonly hasQueue?: boolean;
 }
 
 export interface FakeAuthorship {
@@ -58,8 +63,11 @@ export class FakeRepository {
   readonly protections = new Map<string, FakeProtection>();
   /** Commit → check → its state. */
   readonly checks = new Map<string, Map<string, FakeCheckState>>();
+  /** Every run of every check, oldest first. */
+  readonly runs: { readonly commit: string; readonly name: string; readonly state: FakeCheckState }[] = [];
   mergeMethods: readonly ("merge" | "squash" | "rebase")[] = ["merge", "squash", "rebase"];
   isWritable = true;
+  isArchived = false;
   readonly #listeners = new Set<(branch: string, commit: FakeCommit) => void>();
 
   constructor(name = "acme/deploy", files: FakeChanges = { "README.md": "# Deployments\n" }) {
@@ -120,7 +128,7 @@ export class FakeRepository {
 
   setBranch(branch: string, id: string): void {
     this.branches.set(branch, id);
-    for (const pull of this.#openFrom(branch)) pull.head = id;
+    for (const pull of this.#openFrom(branch)) Object.assign(pull, { head: id }, pull.queue && { queue: "removed" });
     for (const listener of this.#listeners) listener(branch, this.get(id));
   }
 
@@ -137,6 +145,7 @@ export class FakeRepository {
 
   setCheck(ref: string, name: string, state: FakeCheckState): void {
     const { id } = this.get(ref);
+    this.runs.push({ commit: id, name, state });
     this.checks.set(id, new Map(this.checks.get(id)).set(name, state));
   }
 
@@ -172,6 +181,25 @@ export class FakeRepository {
     const { checks = [], needsReview = false } = this.protections.get(base) ?? {};
     if (checks.some((name) => this.checks.get(head)?.get(name) !== "passed")) return "checks";
     return needsReview && review !== "approved" ? "review" : null;
+  }
+
+  /** Whether its base has moved, and takes only branches that are up to date. */
+  isBehind({ base, head }: FakePullRequest): boolean {
+    return this.protections.get(base)?.needsUpToDate === true && this.between(head, base).length > 0;
+  }
+
+  /** Brings its branch up to date, as a host does. */
+  update(pull: FakePullRequest, method: "merge" | "rebase"): FakeCommit {
+    const [own, base] = [this.get(pull.head), this.get(pull.base)];
+    const files = new Map(base.files);
+    for (const path of this.compare(pull).paths) files.set(path, own.files.get(path) as FakeFile);
+    const removed = [...own.files.keys()].map((path) => [path, null] as const);
+    const commit =
+      method === "merge"
+        ? this.store([own.id, base.id], Object.fromEntries([...removed, ...files]), { message: `Merge ${pull.base}` })
+        : this.store([base.id], Object.fromEntries(files), own);
+    this.setBranch(pull.branch, commit.id);
+    return commit;
   }
 
   /** Merges whatever the protection says. Only the method `merge` gives two parents. */

@@ -20,6 +20,7 @@ import { asCommitted, commitDraft } from "./draft.ts";
 import { withDrift } from "./drift.ts";
 import { type DeployingApp, findApp } from "./find-app.ts";
 import { formatNewValues } from "./new-to-git.ts";
+import { withObstacles } from "./obstacles.ts";
 import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
 
 type Input = OwnerInput & DeployingApp;
@@ -85,10 +86,14 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
   const isAlreadyInCluster = isInCluster(decided, live);
   if (app.isSuspended && !isAlreadyInCluster) return null;
   const commit = await withDrift(deps, { ...input, ...git }, await planCommit(deps, { ...input, decided }, git));
-  if (isRefusal(commit)) {
-    const message = `The cluster has this already, and Git does not. ${commit.message}`;
-    return withoutCommit(input, isAlreadyInCluster && commit.code !== "already-so" ? { ...commit, message } : commit);
-  }
+  const refuseCommit = (refusal: Refusal) => {
+    const message = `The cluster has this already, and Git does not. ${refusal.message}`;
+    return withoutCommit(
+      input,
+      isAlreadyInCluster && refusal.code !== "already-so" ? { ...refusal, message } : refusal,
+    );
+  };
+  if (isRefusal(commit)) return refuseCommit(commit);
   const highlights = [
     ...(decided.draft.highlights ?? []),
     ...formatDifferences(decided, live, git.declared),
@@ -96,13 +101,16 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
     ...formatNewValues(commit.change),
   ];
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
-  if (isRefusal(direct) || isAlreadyInCluster || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
-    return commitDraft(planned, commit);
-  const immediate = await planImmediateRollback(
-    { ...input, ...planned, changes: direct.changes },
-    { ...commit, cluster, app },
-  );
-  return isRefusal(immediate) ? withoutCommit(input, immediate) : immediate;
+  const isAtOnce =
+    !isRefusal(direct) && !isAlreadyInCluster && direct.draft.isAtOnce === true && syncsByItself(app.object);
+  const drafted = isAtOnce
+    ? await planImmediateRollback({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app })
+    : commitDraft(planned, commit);
+  const isNeededInCluster = !isAtOnce && !isAlreadyInCluster;
+  const result = isRefusal(drafted)
+    ? drafted
+    : await withObstacles(drafted, { ...input, repository: git.branch.repository, isNeededInCluster });
+  return isRefusal(result) ? refuseCommit(result) : result;
 }
 
 function withoutCommit({ direct, app, commandContext }: Input, refusal: Refusal): RouteResult {

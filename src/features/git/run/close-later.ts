@@ -5,7 +5,7 @@ import { findCommit } from "../../../core/records/git.ts";
 import { isOver, type Request } from "../../../core/records/request.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
-import { commitProgress } from "./run.ts";
+import { commitProgress, mayBeQueued, queueLock } from "./run.ts";
 
 /**
  * Runs in the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch
@@ -17,5 +17,6 @@ export async function queuePullRequestClose({ clock }: Deps, tx: Tx, request: Re
   if (!isOver(request) || change?.delivery !== "pullRequest" || parent === undefined || progress.cleanUp) return;
   const { id } = request;
   if (pullRequest !== undefined && typeof sentAt === "number") await tx.locks.take(lockKeys(request.plan), id);
+  if (mayBeQueued(progress)) await tx.locks.take([queueLock(change)], id);
   await tx.jobs.put({ id: `close-pull-request:${id}`, kind: "close-pull-request", request: id, dueAt: clock.now() });
 }

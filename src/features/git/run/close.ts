@@ -11,7 +11,7 @@ import { cleanUp } from "./clean-up.ts";
 import { unlockBranch } from "./merge.ts";
 import { describeMerge, type MergedPullRequest } from "./merged.ts";
 import { record } from "./record.ts";
-import { branchName, type CommitRun, commitProgress, createRun, storedRequest, toSubject } from "./run.ts";
+import { branchName, type CommitRun, commitProgress, createRun, mayBeQueued, storedRequest, toSubject } from "./run.ts";
 
 const pollMs = 1_000;
 /** After this long, the requester is told that the pull request is still open. */
@@ -33,7 +33,8 @@ export async function closePullRequest(
   if (result === "again" || !isFree) return { againAt: now + pollMs };
   const ageMs = now - (request.endedAt ?? 0);
   if (ageMs >= expectedWithinMs && commitProgress(request).landed === undefined) {
-    const message = `The pull request from ${branchName(request)} may still be open. Close it, and do not merge it. ${result.message}`;
+    const where = mayBeQueued(commitProgress(request)) ? "in the merge queue" : "open";
+    const message = `The pull request from ${branchName(request)} may still be ${where}. Close it, and do not merge it. ${result.message}`;
     await deps.store.transact((tx) => notify(tx, request, "delayed", message));
     deps.nudge();
   }

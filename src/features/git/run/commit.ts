@@ -4,12 +4,11 @@ import type { CommitInfo, PullRequest } from "../../../core/ports/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { CommitOutcome, CommitStep, ExecutionContext } from "../../../dispatch/handling.ts";
-import { findPrivateIncident } from "../../../dispatch/privacy/request-incident.ts";
 import { transition } from "../../../dispatch/request/transition.ts";
 import { approvedFiles, approvedHead } from "./approved.ts";
 import { type CallResult, callOnce } from "./call-once.ts";
 import { findCommit } from "./find-commit.ts";
-import { buildCommitText, type CommitText, privateCommitText } from "./message.ts";
+import { chooseBranch, commitText } from "./naming.ts";
 import { type Entry, record } from "./record.ts";
 import {
   branchName,
@@ -88,18 +87,18 @@ async function prepareCommit(
   const files = await approvedFiles(run, parent);
   if (isRefusal(files)) return files;
   const isNewBranch = change.delivery === "pullRequest";
-  const branch = isNewBranch ? branchName(run) : change.branch;
+  const branch = isNewBranch ? await chooseBranch(run, request) : change.branch;
   const { message } = await commitText(run, request);
   return {
     message: `Commit to ${branch}, on ${shortId(parent)}.`,
-    entry: { step: "intended", progress: { parent } },
+    entry: { step: "intended", progress: { parent, ...(isNewBranch && branch !== branchName(request) && { branch }) } },
     send: (deadlineMs) => repository.commit({ branch, isNewBranch, parent, message, files }, deadlineMs),
   };
 }
 
 async function openPullRequest(run: CommitRun, step: CommitStep): Promise<CommitOutcome> {
   const { deps, change, repository } = run;
-  const [branch, base] = [branchName(run), change.branch];
+  const [branch, base] = [branchName(await storedRequest(run)), change.branch];
   const result = await callOnce<PullRequest>(run, step, {
     find: () => repository.findPullRequest(branch),
     async prepare(request) {
@@ -117,12 +116,6 @@ async function openPullRequest(run: CommitRun, step: CommitStep): Promise<Commit
     step: "proposed",
     progress: { sentAt: null, pullRequest: { number, url, mergeBy } },
   });
-}
-
-async function commitText({ deps }: CommitRun, request: Request): Promise<CommitText> {
-  return (await findPrivateIncident(deps.store, request)) === null
-    ? buildCommitText(request)
-    : privateCommitText(request);
 }
 
 async function recordStep(subject: CommitSubject, entry: Entry): Promise<CommitOutcome> {

@@ -1,22 +1,27 @@
-// Merges the bot's pull request under the branch's lock, after approvals, policy, freezes, halts and the digest are checked again.
+// Merges the bot's pull request, or adds it to the merge queue, under the branch's lock and after everything is checked again.
 
 import type { PullRequest } from "../../../core/ports/git.ts";
 import { isOver } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
-import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";
-import { contextAsRequester } from "../../../dispatch/execute/context.ts";
-import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
-import { approvedHead } from "./approved.ts";
 import { describeMerge } from "./merged.ts";
+import { recordQueued } from "./queue.ts";
+import { type Rechecked, recheck } from "./recheck.ts";
 import { isRequestLost, record } from "./record.ts";
-import { type CommitRun, type CommitSubject, commitProgress, shortId, storedRequest } from "./run.ts";
-import { type HostCall, mayStillTakeEffect, sendToHost } from "./send.ts";
+import {
+  type CommitRun,
+  type CommitSubject,
+  commitProgress,
+  mayBeQueued,
+  queueLock,
+  shortId,
+  storedRequest,
+} from "./run.ts";
+import { mayStillTakeEffect, sendToHost } from "./send.ts";
 
 export type MergeAnswer =
-  | { readonly kind: "done" }
+  | { readonly kind: "done" | "queued" | "behind" }
   /** The host did not merge it, or did not say so. */
   | { readonly kind: "not-merged"; readonly message: string }
   /** The bot's own checks refused. */
@@ -24,45 +29,42 @@ export type MergeAnswer =
 
 /** The caller frees the lock. */
 export async function merge(execution: ExecutionContext, run: CommitRun, pull: PullRequest): Promise<MergeAnswer> {
-  const call = (await lockBranch(run)) ?? (await prepareMerge(execution, run, pull));
-  if (isRefusal(call)) return { kind: "denied", refusal: call };
-  const answer = await sendToHost(run, call);
-  if (answer.kind === "refused") return { kind: "not-merged", message: answer.refusal.message };
-  if (answer.kind !== "done") return { kind: "not-merged", message: answer.message };
+  const checked = (await lockBranch(run, pull)) ?? (await recheck(execution, run, pull));
+  if (isRefusal(checked)) return { kind: "denied", refusal: checked };
+  const refusal = await checkBranches(run, pull, checked.head);
+  if (refusal !== null) return { kind: "denied", refusal };
+  return (pull.queue === undefined ? mergeNow : enqueue)(run, pull, checked);
+}
+
+async function mergeNow(run: CommitRun, pull: PullRequest, checked: Rechecked): Promise<MergeAnswer> {
+  const answer = await sendToHost(run, {
+    message: `Merge pull request #${pull.number} at ${pull.head} into ${run.change.branch}, on ${shortId(checked.head)}.`,
+    entry: checked.entry,
+    send: (deadlineMs) => run.repository.merge(pull.number, pull.head, deadlineMs),
+  });
+  if (answer.kind === "moved" && answer.isBehind) return { kind: "behind" };
+  if (answer.kind !== "done") return notMerged(answer);
   const { entry, message } = describeMerge(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
   return isRefusal(await record(run, { ...entry, says: "" })) ? { kind: "not-merged", message } : { kind: "done" };
 }
 
-async function prepareMerge(
-  earlierContext: ExecutionContext,
-  run: CommitRun,
-  pull: PullRequest,
-): Promise<HostCall<string> | Refusal> {
-  const { deps, repository, change } = run;
-  const request = await storedRequest(run);
-  refreshIdentities(deps, request);
-  const execution = await contextAsRequester(earlierContext, request);
-  if (isRefusal(execution)) return execution;
-  const approved = await approvedHead(execution, run, request);
-  if (isRefusal(approved)) return approved;
-  const { requester } = execution;
-  const afterChange = isRefusal(requester)
-    ? null
-    : await execution.checks.noteBefore(request, approved.plan, requester);
-  const { since } = deps.policyFile.inForce();
-  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkBranches(run, pull, approved.head));
-  if (refusal !== null) return refusal;
-  return {
-    message: `Merge pull request #${pull.number} at ${pull.head} into ${change.branch}, on ${shortId(approved.head)}.`,
-    entry: {
-      progress: { parent: approved.head },
-      // The pods may have been replaced since the pull request was opened.
-      ...(afterChange !== null && request.plan.changes.length === 1 && { afterChange }),
-      also: (tx) => checkSamePolicy(since, tx),
-    },
-    send: (deadlineMs) => repository.merge(pull.number, pull.head, deadlineMs),
-  };
+async function enqueue(run: CommitRun, pull: PullRequest, checked: Rechecked): Promise<MergeAnswer> {
+  const { queue } = commitProgress(await storedRequest(run));
+  const answer = await sendToHost(run, {
+    message: `Add pull request #${pull.number} at ${pull.head} to the merge queue of ${run.change.branch}, on ${shortId(checked.head)}.`,
+    entry: checked.entry,
+    pending: (sentAt) => ({ sentAt, queue: { ...queue, state: sentAt === null ? "out" : "sent" } }),
+    send: (deadlineMs) => run.repository.enqueue(pull.number, pull.head, deadlineMs),
+  });
+  if (answer.kind !== "done") return notMerged(answer);
+  await recordQueued(run, await storedRequest(run), pull);
+  return { kind: "queued" };
 }
+
+const notMerged = (answer: { readonly message: string } | { readonly refusal: Refusal }): MergeAnswer => ({
+  kind: "not-merged",
+  message: "refusal" in answer ? answer.refusal.message : answer.message,
+});
 
 /** A host's merge call checks only the pull request's head. So everything else is read last, after the slow checks. */
 async function checkBranches(
@@ -70,14 +72,6 @@ async function checkBranches(
   pull: PullRequest,
   planned: string,
 ): Promise<Refusal | null> {
-  const added = await repository.commitsBetween(planned, pull.head);
-  if (isRefusal(added)) return added;
-  if (added.commits.length !== 1)
-    return refuse(
-      "plan-drifted",
-      `The pull request adds other commits than the bot's to ${change.branch}.`,
-      "Request the change again.",
-    );
   const [latest, head] = await Promise.all([repository.pullRequest(pull.number), repository.head(change.branch)]);
   if (isRefusal(latest)) return latest;
   if (isRefusal(head)) return head;
@@ -86,11 +80,17 @@ async function checkBranches(
   return isSame ? null : refuse("busy", "The branch or the pull request changed just now.", "The bot checks it again.");
 }
 
-/** Takes the same locks as a commit, so that the bot writes nothing to the branch between the checks and the merge. */
-async function lockBranch(run: CommitRun): Promise<Refusal | null> {
+/**
+ * Takes the same locks as a commit, so that the bot writes nothing to the branch between the checks and the merge. A queue gets
+ * one of the bot's pull requests at a time: it could merge two at once, and neither's digest or limits would count the other.
+ */
+async function lockBranch(run: CommitRun, { queue }: PullRequest): Promise<Refusal | null> {
   const locked = await record(run, {
     async also(tx, { id, plan }) {
-      const other = await tx.locks.take(lockKeys(plan), id);
+      const other = await tx.locks.take(
+        [...lockKeys(plan), ...(queue === undefined ? [] : [queueLock(run.change)])],
+        id,
+      );
       return other === null
         ? null
         : refuse("busy", "Another request is changing the same branch or workload.", "The bot waits for it.");
@@ -108,6 +108,7 @@ export function unlockBranch(run: CommitSubject): Promise<boolean> {
       request !== null && (run.holder === null || (!isOver(request) && request.execution?.fence === run.holder.fence));
     if (!ownsLock || mayStillTakeEffect(run, commitProgress(request))) return false;
     await tx.locks.free(run.id);
+    if (mayBeQueued(commitProgress(request))) await tx.locks.take([queueLock(run.change)], run.id);
     return true;
   });
 }

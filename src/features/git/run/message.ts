@@ -1,6 +1,8 @@
 // Builds the text of a commit and its pull request, so that people's text in them triggers nothing on the host or in CI.
 
 import type { RequestId } from "../../../core/ids.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../../core/records/request.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
@@ -15,25 +17,71 @@ export interface CommitText {
 
 export const requestTrailer = (id: RequestId): string => `Countersign-Request: ${id}`;
 
-/** The only text that a request of a private incident reveals. */
-export const privateCommitText = ({ id }: Pick<Request, "id">): CommitText =>
-  formatCommitText(`Countersign request ${id}`, [requestTrailer(id)]);
+/** What the templates' placeholders are filled from. */
+export interface Naming {
+  readonly id: RequestId;
+  readonly verb: string;
+  readonly target: Pick<ObjectRef, "cluster" | "namespace" | "name"> | undefined;
+  /** A request of a private incident reveals only its id. */
+  readonly isPrivate: boolean;
+}
 
-export function buildCommitText(request: Request): CommitText {
-  const { id, plan, reason, requester } = request;
+type Templates = Pick<RepositorySettings, "titleTemplate" | "branchTemplate">;
+
+/** Hosts take 255 characters. */
+const maxTitleLength = 250;
+
+/** The names keep only letters, digits and hyphens, so they trigger nothing and fit into a branch's name. */
+function fillTemplate(template: string, { id, verb, target, isPrivate }: Naming, title = ""): string {
+  const toWord = (name: string | null | undefined) =>
+    isPrivate
+      ? "private"
+      : (name
+          ?.match(/[a-z0-9]+/gi)
+          ?.join("-")
+          .slice(0, 63) ?? "none");
+  const [cluster, namespace, workload] = [target?.cluster, target?.namespace, target?.name].map(toWord);
+  const values: Readonly<Record<string, string | undefined>> = {
+    id,
+    title,
+    verb: toWord(verb),
+    cluster,
+    namespace,
+    workload,
+  };
+  return template.replace(/\{(\w+)\}/g, (whole, key: string) => values[key] ?? whole);
+}
+
+export const nameBranch = ({ branchTemplate = "countersign/{id}" }: Templates, naming: Naming): string =>
+  fillTemplate(branchTemplate, naming);
+
+/** `people` are the trailers that name them. */
+export function composeCommitText(
+  { titleTemplate = "{title}" }: Templates,
+  naming: Naming,
+  {
+    title,
+    reason,
+    people,
+  }: { readonly title: string; readonly reason: string | null; readonly people: readonly string[] },
+): CommitText {
+  const { id, isPrivate } = naming;
+  const filled = fillTemplate(titleTemplate, naming, isPrivate ? `Countersign request ${id}` : neutralize(title, 200));
+  const details = isPrivate ? [] : [...(reason === null ? [] : [`Reason: ${neutralize(reason, 500)}`, ""]), ...people];
+  return formatCommitText(filled.slice(0, maxTitleLength).toWellFormed(), [...details, requestTrailer(id)]);
+}
+
+export function buildCommitText(templates: Templates, naming: Naming, request: Request): CommitText {
+  const { plan, reason, requester } = request;
   const approvers = activeVotes(request).filter(({ choice }) => choice === "approve");
   const breakGlass = activeBreakGlassUse(request);
-  const trailers = [
+  const people = [
     `Requested-by: ${neutralize(formatRequester(requester), 100)}`,
     ...approvers.map(({ voter }) => `Approved-by: ${neutralize(voter.name, 100)}`),
     ...(breakGlass === null ? [] : [`Break-glass-by: ${neutralize(breakGlass.by.name, 100)}`]),
     ...(request.undoes === undefined ? [] : [`Automatic-undo-of: ${request.undoes.request}`]),
-    requestTrailer(id),
   ];
-  return formatCommitText(neutralize(plan.title, 200), [
-    ...(reason === null ? [] : [`Reason: ${neutralize(reason, 500)}`, ""]),
-    ...trailers,
-  ]);
+  return composeCommitText(templates, naming, { title: plan.title, reason, people });
 }
 
 function formatCommitText(title: string, lines: readonly string[]): CommitText {

@@ -55,7 +55,15 @@ export async function storedRequest({ deps, id }: CommitSubject): Promise<Reques
 
 export const commitProgress = ({ execution }: Request): CommitProgress => execution?.commit ?? {};
 
-export const branchName = ({ id }: Pick<CommitSubject, "id">): string => `countersign/${id}`;
+/** It does not depend on the present template, so the branch is still found after that has changed. */
+export const branchName = ({ id, execution }: Pick<Request, "id" | "execution">): string =>
+  execution?.commit?.branch ?? `countersign/${id}`;
+
+/** Held while its pull request is queued. It keeps back only the bot's next one for that queue, and no rollback. */
+export const queueLock = ({ repository, branch }: CommitChange): string => `Merge queue of ${repository} (${branch})`;
+
+export const mayBeQueued = ({ queue, landed, cleanUp }: CommitProgress): boolean =>
+  queue !== undefined && queue.state !== "out" && landed === undefined && cleanUp !== "done";
 
 export const shortId = (commit: string): string => commit.slice(0, 7);
 

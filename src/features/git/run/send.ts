@@ -14,7 +14,7 @@ const hostDeadlineMs = 15_000;
 /** A process that stalls for longer after the intent sends nothing. */
 const sendWithinMs = 5_000;
 /** A call lasts at most its deadline in the bot, and as long again in the host. */
-const settleMs = sendWithinMs + 2 * hostDeadlineMs;
+export const settleMs = sendWithinMs + 2 * hostDeadlineMs;
 
 /** Whether a call without an answer may still take effect. */
 export const mayStillTakeEffect = ({ deps }: CommitSubject, { sentAt }: CommitProgress): boolean =>
@@ -28,17 +28,19 @@ export interface HostCall<T> {
   readonly message: string;
   /** Stored with the intent. */
   readonly entry: Omit<Entry, "event">;
+  /** How the open outcome is stored. By default as `sentAt`, which for a pull request means that a merge may land. */
+  readonly pending?: (sentAt: number | null) => CommitProgress;
   readonly send: (deadlineMs: number) => Promise<HostAnswer<T>>;
 }
 
 /** Records every answer but `done`, which the caller records with what follows from it. */
 export async function sendToHost<T>(
   subject: CommitSubject,
-  { message, entry, send }: HostCall<T>,
+  { message, entry, send, pending = (sentAt) => ({ sentAt }) }: HostCall<T>,
 ): Promise<HostAnswer<T>> {
   const { clock } = subject.deps;
   const sentAt = clock.now();
-  const progress = { ...entry.progress, sentAt };
+  const progress = { ...entry.progress, ...pending(sentAt) };
   const intended = await record(subject, { ...entry, progress, event: { code: "write.intended", says: message } });
   if (isRefusal(intended)) return { kind: "refused", refusal: intended };
   const refusal = await checkNotStopped(subject, intended);
@@ -54,7 +56,7 @@ export async function sendToHost<T>(
   const isUnknown = answer.kind === "unknown";
   await record(subject, {
     event: { code: "write.failed", says: failure, known: isUnknown ? "unknown" : "not-written" },
-    progress: { sentAt: isUnknown ? sentAt : null },
+    progress: pending(isUnknown ? sentAt : null),
   });
   return answer;
 }

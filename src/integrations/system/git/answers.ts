@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { CommitInfo } from "../../../core/ports/git.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import { type Block, isObjectId, type TreeEntry } from "./host.ts";
 
 /** A commit of GitHub or Gitea, from a list or from the Git database. */
@@ -26,11 +27,6 @@ export function toTreeEntry(folder: TreeEntry, entry: Json): TreeEntry {
   };
 }
 
-export interface CheckResult {
-  readonly name: string;
-  readonly state: "passed" | "pending" | "failed";
-}
-
 export const unblocked: Block = { blockedBy: null, statusText: "" };
 export const undecidedBlock: Block = {
   blockedBy: "checks",
@@ -43,14 +39,11 @@ export function matchesGlob(pattern: string, name: string): boolean {
   return pattern === name || posix.matchesGlob(flat(name), flat(pattern));
 }
 
-/** Every reported check counts, required or not. `missing` are required checks that have not been reported. */
-export function blockOfChecks(checks: readonly CheckResult[], missing: readonly string[]): Block | null {
-  const namesInState = (state: CheckResult["state"]) =>
-    checks.filter((check) => check.state === state).map(({ name }) => name);
-  const formatNames = (names: readonly string[]) => [...new Set(names)].slice(0, 10).join(", ").slice(0, 300);
-  const [failed, waiting] = [namesInState("failed"), [...namesInState("pending"), ...missing]];
-  if (failed.length > 0) return { blockedBy: "failed", statusText: `checks failed: ${formatNames(failed)}` };
-  return waiting.length > 0
-    ? { blockedBy: "checks", statusText: `checks have not finished: ${formatNames(waiting)}` }
-    : null;
-}
+export const queueNotAllowed: Block = {
+  blockedBy: "rule",
+  statusText: "the branch has a merge queue, which the bot uses only with `mergeQueue: true`",
+};
+
+/** For a list of names from the host. */
+export const formatNames = (names: readonly string[]): string =>
+  oneLine([...new Set(names)].slice(0, 10).join(", "), 150);

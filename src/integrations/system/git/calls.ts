@@ -8,6 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { serverErrorMessage } from "../../https/error-message.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
 import type { Credential } from "../github-app.ts";
+import type { HostedSettings } from "./settings.ts";
 
 export class Refused extends Error {
   readonly refusal: Refusal;
@@ -32,6 +33,7 @@ export interface Connection {
   readonly credential: Credential;
   /** The repository. */
   readonly name: string;
+  readonly settings: HostedSettings;
   /** The deadline of all calls. */
   readonly signal?: AbortSignal;
 }
@@ -62,6 +64,7 @@ const archiveTimeoutMs = 120_000;
 export class Calls {
   readonly api: JsonApi;
   readonly name: string;
+  readonly settings: HostedSettings;
   readonly #connection: Connection;
   readonly #basePath: string;
   readonly #pageSize: Query;
@@ -70,6 +73,7 @@ export class Calls {
   constructor(connection: Connection, basePath: string, pageSize: Query = { per_page: "100" }) {
     this.api = connection.api;
     this.name = connection.name;
+    this.settings = connection.settings;
     this.#connection = connection;
     this.#basePath = basePath;
     this.#pageSize = pageSize;
@@ -99,6 +103,13 @@ export class Calls {
     if (answer.kind === "refused") throw new Refused(answer.refusal);
     if (answer.kind === "unknown" || answer.body === null) throw this.notUnderstood();
     return answer.body;
+  }
+
+  /** Returns null also if the host hides it from the bot's role, or has it only in another edition. */
+  async findIfAllowed(path: string, query: Query = {}): Promise<Json | null> {
+    const answer = await this.send({ method: "GET", path, query });
+    if (answer.kind === "refused" && answer.refusal.code === "target-unreachable") throw new Refused(answer.refusal);
+    return answer.kind === "answer" && answer.status !== 404 ? answer.body : null;
   }
 
   async read(path: string, query: Query = {}): Promise<Json> {

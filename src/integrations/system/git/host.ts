@@ -1,11 +1,14 @@
 // The interface that each Git host implements for one repository. `repository.ts` builds the port from it.
 
 import type {
+  BranchUpdate,
   CommitInfo,
   CommitList,
+  CommitPreview,
   HostAnswer,
   NewCommit,
   NewPullRequest,
+  Obstacle,
   PullRequest,
 } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -31,7 +34,9 @@ export interface CheckedCommit extends Omit<NewCommit, "files"> {
   readonly files: readonly (TreeEntry & { readonly base64: string })[];
 }
 
-export type Block = Pick<PullRequest, "blockedBy" | "statusText">;
+export type Block = Pick<PullRequest, "blockedBy" | "statusText" | "queue">;
+
+interface CheckedUpdate extends Omit<BranchUpdate, "files">, Pick<CheckedCommit, "files"> {}
 
 export interface HostedPullRequest extends Omit<PullRequest, keyof Block> {
   readonly createdAtMs: number;
@@ -57,15 +62,22 @@ export interface Host {
   commitsBetween(from: string, to: string): Promise<CommitList>;
   /** Whether changes to the branch must go through pull requests, whatever the credential could bypass. */
   needsPullRequest(branch: string): Promise<boolean>;
-  /** Returns a clause that says what a merge into the branch needs besides checks. A rule that the bot can't read counts too. */
-  mergeObstacle(branch: string): Promise<string | null>;
+  /** For the configured delivery. A rule that the bot can't read counts too. */
+  obstacles(branch: string, preview: CommitPreview | undefined): Promise<readonly Obstacle[]>;
   commit(commit: CheckedCommit): Promise<HostAnswer<CommitInfo>>;
   deleteBranch(branch: string): Promise<HostAnswer<unknown>>;
   openPullRequest(pullRequest: NewPullRequest): Promise<HostAnswer<HostedPullRequest>>;
   /** Returns the pull request's number. */
   findPullRequest(branch: string): Promise<number | null>;
   pullRequest(number: number): Promise<HostedPullRequest>;
-  merge(pullRequest: HostedPullRequest): Promise<HostAnswer<string>>;
+  /** `ownMessage` reads the message of the bot's commit, for a merge that would otherwise lose it. */
+  merge(pullRequest: HostedPullRequest, ownMessage: () => Promise<string>): Promise<HostAnswer<string>>;
+  updateBranch(update: CheckedUpdate): Promise<HostAnswer<unknown>>;
+  /** Gitea has none. */
+  readonly queue?: {
+    add(pullRequest: HostedPullRequest): Promise<HostAnswer<unknown>>;
+    remove(number: number): Promise<HostAnswer<unknown>>;
+  };
   closePullRequest(number: number): Promise<HostAnswer<unknown>>;
 }
 

@@ -1,7 +1,7 @@
-// Builds the port of a repository from its host. The rules that hold for every host are here and in `writes.ts`.
+// Builds the port of a repository from its host. The rules that hold for every host are here, in `writes.ts` and `merges.ts`.
 
 import { textAt } from "../../../core/json/json.ts";
-import type { GitRepository } from "../../../core/ports/git.ts";
+import type { CommitPreview, GitRepository } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { JsonApi } from "../../https/json.ts";
@@ -12,7 +12,7 @@ import { readText, rootEntry } from "./files.ts";
 import { type Host, isBranchName, isObjectId } from "./host.ts";
 import type { HostedSettings, HostSettings } from "./settings.ts";
 import { treeCache } from "./tree-cache.ts";
-import { closePullRequest, commit, deleteBranch, merge, openPullRequest, toHostAnswer, withBlock } from "./writes.ts";
+import { closePullRequest, commit, deleteBranch, openPullRequest, toHostAnswer, withBlock } from "./writes.ts";
 
 type Repository = Omit<GitRepository, "system" | "identity" | "clusters">;
 
@@ -27,15 +27,17 @@ export function openServer(
   api: JsonApi,
   credential: Credential = { client: async () => api },
 ): GitServer {
-  const open = (name: string, deadlineMs?: number): Host =>
-    createHost({ api, credential, name, ...(deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) }) });
+  const open = (settings: HostedSettings, deadlineMs?: number): Host => {
+    const deadline = deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) };
+    return createHost({ api, credential, name: settings.name, settings, ...deadline });
+  };
   return {
     repositories: repositories.map((repository) =>
-      createRepository(repository, (deadlineMs) => open(repository.name, deadlineMs)),
+      createRepository(repository, (deadlineMs) => open(repository, deadlineMs)),
     ),
     async examine() {
-      for (const { name } of repositories) {
-        const refusal = await catchRefusal(() => open(name).checkWritable());
+      for (const settings of repositories) {
+        const refusal = await catchRefusal(() => open(settings).checkWritable());
         if (refusal !== null) return refusal;
       }
       return null;
@@ -47,6 +49,10 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
   const host = openHost();
   const urls = [...cloneUrls(host.web, settings.name), ...settings.urls];
   const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
+  // Every bot loads this file, so the work that only a request needs is loaded later.
+  const merges = () => import("./merges.ts");
+  const listObstacles = async (branch: string, preview?: CommitPreview) =>
+    (await import("./obstacles.ts")).listObstacles(host, branch, preview);
   return {
     settings,
     matches: (url) => urls.some((knownUrl) => isSameUrl(knownUrl, url)),
@@ -71,10 +77,13 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
       }),
     readFile: (id, path) => catchRefusal(() => readText(host, id, path)),
     commitsBetween: (from, to) => catchRefusal(() => host.commitsBetween(rootEntry(from).id, rootEntry(to).id)),
+    changedFiles: (from, to) =>
+      catchRefusal(async () => (await import("./compare-trees.ts")).compareTrees(host, from, to)),
+    obstacles: (branch, preview) => catchRefusal(() => listObstacles(branch, preview)),
     mergeObstacle: async (branch, withinMs) =>
       settings.checksStartWithinMs >= withinMs
         ? `a pull request waits ${formatDuration(settings.checksStartWithinMs)} for its checks to start (checksStartWithin)`
-        : catchRefusal(() => host.mergeObstacle(branch)),
+        : catchRefusal(async () => (await listObstacles(branch)).find(({ kind }) => kind !== "wait")?.message ?? null),
     commit: (request, deadlineMs) => toHostAnswer(() => commit(openHost(deadlineMs), settings, request)),
     deleteBranch: (branch) => toHostAnswer(() => deleteBranch(host, settings, branch)),
     openPullRequest: (request, deadlineMs) =>
@@ -85,7 +94,13 @@ function createRepository(settings: HostedSettings, openHost: (deadlineMs?: numb
         return number === null ? null : withBlock(await host.pullRequest(number), settings);
       }),
     pullRequest: (number) => catchRefusal(async () => withBlock(await host.pullRequest(number), settings)),
-    merge: (number, head, deadlineMs) => toHostAnswer(() => merge(openHost(deadlineMs), settings, { number, head })),
+    merge: (number, head, deadlineMs) =>
+      toHostAnswer(async () => (await merges()).merge(openHost(deadlineMs), settings, { number, head })),
+    enqueue: (number, head, deadlineMs) =>
+      toHostAnswer(async () => (await merges()).enqueue(openHost(deadlineMs), settings, { number, head })),
+    dequeue: (number) => toHostAnswer(async () => (await merges()).dequeue(host, number)),
+    updateBranch: (update, deadlineMs) =>
+      toHostAnswer(async () => (await merges()).updateBranch(openHost(deadlineMs), settings, update)),
     closePullRequest: (number) => toHostAnswer(() => closePullRequest(host, number)),
   };
 }

@@ -5,6 +5,7 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
 import { cloneUrls, githubWeb, isSameUrl } from "./clone-url.ts";
 import { patternSetting, place } from "./place-settings.ts";
+import { branchTemplate, titleTemplate } from "./templates.ts";
 
 const repository = s.object("One repository.", ["name"], {
   name: patternSetting("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
@@ -20,6 +21,14 @@ const repository = s.object("One repository.", ["name"], {
   ),
   mergeWithin: s.duration("How long a pull request may wait for checks and reviews.", { default: "1h" }),
   checksStartWithin: s.duration("How long a new pull request waits for its checks to show up.", { default: "30s" }),
+  ignoreChecks: s.list(
+    "Checks that the bot does not wait for, unless the branch requires them.",
+    s.text("A check's name. `*` matches any text.", { examples: ["title-lint"] }),
+  ),
+  mergeQueue: s.flag("Lets the bot use GitHub's merge queue or GitLab's merge train. By default it does not."),
+  rebase: s.flag("Lets GitLab rebase the bot's own branch when it is behind. By default the request then fails."),
+  titleTemplate,
+  branchTemplate,
   urls: s.list(
     "Further addresses by which apps name it, such as one inside the cluster.",
     patternSetting(
@@ -37,7 +46,8 @@ const repository = s.object("One repository.", ["name"], {
 });
 
 export interface HostedSettings extends RepositorySettings {
-  readonly checksStartWithinMs: number;
+  readonly ignoreChecks?: readonly string[];
+  readonly rebase?: boolean;
   readonly urls: readonly string[];
 }
 

@@ -14,19 +14,34 @@ export async function toHostAnswer<T>(write: () => Promise<HostAnswer<T>>): Prom
   return isRefusal(answer) ? { kind: "refused", refusal: answer } : answer;
 }
 
-const movedAnswer = (message: string) => ({ kind: "moved", message }) as const;
-const done = { kind: "done", value: null } as const;
+export const movedAnswer = (message: string) => ({ kind: "moved", message }) as const;
+export const done = { kind: "done", value: null } as const;
 const notStarted: Block = { blockedBy: "checks", statusText: "checks may not have started yet" };
 
-function requireBranch({ name, branches }: HostedSettings, branch: string): void {
+export function requireBranch({ name, branches }: HostedSettings, branch: string): void {
   if (isBranchName(branch) && (branches.length === 0 || branches.includes(branch))) return;
   const hint = "The admin of the bot lists the repository's `branches` in the configuration.";
   throw new Refused(refuse("target-refuses", `The bot may not change the branch ${branch} of ${name}.`, hint));
 }
 
 /** Whether the branch was certainly not created by the bot. */
-async function isForeignBranch(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
+export async function isForeignBranch(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
   return branches.includes(branch) || branch === textAt(await host.calls.read(""), "default_branch");
+}
+
+export async function checkFiles(
+  host: Host,
+  parent: string,
+  wanted: NewCommit["files"],
+): Promise<CheckedCommit["files"] | ReturnType<typeof movedAnswer>> {
+  const files: CheckedCommit["files"][number][] = [];
+  for (const { path, before, after } of wanted) {
+    const entry = await entryAt(host, parent, path);
+    if (entry === null || !isFile(entry) || entry.id !== objectId("blob", Buffer.from(before), parent))
+      return movedAnswer(`${path} is not as it was read`);
+    files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
+  }
+  return files;
 }
 
 export async function commit(
@@ -36,13 +51,8 @@ export async function commit(
 ): Promise<HostAnswer<CommitInfo>> {
   const { branch, isNewBranch, parent } = request;
   requireBranch(isNewBranch ? { ...settings, branches: [] } : settings, branch);
-  const files: CheckedCommit["files"][number][] = [];
-  for (const { path, before, after } of request.files) {
-    const entry = await entryAt(host, parent, path);
-    if (entry === null || !isFile(entry) || entry.id !== objectId("blob", Buffer.from(before), parent))
-      return movedAnswer(`${path} is not as it was read`);
-    files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
-  }
+  const files = await checkFiles(host, parent, request.files);
+  if ("kind" in files) return files;
   const head = await host.branchHead(branch);
   if (isNewBranch && head !== null && (await isForeignBranch(host, settings, branch)))
     return movedAnswer(`the branch ${branch} exists`);
@@ -75,7 +85,7 @@ export async function withBlock(found: HostedPullRequest, settings: HostedSettin
   const blocked = await block();
   // The host's creation time is real time, so it is compared with `Date.now()` and not with the bot's clock.
   const isOldEnough = Date.now() - createdAtMs >= settings.checksStartWithinMs;
-  return { ...pull, ...(blocked.blockedBy === null && !isOldEnough ? notStarted : blocked) };
+  return { ...pull, ...blocked, ...(blocked.blockedBy === null && !isOldEnough && notStarted) };
 }
 
 export async function openPullRequest(
@@ -88,22 +98,6 @@ export async function openPullRequest(
   if (answer.kind !== "done") return answer;
   const { createdAtMs: _, block: __, ...pull } = answer.value;
   return { kind: "done", value: { ...pull, ...notStarted } };
-}
-
-export async function merge(
-  host: Host,
-  settings: HostedSettings,
-  { number, head }: Pick<PullRequest, "number" | "head">,
-): Promise<HostAnswer<string>> {
-  const found = await host.pullRequest(number);
-  if (found.head !== head) return movedAnswer("somebody has pushed to the pull request");
-  if (found.mergedAs !== null) return { kind: "done", value: found.mergedAs };
-  if (found.state !== "open") return movedAnswer(`the pull request is ${found.state}`);
-  requireBranch(settings, found.base);
-  const { blockedBy, statusText } = await withBlock(found, settings);
-  if (blockedBy === null) return host.merge(found);
-  const message = `Pull request ${number} of ${settings.name} can't be merged: ${statusText}.`;
-  return { kind: "refused", refusal: refuse("target-refuses", message, `Look at it: ${found.url}`) };
 }
 
 export async function closePullRequest(host: Host, number: number): Promise<HostAnswer<null>> {

@@ -125,6 +125,7 @@ export const repositoryWith = (over: Partial<GitRepository> = {}): GitRepository
     matches: (url: string) => url === repoURL,
     head: async () => ({ branch: "main", commit: head }),
     commitsBetween: async () => ({ commits: [], isComplete: true }),
+    obstacles: async () => [],
     withTree: (commit: string, use: (directory: string) => unknown) => use(commit),
     ...over,
   }) as unknown as GitRepository;

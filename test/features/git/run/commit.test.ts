@@ -197,11 +197,17 @@ test("a commit counts as missing if its branch is, and not if a read gets no ans
   const { run, host, base, branch, pushOwn } = await stage(t);
   assert.equal(await findCommit(run, base), null);
   const own = pushOwn(branch);
-  const withoutTree = (id: string): Partial<GitRepository> => ({
-    withTree: async (commit, use) => (commit === id ? unreachable : host.withTree(commit, use)),
+  const withoutFile = (id: string): Partial<GitRepository> => ({
+    readFile: async (commit, file) => (commit === id ? unreachable : host.readFile(commit, file)),
   });
   const noAnswer = async () => unreachable;
-  for (const broken of [{ head: noAnswer }, { commitsBetween: noAnswer }, withoutTree(base), withoutTree(own.id)])
+  for (const broken of [
+    { head: noAnswer },
+    { commitsBetween: noAnswer },
+    { changedFiles: noAnswer },
+    withoutFile(base),
+    withoutFile(own.id),
+  ])
     assert.equal(await findCommit({ ...run, repository: { ...host, ...broken } }, base), unreachable);
 });
 

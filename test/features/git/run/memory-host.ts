@@ -20,18 +20,27 @@ export function memoryHost(git: FakeRepository): MemoryHost {
     return { kind: "done", value };
   };
   const numbered = (number: number) => git.pullRequests[number - 1] as FakePullRequest;
-  const shown = (pull: FakePullRequest): PullRequest => ({
+  const shown = ({ queue, ...pull }: FakePullRequest): PullRequest => ({
     ...pull,
     url: `${repositoryUrl}/pulls/${pull.number}`,
-    blockedBy: pull.state === "open" ? git.lacks(pull) : null,
+    blockedBy: pull.state !== "open" ? null : git.isBehind(pull) ? "behind" : git.lacks(pull),
     statusText: "ci",
+    ...(git.protections.get(pull.base)?.hasQueue && pull.state === "open" && { queue: queue ?? "outside" }),
   });
   return {
     writes,
     system: "gitea",
     identity: "https://git.example",
     clusters: [],
-    settings: { name: git.name, delivery: "pullRequest", branches: [], mergeWithinMs, allowedRemotes: [], places: [] },
+    settings: {
+      name: git.name,
+      delivery: "pullRequest",
+      branches: [],
+      mergeWithinMs,
+      checksStartWithinMs: 0,
+      allowedRemotes: [],
+      places: [],
+    },
     matches: (url) => url === repositoryUrl,
     commitUrl: (id) => `${repositoryUrl}/commit/${id}`,
     async head(name) {
@@ -49,6 +58,15 @@ export function memoryHost(git: FakeRepository): MemoryHost {
     },
     readFile: async (commit, path) => git.read(commit, path),
     commitsBetween: async (from, to) => ({ commits: git.between(from, to), isComplete: true }),
+    async changedFiles(from, to) {
+      const [before, after] = [git.get(from).files, git.get(to).files];
+      return [...new Set([...before.keys(), ...after.keys()])].flatMap((path) => {
+        const [old, now] = [before.get(path), after.get(path)];
+        const isEdited = old?.mode === now?.mode;
+        return isEdited && old?.id === now?.id ? [] : [{ path, isEdited }];
+      });
+    },
+    obstacles: async () => [],
     mergeObstacle: async () => null,
     async commit({ branch, parent, message, files }) {
       const changes = Object.fromEntries(files.map(({ path, after }) => [path, after]));
@@ -67,6 +85,18 @@ export function memoryHost(git: FakeRepository): MemoryHost {
     },
     pullRequest: async (number) => shown(numbered(number)),
     merge: async (number) => done("merge", git.merge(numbered(number)).id),
+    async enqueue(number) {
+      numbered(number).queue = "queued";
+      return done("enqueue", null);
+    },
+    async dequeue(number) {
+      numbered(number).queue = "removed";
+      return done("dequeue", null);
+    },
+    async updateBranch({ number }) {
+      git.update(numbered(number), "merge");
+      return done("update", null);
+    },
     async closePullRequest(number) {
       numbered(number).state = "closed";
       return done("close", null);

@@ -129,6 +129,14 @@ const ends: Record<string, readonly [(staged: Proposed) => unknown, RegExp]> = {
   ],
   "somebody has pushed to it": [({ git, branch }) => git.push(branch, { "a.txt": "" }), /^Somebody pushed to/],
   "it has another base": [({ pull }) => Object.assign(pull, { base: "release" }), /^Somebody changed the base/],
+  "it has a conflict": [
+    ({ git, host }) => {
+      const { pullRequest } = host;
+      git.push("main", { "checkout.yaml": "tag: v3\n" });
+      host.pullRequest = async (number) => ({ ...((await pullRequest(number)) as PullRequest), blockedBy: "conflict" });
+    },
+    /^There is a conflict in pull request #1: .*changed after the approval/,
+  ],
   "its time is over": [({ clock }) => clock.set(start + mergeWithinMs), /was not merged in time/],
 };
 for (const [what, [change, why]] of Object.entries(ends))

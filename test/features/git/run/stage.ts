@@ -70,7 +70,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
     }),
   );
   const git = new FakeRepository("acme/deploy", { [path]: oldText });
-  const [host, base, branch] = [memoryHost(git), git.get("main").id, branchName({ id })];
+  const [host, base, branch] = [memoryHost(git), git.get("main").id, branchName({ id, execution: null })];
   const [clock, argo] = [steppingClock(), argoCluster()];
   const people = new Map(everyone.map((one) => [one.account.userId, one]));
   const clusters = { all: () => [argo.info], get: (name: string) => (name === argo.info.name ? argo : null) };

@@ -1,0 +1,124 @@
+// Lists what stands between a commit and a branch of GitHub. Source: docs.github.com/rest/repos/rules.
+
+import { posix } from "node:path";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { CommitPreview, Obstacle } from "../../core/ports/git.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { encodePath } from "../system/git/calls.ts";
+import {
+  archived,
+  blocked,
+  mayNotMerge,
+  needsReview,
+  protectedPaths,
+  queueObstacle,
+  readOnly,
+  requiredChecks,
+  unknownRule,
+  waitsFor,
+} from "../system/git/obstacles.ts";
+import { checkText } from "../system/git/text-rules.ts";
+import type { Github } from "./graphql.ts";
+import { chooseMethod, harmlessRules, type Protection, readProtection } from "./protection.ts";
+
+interface Write {
+  readonly branch: string;
+  readonly authKind: "app" | "token";
+  readonly isInstalled: (repository: Json) => Promise<boolean>;
+  readonly preview: CommitPreview | undefined;
+}
+
+const unsigned = blocked(
+  "the branch takes only signed commits, and GitHub signs the bot's only if it acts as an App",
+  "The admin of the bot configures `app` in place of `tokenEnv`.",
+);
+const noMethod = blocked(
+  "no merge method fits both the repository and the branch's rules",
+  "The repository's owner can allow squash merging.",
+);
+const classicRule = unknownRule(
+  "the branch has a classic protection rule, and only an admin can read whether it requires a review",
+);
+
+/** `Protection` covers these, or `contentObstacles` does, or they don't hinder the bot. */
+const coveredRules = [
+  ...harmlessRules,
+  ...["merge_queue", "pull_request", "required_status_checks", "required_signatures", "copilot_code_review"],
+  ...["commit_message_pattern", "branch_name_pattern", "file_path_restriction", "file_extension_restriction"],
+  ...["max_file_path_length", "max_file_size"],
+];
+
+export async function listObstacles(github: Github, write: Write): Promise<readonly Obstacle[]> {
+  const { calls } = github;
+  const { branch, preview, authKind } = write;
+  const repository = await calls.read("");
+  if (at(repository, "archived") === true) return [archived];
+  // For an App's token, also one that is given as `tokenEnv`, GitHub denies even the right to read.
+  const isApp = authKind === "app" || at(repository, "permissions", "pull") === false;
+  const isReadOnly =
+    authKind === "app"
+      ? at(repository, "private") !== true && !(await write.isInstalled(repository))
+      : !isApp && at(repository, "permissions", "push") === false;
+  if (isReadOnly) return [readOnly];
+  const isDirect = calls.settings.delivery === "commit";
+  const pushedTo = isDirect ? branch : preview?.ownBranch;
+  // Rules are listed also for a branch that does not exist yet, with those for every push.
+  const [protection, pushRules] = await Promise.all([
+    isDirect ? null : readProtection(github, branch),
+    pushedTo === undefined ? null : calls.findIfAllowed(`/rules/branches/${encodePath(pushedTo)}`, { per_page: "100" }),
+  ]);
+  const rules = [...(protection?.rules ?? []), ...listAt(pushRules)];
+  const needsSignatures = protection?.needsSignatures || rules.some((rule) => isOfType(rule, "required_signatures"));
+  const ofContent = await Promise.all(rules.map((rule) => contentObstacles(rule, preview)));
+  const ofName = await Promise.all((isDirect ? [] : listAt(pushRules)).map((rule) => nameObstacles(rule, preview)));
+  return [
+    // GitHub signs the commits that an App makes through its API, and not those of a person's token.
+    ...(needsSignatures && !isApp ? [unsigned] : []),
+    ...ofContent.flat(),
+    ...ofName.flat(),
+    ...(protection === null ? [] : mergeObstacles(github, protection, repository)),
+  ];
+}
+
+const isOfType = (rule: Json, type: string): boolean => at(rule, "type") === type;
+
+function mergeObstacles({ calls }: Github, protection: Protection, repository: Json): readonly Obstacle[] {
+  const { hasMergeQueue, isClassic, rules } = protection;
+  return [
+    ...requiredChecks(protection.checks),
+    ...(protection.needsReview ? [needsReview] : isClassic ? [classicRule] : []),
+    ...(hasMergeQueue ? [queueObstacle(calls.settings, "the branch has a merge queue")] : []),
+    ...(!hasMergeQueue && chooseMethod(protection, repository) === undefined ? [noMethod] : []),
+    ...rules.flatMap((rule) => {
+      const type = textAt(rule, "type");
+      if (type === "workflows") return [waitsFor("workflows that pass")];
+      if (type === "update") return [mayNotMerge];
+      if (coveredRules.includes(type)) return [];
+      return [unknownRule(`the bot can't tell what the branch's rule “${oneLine(type, 60)}” requires`)];
+    }),
+  ];
+}
+
+const toTextRule = (rule: Json) => ({
+  operator: textAt(rule, "parameters", "operator"),
+  pattern: textAt(rule, "parameters", "pattern"),
+  isNegated: at(rule, "parameters", "negate") === true,
+});
+
+async function contentObstacles(rule: Json, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
+  if (isOfType(rule, "commit_message_pattern")) return checkText({ of: "message", ...toTextRule(rule) }, preview);
+  const listed = (key: string) => listAt(rule, "parameters", key).map((item) => textAt(item));
+  const isRestricted = (path: string) =>
+    listed("restricted_file_paths").some((pattern) => posix.matchesGlob(path, pattern)) ||
+    listed("restricted_file_extensions").some((extension) => path.endsWith(extension.replace(/^\*/, ""))) ||
+    path.length > numberAt(rule, Infinity, "parameters", "max_file_path_length");
+  return protectedPaths(preview?.paths.filter(isRestricted) ?? []);
+}
+
+async function nameObstacles(rule: Json, preview: CommitPreview | undefined): Promise<readonly Obstacle[]> {
+  if (isOfType(rule, "branch_name_pattern")) return checkText({ of: "ownBranch", ...toTextRule(rule) }, preview);
+  if (!isOfType(rule, "creation")) return [];
+  // The list does not say whether the bot is among those whom the rule lets create branches.
+  const hint = "The request fails unless the bot is exempt. The admin of the bot can set `branchTemplate`.";
+  return [{ kind: "unknown", message: "a rule restricts who may create the pull request's branch", hint }];
+}
