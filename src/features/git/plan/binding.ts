@@ -32,7 +32,7 @@ export const hashEachObject = (objects: readonly KubeObject[], key: string): Rea
   new Map([...Map.groupBy(objects, formatObject)].map(([name, group]) => [name, fingerprintOf(group, key)]));
 
 /** As in `Deployment.apps shop/web`. Stored plans name their objects this way, so it must not change. */
-export function formatObject(object: KubeObject): string {
+function formatObject(object: KubeObject): string {
   const { group, kind, namespace, name } = objectIdentity(object);
   const place = namespace === "" ? "" : `${namespace}/`;
   return `${kind}${group === "" ? "" : `.${group}`} ${place}${name || textAt(object, "metadata", "generateName")}`;
