@@ -54,8 +54,7 @@ export async function chartDataCandidates(
     files.length === unlisted.filter((path) => !/\.md$/i.test(path)).length && !hasValues(reader);
   const found = inPlaceCandidates(inputs, goal, search).map((candidate): Candidate => {
     const words = splitWords([relative(folder, candidate.input.path), ...candidate.path].join(" "));
-    const isOwn =
-      isOnlyEnvironment || [...environment, ...splitWords(reader.cluster.name)].some((word) => words.includes(word));
+    const isOwn = isOnlyEnvironment || environment.some((word) => words.includes(word));
     const fit = candidate.fit + (isNamed(candidate.input.path) ? 10 : 0);
     return { ...candidate, fit, tier: isOwn ? candidate.tier : "base" };
   });
@@ -75,13 +74,13 @@ const imageName = ({ kind, current }: Goal): string =>
 const hasValues = ({ object }: AppInCluster): boolean => /"(value|parameters)/.test(JSON.stringify(object.spec));
 
 const commonWord =
-  /^(values?|ya?ml|json|common|base|globals?|defaults?|shared|secrets?|images?|tags?|versions?|apps?|envs?)$/;
+  /^(\d+|clusters?|k8s|values?|ya?ml|json|common|base|globals?|defaults?|shared|secrets?|images?|tags?|versions?|apps?|envs?)$/;
 const settingPattern = /(?:env|environment|stage|cluster)(?:name)?"?(?::|,"value":) ?\\?"?([\w-]{1,63})/gi;
 
-/** The words that tell this app's environment from others: in the names of its values files, and in its settings. */
-function environmentWords({ object }: AppInCluster, listed: readonly RenderInput[]): readonly string[] {
+/** The words that tell this app's environment from others: in the names of its values files and cluster, and in its settings. */
+function environmentWords({ object, cluster }: AppInCluster, listed: readonly RenderInput[]): readonly string[] {
   const folder = listed.find(({ role }) => role === "folder")?.path ?? ".";
   const files = listed.filter(({ role }) => role === "values").map(({ path }) => relative(folder, path));
   const settings = [...JSON.stringify(object.spec).matchAll(settingPattern)].map(([, value = ""]) => value);
-  return [...files, ...settings].flatMap(splitWords).filter((word) => !commonWord.test(word));
+  return [...files, ...settings, cluster.name].flatMap(splitWords).filter((word) => !commonWord.test(word));
 }

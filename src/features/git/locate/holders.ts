@@ -11,7 +11,7 @@ import { isOthersValues } from "./chart-data.ts";
 import { findSecretValues } from "./file-change.ts";
 import { listFiles, readsFile } from "./readers.ts";
 import type { Renders } from "./renders.ts";
-import { readInTree, withEdit } from "./sources.ts";
+import { readInTree } from "./sources.ts";
 import type { AppInCluster } from "./wanted.ts";
 
 export interface Holder {
@@ -93,7 +93,7 @@ async function withReaders(
   { search: { app, parent, others }, mayRead, inputs }: Renders,
   match: Omit<Holder, "isRead">,
 ): Promise<readonly Holder[]> {
-  const edits = withEdit(new Map(), { path: match.path, text: "", documents: [], locked: null }, []);
+  const edits = new Map([[match.path, null]]);
   const reads = async (reader: AppInCluster) => {
     const listed = await inputs(reader);
     return (isRefusal(listed) || !isOthersValues(listed, match.path)) && mayRead(reader, edits);
