@@ -11,11 +11,18 @@ import { type GitOpsContext, timestamp } from "./context.ts";
 
 type World = GitOpsContext & { readonly argo: Installation };
 
-export async function argoRound(context: GitOpsContext, argo: Installation): Promise<void> {
-  const world = { ...context, argo };
+/** `destinations` are the other clusters, by the name or the address that applications have for them. */
+export async function argoRound(
+  context: GitOpsContext,
+  argo: Installation,
+  destinations: Readonly<Record<string, GitOpsContext>> = {},
+): Promise<void> {
   for (const namespace of [argo.namespace, ...(argo.appNamespaces ?? [])]) {
     const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;
-    for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
+    for (const app of listAt(await context.get(path), "items").filter(isJsonObject)) {
+      const { server, name } = mapAt(app, "spec", "destination");
+      const target = destinations[textAt(server ?? name)] ?? context;
+      const world = { ...context, apply: target.apply, compare: target.compare, argo };
       const patch = await (app.operation === undefined ? refresh(world, app) : operate(world, app));
       if (patch !== null) await world.update(`${path}/${textAt(app, "metadata", "name")}`, app, patch);
     }

@@ -35,10 +35,11 @@ export function impliedByPlan(
   environmentOf: (cluster: string) => string,
 ): readonly ImpliedQuestion[] {
   // Waiting commits are not part of what the verb does. They have their own questions.
-  const waiting = findCommit(changes)?.waiting.objects ?? [];
+  const commit = findCommit(changes);
+  const waiting = commit?.waiting.objects ?? [];
   const objects = allObjectChanges(changes).filter((change) => !waiting.includes(change));
   const typed = typedObjects.filter(({ runBy }) => runBy === undefined);
-  const placeOfTyped = ({ object, labels }: TypedObject): Place => ({
+  const placeOfTyped = ({ object, labels }: Pick<TypedObject, "object" | "labels">): Place => ({
     ...objectPlace(object),
     environment: environmentOf(object.cluster),
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
@@ -63,7 +64,8 @@ export function impliedByPlan(
       places,
     }));
   });
-  return [...addTypedObjectQuestions(callQuestions, command, typed.map(placeOfTyped)), ...deploymentQuestions];
+  const unchanged = [...typed, ...(commit?.hubApps ?? [])].map(placeOfTyped);
+  return [...addTypedObjectQuestions(callQuestions, command, unchanged), ...deploymentQuestions];
 }
 
 /** Whether the typed command has this verb, and names no other object or values. `*=IMAGE` covers every container. */

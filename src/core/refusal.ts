@@ -24,6 +24,8 @@ export interface Refusal {
   readonly choices?: readonly Choice[];
   /** Only the commit is refused. The change may still be made in another way. */
   readonly isOfCommit?: true;
+  /** It comes from the cluster that holds the object's app. The object's own cluster may be fine. */
+  readonly isOfHub?: true;
   /** The cluster needs no change, but the object's owner may still lack these edits. Only the planner sees them. */
   readonly edits?: Edits;
   /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */

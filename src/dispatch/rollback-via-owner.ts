@@ -182,12 +182,11 @@ async function isPrevious(rollback: Rollback, revision: number): Promise<boolean
 }
 
 async function chooseRoute(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute | null> {
-  const cluster = clusters.get(ref.cluster);
   const live = await readLive(clusters, ref);
-  if (cluster === null || isRefusal(live)) return null;
+  if (isRefusal(live)) return null;
   const [claim] = ownerClaims(live.object, ref);
   if (claim === undefined) return helmRollbackRoute(live.object, ref);
-  const app = await provenOwner(cluster, claim, ref);
+  const app = await provenOwner(clusters, claim, ref);
   // A label is only a guess: Argo CD may have handed the workload over to Helm.
   const helmRoute =
     claim.otherwise !== undefined && (app === null || isRefusal(app)) && helmRollbackRoute(live.object, ref);

@@ -5,7 +5,7 @@ import { website } from "../../demo/gitops/seed.ts";
 import { cataloguedRisks } from "../../src/approvals/risks/catalogued.ts";
 import { at, type JsonObject, mapAt } from "../../src/core/json/json.ts";
 import type { Call, ObjectRef } from "../../src/core/kube/kube.ts";
-import type { Cluster } from "../../src/core/ports/clusters.ts";
+import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { planScope } from "../../src/dispatch/plan/question.ts";
@@ -58,7 +58,8 @@ test("with a custom label key the owner is the app that lists the object, whatev
     list: async () => ({ items: [] }),
   } as unknown as Cluster;
   const object = labelled("argocd-controller", { "app.kubernetes.io/instance": "release", "acme.example/app": "site" });
-  const owner = await provenOwner(cluster, ownerClaims(object, workload)[0] ?? assert.fail("a claim"), workload);
+  const clusters = { all: () => [cluster.info], get: () => cluster } as unknown as Clusters;
+  const owner = await provenOwner(clusters, ownerClaims(object, workload)[0] ?? assert.fail("a claim"), workload);
   assert.equal(isRefusal(owner) ? owner.message : owner?.ref.name, "site");
 });
 

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
-import { appRow } from "../../src/kubernetes/gitops/app.ts";
+import { appRow } from "../../src/kubernetes/gitops/app-row.ts";
 import { ownerClaims } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { deployedBy } from "../../src/kubernetes/gitops/deployed.ts";
-import { listsObject } from "../../src/kubernetes/gitops/inventory.ts";
+import { listsObject, targetCluster } from "../../src/kubernetes/gitops/inventory.ts";
 import {
   argoManager,
   argoMayHoldBack,
@@ -66,7 +66,7 @@ test("a tracking id counts only on the object that it names, and only the app's 
     argo({ destination: { name: "edge" } }),
   ];
   assert.deepEqual(
-    apps.map((app) => listsObject(app, ref)),
+    apps.map((app) => listsObject(app, targetCluster([], ref.cluster, app), ref)),
     [true, true, false, false],
   );
 });

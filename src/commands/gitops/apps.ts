@@ -1,14 +1,20 @@
 // `apps`: shows which Argo CD and Flux apps are in sync, and why the others are not.
 
+import type { JsonObject } from "../../core/json/json.ts";
+import { destinationCluster } from "../../core/kube/argo-destination.ts";
 import { type AppRow, appResources, maxApps } from "../../core/kube/gitops-app.ts";
 import { fullName, type Kind } from "../../core/kube/kube.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope } from "../../core/verbs/params.ts";
-import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
+import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
+import { appRow } from "../../kubernetes/gitops/app-row.ts";
+import { deployedBy } from "../../kubernetes/gitops/deployed.ts";
 import { readChildren } from "../../kubernetes/live/child-apps.ts";
+import { argoResource, otherHubs } from "../../kubernetes/live/hubs.ts";
 import { createLister } from "../../kubernetes/live/list.ts";
 import { readLive, requireCluster } from "../../kubernetes/live/live.ts";
 import { readWindows } from "../../kubernetes/live/sync-windows.ts";
@@ -32,25 +38,26 @@ export const apps = defineRead({
       summary: "a cluster, a namespace or an app; all if left out",
     }),
   },
-  needs: ["clusters", "clock", "pastChanges"],
-  async observe({ clusters, clock, pastChanges }, { target }, { person }): Promise<Facts | Refusal> {
+  needs: ["clusters", "checks", "clock", "pastChanges"],
+  async observe({ clusters, checks, clock, pastChanges }, { target }, { person }): Promise<Facts | Refusal> {
     if (target.kind === "object") {
       const cluster = requireCluster(clusters, target.object.cluster);
       if (isRefusal(cluster)) return cluster;
       const app = await readLive(clusters, target.object);
       if (isRefusal(app)) return app;
       const [details, children, windows] = await Promise.all([
-        readDetails({ clusters, pastChanges, cluster, person }, app),
-        readChildren(cluster, app),
+        readDetails({ clusters, pastChanges, person }, app),
+        readChildren(clusters, app),
         isArgo(app.object) ? readWindows(cluster, app, { now: clock.now(), how: "read" }) : null,
       ]);
       return { ...details, children, windows };
     }
     const names = target.kind === "everything" ? clusters.all().map(({ name }) => name) : [target.cluster];
     const namespace = target.kind === "namespace" ? target.namespace : null;
-    const lists = await Promise.all(
-      names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => listApps(cluster, namespace)),
-    );
+    const lists = await Promise.all([
+      ...names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => listApps(cluster, namespace)),
+      target.kind === "everything" ? [] : listAppsInHubs({ clusters, checks }, target.cluster, namespace),
+    ]);
     const suspended = new Set(
       (await pastChanges.held()).filter(removesAutomated).map(({ object }) => fullName(object)),
     );
@@ -69,6 +76,26 @@ async function listApps(cluster: Cluster, namespace: string | null): Promise<rea
   return Promise.all(installed.map((kind) => listClusterApps(cluster, kind, namespace)));
 }
 
+/** Lists the apps in other clusters that deploy to this one. The watch keeps no destinations, so it asks the hubs. */
+function listAppsInHubs(
+  { clusters, checks }: Pick<Ports, "clusters" | "checks">,
+  name: string,
+  namespace: string | null,
+): Promise<readonly AppList[]> {
+  const listIn = async (hub: Cluster): Promise<AppList> => {
+    if (checks.denies("apps", [{ kind: "cluster", cluster: hub.info.name }]) !== null)
+      return { of: null, rows: [], gaps: [`The policy does not let you see the apps on ${hub.info.name}.`] };
+    const keep = (app: JsonObject): JsonObject =>
+      destinationCluster(clusters.all(), hub.info.name, app) === name &&
+      (namespace === null || deployedBy(app, "anything").some((place) => place.namespace === namespace))
+        ? appRow(app)
+        : {};
+    const kind = await hub.kindOf(argoResource);
+    return isRefusal(kind) ? unreadableList(kind) : listRows(hub, kind, null, keep);
+  };
+  return Promise.all(otherHubs(clusters, name).map(listIn));
+}
+
 /** Marks the apps that the bot suspended by removing `automated`, because such an app does not show that itself. */
 function withSuspended(list: AppList, names: ReadonlySet<string>): AppList {
   const { of, rows } = list;
@@ -82,10 +109,19 @@ function withSuspended(list: AppList, names: ReadonlySet<string>): AppList {
 const unreadableList = (refusal: Refusal): AppList => ({ of: null, rows: [], gaps: [refusal.message] });
 
 async function listClusterApps(cluster: Cluster, kind: Kind, namespace: string | null): Promise<AppList> {
-  const place = { cluster: cluster.info.name, kind };
   const watched = await cluster.watchedApps(kind, namespace);
-  if (watched !== null) return { of: place, rows: watched, gaps: [] };
-  const list = await createLister(cluster, namespace, { maxPages: maxApps / 500, keep: appRow });
+  if (watched === null) return listRows(cluster, kind, namespace, appRow);
+  return { of: { cluster: cluster.info.name, kind }, rows: watched, gaps: [] };
+}
+
+async function listRows(
+  cluster: Cluster,
+  kind: Kind,
+  namespace: string | null,
+  keep: (app: JsonObject) => JsonObject,
+): Promise<AppList> {
+  const place = { cluster: cluster.info.name, kind };
+  const list = await createLister(cluster, namespace, { maxPages: maxApps / 500, keep });
   if (isRefusal(list)) return unreadableList(list);
   const { items, gaps } = await list(`${kind.resource}.${kind.group}`);
   return { of: place, rows: items.map(({ object }) => object).filter((row): row is AppRow => "state" in row), gaps };

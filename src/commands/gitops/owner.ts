@@ -49,7 +49,7 @@ export const owner = defineRead({
     if (isRefusal(live)) return live;
     const chain = await readControllerChain(cluster, live);
     const owners = chain.flatMap(({ object, ref }) =>
-      ownerClaims(object, ref).map((claim) => readOwner({ ...ports, cluster, person }, claim, ref)),
+      ownerClaims(object, ref).map((claim) => readOwner({ ...ports, person }, claim, ref)),
     );
     return { live, chain, owners: await Promise.all(owners) };
   },
@@ -102,7 +102,7 @@ async function readOwner(
   claim: Claim,
   ref: Locator,
 ): Promise<Owner> {
-  const app = await provenOwner(readContext.cluster, claim, ref);
+  const app = await provenOwner(readContext.clusters, claim, ref);
   const claimedTitle = claim.otherwise === undefined ? `${claimTitles[claim.kind]} ${claim.name}` : "Argo CD";
   const title = app === null || isRefusal(app) ? claimedTitle : appTitle(app.object);
   if (app === null || isRefusal(app))

@@ -7,11 +7,11 @@ import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { parsedFlag, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
-import { requireCluster } from "../../kubernetes/live/live.ts";
 import {
   appPatch,
   deploysNote,
-  equivalentApply,
+  destinationLines,
+  equivalentApplies,
   fieldPatch,
   formatApp,
   outOfSyncLines,
@@ -42,10 +42,9 @@ export const suspend = defineChange({
   },
   needs: ["clusters", "pastChanges"],
   async observe({ clusters, pastChanges }, { target }) {
-    const [app, cluster] = [await readApp(clusters, target), requireCluster(clusters, target.cluster)];
+    const app = await readApp(clusters, target);
     if (isRefusal(app)) return app;
-    if (isRefusal(cluster)) return cluster;
-    return { app, suspendable: await readSuspendable(cluster, app, await pastChanges.held()) };
+    return { app, suspendable: await readSuspendable(clusters, app, await pastChanges.held()) };
   },
   decide: ({ app, suspendable }, args, { isAhead }) => {
     const end = planSuspension(app, suspendable, { afterMs: args.for ?? hourMs, isAhead: isAhead === true });
@@ -61,11 +60,12 @@ export const suspend = defineChange({
       },
       notes: [deploysNote(app)],
       highlights: [
+        ...destinationLines(app),
         ...suspensionLines(app.object, end, suspendable),
         ...outOfSyncLines(app),
         ...(isSyncing(app.object) ? ["The sync that is running goes on."] : []),
       ],
-      alsoDecidedAs: equivalentApply(app),
+      alsoDecidedAs: equivalentApplies(app),
       end,
     });
   },

@@ -57,7 +57,7 @@ export const sync = defineChange({
     const fetch = await readFetch(cluster, app, { ...commandContext, noFetch });
     if (isRefusal(fetch)) return fetch;
     const maySuspend = windows !== null && (to ?? length) !== undefined;
-    const suspendable = maySuspend ? await readSuspendable(cluster, app, await pastChanges.held()) : null;
+    const suspendable = maySuspend ? await readSuspendable(clusters, app, await pastChanges.held()) : null;
     const past = await pastChanges.list(fullName(app.ref));
     return { app: { ...app, suspendable, past }, windows, fetch, environment: cluster.info.environment };
   },

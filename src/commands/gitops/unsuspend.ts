@@ -11,7 +11,8 @@ import {
   appPatch,
   boundToSource,
   deploysNote,
-  equivalentApply,
+  destinationLines,
+  equivalentApplies,
   fieldPatch,
   formatApp,
   outOfSyncLines,
@@ -55,8 +56,8 @@ export const unsuspend = defineChange({
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
       notes: [deploysNote(app)],
-      highlights: [effect, ...outOfSyncLines(app)],
-      alsoDecidedAs: equivalentApply(app),
+      highlights: [...destinationLines(app), effect, ...outOfSyncLines(app)],
+      alsoDecidedAs: equivalentApplies(app),
     });
   },
 });

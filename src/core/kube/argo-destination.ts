@@ -25,11 +25,15 @@ export function normalizeServer(server: string): string {
   return url === null ? server : `${url.protocol}//${url.host}${url.pathname.replace(/\/+$/, "")}${url.search}`;
 }
 
+/** Where the app's Argo CD runs, with its projects and settings. The app may be in another namespace. */
+export const controllerNamespace = (app: JsonObject): string =>
+  textAt(app, "status", "controllerNamespace") || textAt(app, "metadata", "namespace");
+
 /** The cluster that an Application in `hub` deploys to. Returns null if no cluster has its destination. */
 export function destinationCluster(clusters: readonly MappedCluster[], hub: string, app: JsonObject): string | null {
   const [server, name] = [textAt(app, "spec", "destination", "server"), textAt(app, "spec", "destination", "name")];
   if (server === inCluster.server || name === inCluster.name) return hub;
-  const namespace = textAt(app, "status", "controllerNamespace") || textAt(app, "metadata", "namespace");
+  const namespace = controllerNamespace(app);
   // Argo CD rejects an application that has both.
   if ((server === "") === (name === "")) return null;
   const matches = (entry: ArgoDestination): boolean =>

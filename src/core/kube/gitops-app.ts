@@ -35,4 +35,7 @@ export interface Deployed {
   readonly name: string;
   /** It is in another cluster, and the bot can't tell which. */
   readonly isRemote?: true;
+  /** Both are set if it is in a cluster that the configuration maps the app's destination to. */
+  readonly cluster?: string;
+  readonly environment?: string;
 }

@@ -71,6 +71,8 @@ export interface CommitChange {
   readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
+  /** The apps that are in a hub. Their rules and freezes hold too. They are outside the digest. */
+  readonly hubApps?: readonly { readonly object: ObjectRef; readonly labels: Readonly<Record<string, string>> }[];
   /** The hashes that an undo is bound to. They are outside the digest, and absent in the plans of earlier versions. */
   readonly rendered?: RenderedParts;
   /** Why it is not the commit that was approved before, in sentences. It is outside the digest. */

@@ -73,13 +73,14 @@ async function findDeployedWorkloads(
   deps: Deps,
   { object, deploys = [] }: PreviewedChange,
 ): Promise<readonly ObjectRef[]> {
-  const cluster = deps.clusters.get(object.cluster);
-  const resolveRefs = async ({ namespace, kind: word, name, isRemote }: Deployed): Promise<readonly ObjectRef[]> => {
+  const resolveRefs = async (deployed: Deployed): Promise<readonly ObjectRef[]> => {
+    const { namespace, kind: word, name, isRemote } = deployed;
+    const cluster = deps.clusters.get(deployed.cluster ?? object.cluster);
     if (cluster === null || isRemote || namespace === null) return [];
     if (word === "")
       return cluster.overview({ kind: "namespace", namespace })?.workloads.map((row) => row.object) ?? [];
     const kind = workloadKinds.includes(word) ? await cluster.kindOf(word.replace(".", "s.")) : null;
-    return kind === null || isRefusal(kind) ? [] : [{ cluster: object.cluster, kind, namespace, name, uid: "" }];
+    return kind === null || isRefusal(kind) ? [] : [{ cluster: cluster.info.name, kind, namespace, name, uid: "" }];
   };
   return (await Promise.all(deploys.map(resolveRefs))).flat();
 }

@@ -10,6 +10,7 @@ import type { Target, TargetSpec } from "../../core/verbs/params.ts";
 import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { findRollouts } from "../../kubernetes/live/find-rollouts.ts";
+import { argoResource, findInHubs } from "../../kubernetes/live/hubs.ts";
 import { findDeletedPod } from "./gone-pod.ts";
 import { isBuiltInKind } from "./kind-names.ts";
 import { withKubectlHint } from "./kubectl-habits.ts";
@@ -40,10 +41,26 @@ export async function resolveTarget(clusters: Clusters, query: TargetQuery): Pro
     const scope = await findScope(clusters, query, parts, candidates);
     if (scope !== null) return scope;
   }
-  const found = await findObject(clusters, query, parts, candidates);
+  const own = await findObject(clusters, query, parts, candidates);
+  const found = isRefusal(own) ? ((await findAppInHubs(clusters, query, { parts, candidates, own })) ?? own) : own;
   if (isRefusal(found) && found.code === "no-such-target" && isClusterWord(query))
     return chooseCluster(query, candidates);
   return isRefusal(found) ? withKubectlHint(found, query.verb, query.commandWith(query.text)) : found;
+}
+
+/** A cluster that was typed, or is the channel's, also stands for the apps that its hubs deploy to it. */
+async function findAppInHubs(
+  clusters: Clusters,
+  query: TargetQuery,
+  { parts, candidates: [only, other], own }: { parts: TargetParts; candidates: readonly ClusterInfo[]; own: Refusal },
+): Promise<Target | Refusal | null> {
+  const isMissing = ["no-such-target", "no-such-kind", "wrong-kind", "cluster-forbids"].includes(own.code);
+  const isBareName = parts.kind === null && (parts.namespace ?? query.namespace) === null;
+  if (!isMissing || !isBareName || !query.spec.kinds.includes(argoResource)) return null;
+  if (only === undefined || other !== undefined || parts.name === null) return null;
+  const apps = await findInHubs(clusters, only.name, parts.name);
+  if (isRefusal(apps)) return apps;
+  return apps.length === 0 ? null : chooseOne(query, apps);
 }
 
 /** `-n shop` and no target: the namespace, of the cluster that is named, or the channel's, or the default or only one. */

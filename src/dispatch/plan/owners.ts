@@ -3,8 +3,9 @@
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { controllerNamespace } from "../../core/kube/argo-destination.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -25,14 +26,17 @@ import { normalizeObject } from "../../kubernetes/normalise.ts";
 const refusedWithinMs = 60_000;
 const concurrency = 8;
 
-/** Notes for the card, or the refusal of a change that would provably not last. */
+/** A note, a line that the card shows at once, or a refusal. */
+type Answer = string | { readonly highlight: string } | Refusal;
+
+/** Lines for the card, or the refusal of a change that would provably not last. */
 export async function askOwners(
   clusters: Clusters,
   { changes, risks, offer }: Pick<Plan, "changes" | "risks" | "offer">,
   commandContext: CommandContext,
-): Promise<readonly string[] | Refusal> {
+): Promise<Readonly<Record<"notes" | "highlights", readonly string[]>> | Refusal> {
   // An earlier step of the run may suspend the owner, and a plan with a commit does that itself.
-  if (commandContext.isAhead === true || findCommit(changes) !== undefined) return [];
+  if (commandContext.isAhead === true || findCommit(changes) !== undefined) return { notes: [], highlights: [] };
   const objects = objectChanges(changes);
   const claimed = objects.filter(
     ({ before, object, call }) =>
@@ -50,11 +54,11 @@ export async function askOwners(
       findOwners(clusters, { ...change, isManifest: helmObjects.includes(change), offersCommit }, commandContext),
     )
   ).flat();
-  return (
-    answers.find(isRefusal) ?? [
-      ...new Set([...answers.filter((answer) => typeof answer === "string"), ...objects.flatMap(notesOnController)]),
-    ]
+  const notes = [...answers.filter((answer) => typeof answer === "string"), ...objects.flatMap(notesOnController)];
+  const lines = answers.flatMap((answer) =>
+    typeof answer !== "string" && "highlight" in answer ? answer.highlight : [],
   );
+  return answers.find(isRefusal) ?? { notes: [...new Set(notes)], highlights: [...new Set(lines)] };
 }
 
 function notesOnController({ before, operation, object }: PreviewedChange): readonly string[] {
@@ -73,10 +77,9 @@ async function findOwners(
     offersCommit,
   }: PreviewedChange & Pick<OwnedEdit, "offersCommit"> & { readonly isManifest: boolean },
   { requestedAt: now, person }: CommandContext,
-): Promise<readonly (string | Refusal)[]> {
-  const cluster = clusters.get(ref.cluster);
-  const live = await cluster?.read(ref);
-  if (cluster === null || !live || isRefusal(live)) return [];
+): Promise<readonly Answer[]> {
+  const live = await clusters.get(ref.cluster)?.read(ref);
+  if (!live || isRefusal(live)) return [];
   // A Scale leaves out zero replicas.
   const scaled = {
     ...normalizeObject(live),
@@ -85,24 +88,22 @@ async function findOwners(
   const whole = isManifest && after !== null ? mergedValues(normalizeObject(live), after) : after;
   const edit = { ref, live, after: after?.kind === "Scale" ? scaled : whole };
   const answers = ownerClaims(live, ref).map(async (claim) => {
-    const app = await provenOwner(cluster, claim, ref);
+    const app = await provenOwner(clusters, claim, ref);
+    if (isRefusal(app) && app.isOfHub)
+      return [
+        { highlight: `Only the cluster changes, and Argo CD may revert that. Its app is unknown: ${app.message}` },
+      ];
     if (app === null || isRefusal(app)) return [];
     // An app that deploys itself reverts nothing once it is suspended.
     if (app.ref.uid === ref.uid && whole !== null && !syncsByItself(whole)) return [];
-    return checkOwner({
-      cluster,
-      app,
-      edit,
-      now,
-      offersCommit,
-      first: () => firstToSuspend(asSuspend(clusters, person, cluster), app),
-    });
+    const first = () => firstToSuspend(asSuspend(clusters, person), app);
+    return checkOwner({ clusters, app, edit, now, offersCommit, first });
   });
   return (await Promise.all(answers)).flat();
 }
 
 interface OwnedEdit {
-  readonly cluster: Cluster;
+  readonly clusters: Clusters;
   readonly app: Live;
   readonly edit: Edit;
   readonly now: number;
@@ -112,12 +113,12 @@ interface OwnedEdit {
   readonly first: () => Promise<Live>;
 }
 
-async function checkOwner(owned: OwnedEdit): Promise<readonly (string | Refusal)[]> {
-  const { cluster, app, edit, now } = owned;
+async function checkOwner(owned: OwnedEdit): Promise<readonly Answer[]> {
+  const { clusters, app, edit, now } = owned;
   const [path] = contestedFields(app.object, edit);
   if (path === undefined) return [];
   const title = appTitle(app.object);
-  const source = await readSourceText(cluster, app);
+  const source = await readSourceText(clusters, app);
   const withinMs = correctsWithinMs(app.object, now);
   const when = withinMs ? `within ${formatDuration(withinMs)}` : null;
   const howToKeep = owned.offersCommit ? "" : ` To keep it, change ${source}.`;
@@ -139,9 +140,10 @@ async function checkOwner(owned: OwnedEdit): Promise<readonly (string | Refusal)
   ];
 }
 
-async function mayHoldBack({ cluster, app: { object, ref }, edit }: OwnedEdit): Promise<boolean> {
+async function mayHoldBack({ clusters, app: { object, ref }, edit }: OwnedEdit): Promise<boolean> {
   if (!isArgo(object)) return false;
-  const namespace = textAt(object, "status", "controllerNamespace") || ref.namespace;
+  const cluster = clusters.get(ref.cluster);
+  const namespace = controllerNamespace(object);
   const [project, settings] = await Promise.all([
     readIfPossible(cluster, {
       group: ref.kind.group,

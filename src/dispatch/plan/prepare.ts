@@ -9,7 +9,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { noSpans } from "../../core/ports/spans.ts";
-import { findCommit } from "../../core/records/git.ts";
+import { committedObjects, findCommit } from "../../core/records/git.ts";
 import { findMembership } from "../../core/records/membership.ts";
 import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -87,8 +87,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const routed = checkVia(ports, input, await routeEdits(ports, { ...input, decide }, direct));
   if (isRefusal(routed)) return routed;
   const { draft, changes } = routed;
-  const ownerNotes = await askOwners(ports.clusters, { ...draft, changes }, commandContext);
-  if (isRefusal(ownerNotes)) return ownerNotes;
+  const owners = await askOwners(ports.clusters, { ...draft, changes }, commandContext);
+  if (isRefusal(owners)) return owners;
   const noToken = await checkMayCreateToken(ports.clusters, draft);
   if (noToken !== null) return noToken;
   const identities = await readIdentities(deps, ports, draft);
@@ -98,7 +98,8 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const whole = assemblePlan({ action, draft: kept, changes: identified, key: input.digestKey, identities });
   const plan = await withRestoration(ports.clusters, whole, restores);
   const typed = await readTypedObjects(ports.clusters, input, plan);
-  return withoutSecrets({ ...plan, ...typed, notes: [...plan.notes, ...ownerNotes] }, ports.clusters);
+  const lines = owners.highlights.length > 0 && { highlights: [...(plan.highlights ?? []), ...owners.highlights] };
+  return withoutSecrets({ ...plan, ...typed, ...lines, notes: [...plan.notes, ...owners.notes] }, ports.clusters);
 }
 
 interface Parts {
@@ -162,12 +163,9 @@ async function readIdentities(
   }
   const objects = [...objectChanges(changes), ...goals].flatMap((item) => ("object" in item ? [item.object] : []));
   const commit = findCommit(changes);
-  const commitApps = commit === undefined ? [] : commit.apps.map(({ app }) => app);
-  for (const { cluster: name } of [
-    ...objects,
-    ...commitApps,
-    ...changes.filter((change) => change.kind === "release"),
-  ]) {
+  const committed = commit && [...commit.apps.map(({ app }) => app), ...committedObjects(commit).map((c) => c.object)];
+  const releases = changes.filter((change) => change.kind === "release");
+  for (const { cluster: name } of [...objects, ...(committed ?? []), ...releases]) {
     if (identities.has(name)) continue;
     // A commit may write nothing to the cluster, so no write would find out that its app was read in another one.
     const uid = (await clusters.get(name)?.identity(commit && "fresh")) ?? noSuchCluster(name);

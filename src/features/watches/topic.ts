@@ -49,6 +49,8 @@ export interface Topic {
   readonly resources: readonly string[];
   /** A change to one of these resources triggers `check` in any namespace: `nodes`, `applications.argoproj.io`. */
   readonly resourcesAnywhere?: readonly string[];
+  /** A change to one of these resources in a hub of the cluster triggers `check` too. */
+  readonly resourcesInHubs?: readonly string[];
   /**
    * Called once for each change, however many channels watch, so it must be cheap. The object was read with the bot's
    * rights. Showing any of it to a channel needs the account's right to read it.
@@ -64,6 +66,8 @@ export interface Change {
   readonly namespace: string;
   readonly name: string;
   readonly isRemoved: boolean;
+  /** Set if it is in a hub of the checked cluster. */
+  readonly hub?: string;
 }
 
 export interface TopicContext {

@@ -4,7 +4,7 @@ import type { RandomBytes } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import { type AppRow, maxApps } from "../../core/kube/gitops-app.ts";
 import { collectionPath, type Kind } from "../../core/kube/kube.ts";
-import { appRow } from "../../kubernetes/gitops/app.ts";
+import { appRow } from "../../kubernetes/gitops/app-row.ts";
 import { BackOff } from "./back-off.ts";
 import { type ReflectorParts, reflect, type Sink } from "./reflector.ts";
 

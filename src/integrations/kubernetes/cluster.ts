@@ -49,6 +49,7 @@ export interface ClusterParts {
   readonly log: Log;
   /** The connection details that a client needs besides its token. */
   readonly endpoint: Endpoint;
+  readonly isSilent?: () => boolean;
   /** The key of the HMACs that replace Secret values. */
   readonly secretTagKey: Uint8Array;
   readonly searchPath?: string | undefined;
@@ -206,6 +207,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     },
     identity: (age) => (age === "fresh" ? identity.refresh() : identity.uid()),
     health: () => health(api),
+    isSilent: () => parts.isSilent?.() === true,
   };
 }
 

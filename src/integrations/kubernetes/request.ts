@@ -74,17 +74,26 @@ const connectErrors =
 
 const brokenConnection = /^(ECONNRESET|EPIPE|UND_ERR_SOCKET)$/;
 
+/** Long enough for one command, which may plan several ways. */
+const silentForMs = 30_000;
+
 class NotSent extends Error {}
 
 export class ClusterHttp {
   readonly #connection: Connection;
   readonly #clock: Clock;
   readonly #version: string;
+  #timedOutAt: number | null = null;
 
   constructor(connection: Connection, clock: Clock, version: string) {
     this.#connection = connection;
     this.#clock = clock;
     this.#version = version;
+  }
+
+  /** Whether the last call was just now, and waited in vain for an answer. */
+  isSilent(): boolean {
+    return this.#timedOutAt !== null && Math.abs(this.#clock.now() - this.#timedOutAt) < silentForMs;
   }
 
   /**
@@ -97,6 +106,9 @@ export class ClusterHttp {
     const until = this.#clock.now() + request.deadlineMs;
     for (let remainingMs = request.deadlineMs; ; remainingMs = until - this.#clock.now()) {
       const answer = await this.#sendWithRetries({ ...request, deadlineMs: remainingMs });
+      const now = this.#clock.now();
+      if (answer.kind === "answer") this.#timedOutAt = null;
+      else if (until - now < request.deadlineMs / 2) this.#timedOutAt = now;
       const waitMs = answer.kind === "answer" ? retryDelayMs(request, answer) : null;
       if (waitMs === null || this.#clock.now() + waitMs >= until || request.signal?.aborted === true) return answer;
       await this.#clock.wait(waitMs, request.signal);

@@ -1,7 +1,7 @@
 // Reads from the status of an Argo CD or Flux app whether it is in sync, and why not.
 
 import type { Json } from "../../core/json/json.ts";
-import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { AppRow } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { findCondition } from "../find-condition.ts";
@@ -41,8 +41,9 @@ export const shortRevision = (revision: string): string => revision.replace(/\b(
 export const safeLine = (text: string): string =>
   oneLine(text.replace(/:\/\/[^\s/]*@/g, "://").replace(/\?\S+/g, ""), 200);
 
-export function appRow(app: JsonObject): AppRow {
-  const [state, why] = isArgo(app) ? argoState(app) : fluxState(app);
+export const fluxRow = (app: JsonObject): AppRow => toRow(app, fluxState(app));
+
+export function toRow(app: JsonObject, [state, why]: State): AppRow {
   const revision =
     textAt(app, "status", "sync", "revision") ||
     listAt(app, "status", "sync", "revisions").join(", ") ||
@@ -58,37 +59,7 @@ export function appRow(app: JsonObject): AppRow {
   };
 }
 
-type State = readonly [AppRow["state"], string];
-
-function argoState(app: JsonObject): State {
-  const status = mapAt(app, "status");
-  const error = listAt(status, "conditions").find((item) => textAt(item, "type").endsWith("Error"));
-  if (error !== undefined) return ["failing", textAt(error, "message")];
-  const operationMessage = textAt(status, "operationState", "message");
-  if (isSyncing(app)) return ["syncing", operationMessage];
-  const [sync, health] = [textAt(status, "sync", "status"), textAt(status, "health", "status")];
-  if (sync === "Synced")
-    return [
-      health === "Degraded" ? "failing" : "in sync",
-      health === "Healthy" ? "" : `Its health is ${health || "unknown"}.`,
-    ];
-  if (sync !== "OutOfSync") return ["unknown", "Argo CD has not compared it with its source."];
-  if (["Failed", "Error"].includes(textAt(status, "operationState", "phase")))
-    return ["failing", `The last sync failed: ${operationMessage}`];
-  const differing = formatOutOfSync(app, 3);
-  return ["out of sync", differing && `Differs from the source: ${differing}.`];
-}
-
-/** Names the objects of an Argo CD application that differ from its source. Empty if there is none. */
-export function formatOutOfSync(app: JsonObject, max: number): string {
-  const differing = listAt(app, "status", "resources")
-    .filter((item) => textAt(item, "status") === "OutOfSync")
-    .map(
-      (item) =>
-        `${textAt(item, "kind")} ${textAt(item, "name")}${at(item, "requiresPruning") === true ? " (removed there)" : ""}`,
-    );
-  return `${differing.slice(0, max).join(", ")}${differing.length > max ? ` and ${differing.length - max} more` : ""}`;
-}
+export type State = readonly [AppRow["state"], string];
 
 function fluxState(app: JsonObject): State {
   const ready = findCondition(app, "Ready");

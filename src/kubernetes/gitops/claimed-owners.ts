@@ -79,18 +79,3 @@ export function controllerNotes(object: JsonObject, operation: "update" | "delet
   const name = textAt(object, "metadata", "name");
   return [`${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${name} and may ${effect}.`];
 }
-
-/** When the manager last wrote the object; null if another manager of the pod template has written since. */
-export function templateWrittenAt(object: JsonObject, manager: string): string | null {
-  const entries = listAt(object, "metadata", "managedFields").filter(
-    (entry) => at(entry, "fieldsV1", "f:spec", "f:template") !== undefined,
-  );
-  const latest =
-    entries
-      .map((entry) => textAt(entry, "time"))
-      .sort()
-      .at(-1) ?? null;
-  return entries.every((entry) => textAt(entry, "manager") === manager || textAt(entry, "time") !== latest)
-    ? latest
-    : null;
-}

@@ -1,7 +1,9 @@
 // Lists the objects and namespaces that a GitOps app deploys, directly and through its child apps.
 
+import type { ClusterName } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { controllerNamespace } from "../../core/kube/argo-destination.ts";
 import { appKinds, type Deployed } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { inventory, isAppSet, isRemote, kindWord } from "./inventory.ts";
@@ -9,22 +11,35 @@ import { inventory, isAppSet, isRemote, kindWord } from "./inventory.ts";
 /** With more objects the policy is asked about their namespaces instead. */
 const maxObjects = 100;
 
+/** The configured clusters behind the destinations that Argo CD addresses as other clusters, by `destinationKey`. */
+export type Destinations = ReadonlyMap<string, { readonly cluster: ClusterName; readonly environment: string }>;
+
+/** Each Argo CD has its own names for clusters. */
+export function destinationKey(app: JsonObject): string {
+  const { server = "", name = "" } = mapAt(app, "spec", "destination");
+  return JSON.stringify([controllerNamespace(app), server, name]);
+}
+
+function whereDeployed(app: JsonObject, destinations?: Destinations): Omit<Deployed, "namespace" | "kind" | "name"> {
+  return isRemote(app) ? (destinations?.get(destinationKey(app)) ?? { isRemote: true }) : {};
+}
+
 /** With `anything`, the list of objects is not enough, because the revision may bring others. */
-export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "listed"): readonly Deployed[] {
-  const objects = inventory(app);
-  if (reach === "listed" && !isRemote(app) && objects.length > 0 && objects.length <= maxObjects) return objects;
+export function deployedBy(
+  app: JsonObject,
+  reach: "listed" | "anything" = "listed",
+  destinations?: Destinations,
+): readonly Deployed[] {
+  const [objects, where] = [inventory(app), whereDeployed(app, destinations)];
+  if (reach === "listed" && !where.isRemote && objects.length > 0 && objects.length <= maxObjects)
+    return objects.map((object) => ({ ...object, ...where }));
   const destination =
     textAt(app, "spec", "destination", "namespace") ||
     textAt(app, "spec", "targetNamespace") ||
     (app.kind === "HelmRelease" ? textAt(app, "metadata", "namespace") : "");
   const namespaces = new Set(objects.map(({ namespace }) => namespace));
   if (destination !== "" || namespaces.size === 0) namespaces.add(destination || null);
-  return [...namespaces].map((namespace) => ({
-    namespace,
-    kind: "",
-    name: "",
-    ...(isRemote(app) ? { isRemote: true } : {}),
-  }));
+  return [...namespaces].map((namespace) => ({ namespace, kind: "", name: "", ...where }));
 }
 
 export interface ChildName {
@@ -54,45 +69,52 @@ export interface Children {
   readonly apps: readonly JsonObject[];
   /** The names of the children that are missing, forbidden or in another cluster. They may deploy anywhere. */
   readonly unread: readonly string[];
+  /** Of the app and its children, as far as the clusters confirm them. */
+  readonly destinations?: Destinations;
 }
 
 const anywhere: Deployed = { namespace: null, kind: "", name: "", isRemote: true };
 
-export function deployedThrough({ apps, unread }: Children): readonly Deployed[] {
-  const all = [...apps.flatMap(childAppReach), ...(unread.length > 0 ? [anywhere] : [])];
+export function deployedThrough({ apps, unread, destinations }: Children): readonly Deployed[] {
+  const all = [...apps.flatMap((app) => childAppReach(app, destinations)), ...(unread.length > 0 ? [anywhere] : [])];
   return [...new Map(all.map((item) => [canonicalJson({ ...item }), item])).values()];
 }
 
 /** The parent's sync may change the child's source, so whole namespaces count. A ClusterRole does not stand for the whole cluster. */
-function childAppReach(app: JsonObject): readonly Deployed[] {
-  if (isAppSet(app)) return appSetReach(app);
-  const namespaces = deployedBy(app, "anything");
+function childAppReach(app: JsonObject, destinations?: Destinations): readonly Deployed[] {
+  if (isAppSet(app)) return appSetReach(app, destinations);
+  const [namespaces, where] = [deployedBy(app, "anything", destinations), whereDeployed(app, destinations)];
   const unscoped = inventory(app).filter(({ namespace }) => namespace === null);
-  if (isRemote(app) || unscoped.length === 0 || unscoped.length > maxObjects) return namespaces;
-  return [...namespaces.filter(({ namespace }) => namespace !== null), ...unscoped];
+  if (where.isRemote || unscoped.length === 0 || unscoped.length > maxObjects) return namespaces;
+  return [
+    ...namespaces.filter(({ namespace }) => namespace !== null),
+    ...unscoped.map((item) => ({ ...item, ...where })),
+  ];
 }
 
 /** Covers the apps that the set has yet to generate. A generator or a patch may override the template. */
-function appSetReach(set: JsonObject): readonly Deployed[] {
+function appSetReach(set: JsonObject, destinations?: Destinations): readonly Deployed[] {
   const { template, templatePatch, generators = [] } = mapAt(set, "spec");
   if (templatePatch !== undefined || /"destination":\{"/.test(JSON.stringify(generators))) return [anywhere];
   const destination = mapAt(template, "spec", "destination");
   const isTemplated = textAt(destination, "namespace").includes("{{");
-  return deployedBy({
-    kind: "Application",
-    spec: { destination: isTemplated ? { ...destination, namespace: "" } : destination },
-  });
+  const spec = { destination: isTemplated ? { ...destination, namespace: "" } : destination };
+  return deployedBy({ kind: "Application", metadata: mapAt(set, "metadata"), spec }, "listed", destinations);
 }
 
-const formatNamespaces = (deployed: readonly Deployed[]): string =>
-  [...new Set(deployed.map(({ namespace }) => namespace ?? "the whole cluster"))].sort().join(", ");
+function formatNamespaces(deployed: readonly Deployed[]): string {
+  const format = ({ namespace, cluster }: Deployed): string =>
+    cluster === undefined ? (namespace ?? "the whole cluster") : `${namespace ?? "the whole cluster"} on ${cluster}`;
+  return [...new Set(deployed.map(format))].sort().join(", ");
+}
 
-export const formatAppDestination = (app: JsonObject): string =>
-  `${formatNamespaces(deployedBy(app))}${isRemote(app) ? " (in another cluster)" : ""}`;
+export const formatAppDestination = (app: JsonObject, destinations?: Destinations): string =>
+  `${formatNamespaces(deployedBy(app, isRemote(app) ? "anything" : "listed", destinations))}${whereDeployed(app, destinations).isRemote ? " (in another cluster)" : ""}`;
 
 /** Empty for an app without children. */
-export function formatChildren({ apps, unread }: Children): string {
-  const reach = deployedThrough({ apps, unread: [] });
+export function formatChildren(children: Children): string {
+  const { unread } = children;
+  const reach = deployedThrough({ ...children, unread: [] });
   const more = unread.length > 1 ? ` and ${unread.length - 1} more` : "";
   const remote = reach.some((item) => item.isRemote) ? " (also in other clusters)" : "";
   return [

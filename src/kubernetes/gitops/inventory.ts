@@ -1,6 +1,7 @@
 // Reads which objects a GitOps app lists as deployed, and whether it deploys them to its own cluster.
 
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { destinationCluster, inCluster, type MappedCluster } from "../../core/kube/argo-destination.ts";
 import type { Deployed } from "../../core/kube/gitops-app.ts";
 import type { Locator } from "../../core/kube/kube.ts";
 import { isArgo } from "./app.ts";
@@ -25,17 +26,25 @@ export function inventory(app: JsonObject): readonly Deployed[] {
   }));
 }
 
+/** Whether it addresses its destination as another cluster. The configuration may still map that to its own. */
 export function isRemote(app: JsonObject): boolean {
   if (!isArgo(app)) return at(app, "spec", "kubeConfig") !== undefined;
   const { server, name } = mapAt(app, "spec", "destination");
-  return server !== "https://kubernetes.default.svc" && name !== "in-cluster";
+  return server !== inCluster.server && name !== inCluster.name;
 }
 
-export function listsObject(app: JsonObject, { kind, namespace, name }: Locator): boolean {
-  const word = kindWord(kind.kind, kind.group);
+/** The cluster that an app in `home` deploys to, or null if that is none of `clusters`. */
+export const targetCluster = (clusters: readonly MappedCluster[], home: string, app: JsonObject): string | null =>
+  isRemote(app) ? destinationCluster(clusters, home, app) : home;
+
+/** `cluster` is the one that the app deploys to. */
+export function listsObject(app: JsonObject, cluster: string | null, object: Locator): boolean {
+  const word = kindWord(object.kind.kind, object.kind.group);
   return (
-    !isRemote(app) &&
-    inventory(app).some((item) => item.kind === word && item.namespace === namespace && item.name === name)
+    cluster === object.cluster &&
+    inventory(app).some(
+      (item) => item.kind === word && item.namespace === object.namespace && item.name === object.name,
+    )
   );
 }
 

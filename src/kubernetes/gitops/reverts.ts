@@ -9,7 +9,7 @@ import { parseGoDuration } from "../../core/time/go-duration.ts";
 import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
-import { appRow, healsItself, isArgo, syncsByItself } from "./app.ts";
+import { fluxRow, healsItself, isArgo, syncsByItself } from "./app.ts";
 import { helmManager, isFromChart, writtenByController } from "./flux-release.ts";
 
 export const argoManager = "argocd-controller";
@@ -99,7 +99,7 @@ export function correctsWithinMs(app: JsonObject, now: number): number | null {
       ["", "Succeeded"].includes(textAt(app, "status", "operationState", "phase"));
     return healsItself(app) && isAlive && isSettled && !isSkipped ? 0 : null;
   }
-  if (appRow(app).state !== "in sync") return null;
+  if (fluxRow(app).state !== "in sync") return null;
   if (app.kind === "HelmRelease" && textAt(app, "spec", "driftDetection", "mode") !== "enabled") return null;
   const intervalMs = parseGoDuration(textAt(app, "spec", "interval")) ?? 0;
   return intervalMs > 0 ? intervalMs : null;

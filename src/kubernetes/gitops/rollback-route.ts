@@ -1,11 +1,11 @@
 // Chooses the command that rolls a workload back through its owner (Rollout, Helm, Argo CD), or says why none does.
 
 import { canonicalJson } from "../../core/json/digest.ts";
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";
 import { appTitle, formatRevision, healsItself, isArgo, syncsByItself } from "./app.ts";
 import { argoSources } from "./argo-history.ts";
-import { claimedHelmRelease, templateWrittenAt } from "./claimed-owners.ts";
+import { claimedHelmRelease } from "./claimed-owners.ts";
 import { argoManager } from "./reverts.ts";
 
 export interface RollbackRoute {
@@ -70,4 +70,19 @@ function unfinishedSync(app: JsonObject, writtenAt: string | null): JsonObject |
   if (writtenAt === null || startedAt === "" || state.phase === "Succeeded" || writtenAt < startedAt) return null;
   const revision = formatRevision(state.syncResult) || formatRevision(mapAt(state, "operation", "sync"));
   return { revision, deployStartedAt: startedAt, deployedAt: writtenAt };
+}
+
+/** When the manager last wrote the object; null if another manager of the pod template has written since. */
+function templateWrittenAt(object: JsonObject, manager: string): string | null {
+  const entries = listAt(object, "metadata", "managedFields").filter(
+    (entry) => at(entry, "fieldsV1", "f:spec", "f:template") !== undefined,
+  );
+  const latest =
+    entries
+      .map((entry) => textAt(entry, "time"))
+      .sort()
+      .at(-1) ?? null;
+  return entries.every((entry) => textAt(entry, "manager") === manager || textAt(entry, "time") !== latest)
+    ? latest
+    : null;
 }

@@ -2,7 +2,7 @@
 
 import { type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { findCondition, isTrue } from "../find-condition.ts";
-import { appRow } from "../gitops/app.ts";
+import { fluxRow } from "../gitops/app.ts";
 import { status } from "./flux.ts";
 import type { Judge } from "./judge.ts";
 
@@ -43,7 +43,7 @@ export const fluxSync: Judge = {
     const token = textAt(expected, "token");
     if (textAt(app, "status", "lastHandledReconcileAt") !== token)
       return status("running", "Flux has not reported on this sync.");
-    const { state, why, revision } = appRow(app);
+    const { state, why, revision } = fluxRow(app);
     if (state === "in sync") return status("succeeded", `Flux has applied ${revision}.`);
     if (state !== "failing") return status("running", `Its state is “${state}”. ${why}`.trim());
     if (isWaiting(findCondition(app, "Ready"))) return status("running", `Flux is waiting: ${why}`);

@@ -1,14 +1,15 @@
 // Reads the GitOps app that an object names as its owner, and the app's source, with the person's own rights.
 
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { ArgoDestination } from "../../core/kube/argo-destination.ts";
 import { appKinds } from "../../core/kube/gitops-app.ts";
-import type { Kind, KubeObject, Locator } from "../../core/kube/kube.ts";
-import type { Cluster } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { fullName, type Kind, type KubeObject, type Locator } from "../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
 import { belongsToRelease, lacksInventory } from "../gitops/flux-release.ts";
-import { listsObject } from "../gitops/inventory.ts";
+import { listsObject, targetCluster } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 
 /** Where Argo CD's manifests install it. */
@@ -18,12 +19,12 @@ type ObjectName = Pick<Locator, "namespace" | "name"> & Pick<Kind, "group" | "ki
 
 /** Also returns null if the kind is not installed or the person may not read it. */
 export async function readIfPossible(
-  cluster: Cluster,
+  cluster: Cluster | null,
   { group, kind: word, namespace, name }: ObjectName,
 ): Promise<Live | null> {
-  const kinds = await cluster.kinds();
+  const kinds = (await cluster?.kinds()) ?? [];
   const kind = isRefusal(kinds) ? undefined : kinds.find((k) => k.group === group && k.kind === word);
-  if (kind === undefined || !isName(name)) return null;
+  if (cluster === null || kind === undefined || !isName(name)) return null;
   const object = await cluster.read({
     cluster: cluster.info.name,
     kind,
@@ -41,44 +42,68 @@ function toLive({ info }: Cluster, kind: Kind, object: KubeObject): Live {
   };
 }
 
-/** Returns null if no app of that name in this cluster lists the object. */
-export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+/** Returns null if no app of that name lists the object. The cluster's hubs are asked only if it has no such app itself. */
+export async function provenOwner(clusters: Clusters, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+  const own = await findOwnerIn(clusters, { hub: owned.cluster }, claim, owned);
+  const hubs = claim.kind === "argo" ? (clusters.get(owned.cluster)?.info.argoCd ?? []) : [];
+  if (own !== null && !isRefusal(own)) return own;
+  const places = new Map(hubs.map((place) => [`${place.hub} ${place.namespace}`, place]));
+  const answers = await Promise.all([...places.values()].map((place) => findOwnerIn(clusters, place, claim, owned)));
+  const apps = answers.filter((app): app is Live => app !== null && !isRefusal(app));
+  const [only, other] = new Map(apps.map((app) => [fullName(app.ref), app])).values();
+  if (only !== undefined && other === undefined) return only;
+  const refusal =
+    only === undefined || other === undefined
+      ? answers.find(isRefusal)
+      : refuse("ambiguous-target", `Both ${fullName(only.ref)} and ${fullName(other.ref)} list it.`, mappingHint);
+  return refusal === undefined ? own : { ...refusal, isOfHub: true };
+}
+
+const mappingHint = "The bot's admin must check the cluster's `argoCd` in the configuration.";
+
+async function findOwnerIn(clusters: Clusters, place: ArgoDestination, claim: Claim, owned: Locator) {
+  if (place.hub !== owned.cluster && clusters.get(place.hub)?.isSilent?.())
+    return refuse("cluster-unreachable", `Cluster ${place.hub} does not answer.`, "Try again in a minute.");
   let refusal: Refusal | null = null;
   for (const guess of [claim, ...(claim.otherwise ?? [])]) {
-    const found = await findListingApp(cluster, guess, owned);
-    if (isRefusal(found)) refusal ??= found;
-    else if (found !== null) return found;
+    const found = await findListingApp(clusters, place, guess, owned);
+    if (!isRefusal(found) && found !== null) return found;
+    refusal ??= found;
+    if (found?.code === "cluster-unreachable") break;
   }
   return refusal;
 }
 
-async function findListingApp(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
-  const kinds = await cluster.kinds();
+async function findListingApp(
+  clusters: Clusters,
+  { hub, namespace: home = defaultArgoNamespace }: ArgoDestination,
+  claim: Claim,
+  owned: Locator,
+): Promise<Live | null | Refusal> {
+  const cluster = clusters.get(hub);
+  const kinds = (await cluster?.kinds()) ?? [];
   if (isRefusal(kinds)) return kinds;
   const { group, resource } = appKinds[claim.kind];
   const kind = kinds.find((k) => k.group === group && k.resource === resource);
-  if (kind === undefined) return null;
+  if (cluster === null || kind === undefined) return null;
   const { name, namespace } = claim;
-  const first = await cluster.read({
-    cluster: owned.cluster,
-    kind,
-    namespace: namespace ?? defaultArgoNamespace,
-    name,
-  });
-  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return toLive(cluster, kind, first);
+  const isOwner = (app: KubeObject) => listsObject(app, targetCluster(clusters.all(), hub, app), owned);
+  const first = await cluster.read({ cluster: cluster.info.name, kind, namespace: namespace ?? home, name });
+  if (first !== null && !isRefusal(first) && isOwner(first)) return toLive(cluster, kind, first);
   if (first !== null && !isRefusal(first) && lacksInventory(first)) {
     const object = await cluster.read(owned);
     if (object !== null && !isRefusal(object) && belongsToRelease(first, object)) return toLive(cluster, kind, first);
   }
-  if (namespace !== null) return isRefusal(first) ? first : null;
+  if (namespace !== null || (isRefusal(first) && first.code === "cluster-unreachable"))
+    return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
   if (isRefusal(all)) return isRefusal(first) ? first : null;
-  const [only, other] = all.items.filter((app) => listsObject(app, owned));
+  const [only, other] = all.items.filter(isOwner);
   return only === undefined || other !== undefined ? null : toLive(cluster, kind, only);
 }
 
 /** The repository and the path at which the app's objects are changed. */
-export async function readSourceText(cluster: Cluster, { object, ref }: Live): Promise<string> {
+export async function readSourceText(clusters: Clusters, { object, ref }: Live): Promise<string> {
   const spec = mapAt(object, "spec");
   if (isArgo(object)) {
     const sources =
@@ -91,6 +116,7 @@ export async function readSourceText(cluster: Cluster, { object, ref }: Live): P
   const sourceRef = at(holder, "sourceRef") ?? spec.chartRef;
   const [kind, name] = [textAt(sourceRef, "kind"), textAt(sourceRef, "name")];
   const namespace = textAt(sourceRef, "namespace") || ref.namespace;
+  const cluster = clusters.get(ref.cluster);
   const source = (await readIfPossible(cluster, { group: "source.toolkit.fluxcd.io", kind, namespace, name }))?.object;
   return formatSource(
     textAt(source, "spec", "url") || `${kind} ${namespace}/${name}`,

@@ -1,5 +1,7 @@
 // Reads the sync windows that apply to an Argo CD application.
+
 import { textAt } from "../../core/json/json.ts";
+import { controllerNamespace } from "../../core/kube/argo-destination.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { checkSyncWindows, type WindowVerdict } from "../gitops/sync-windows.ts";
@@ -16,8 +18,7 @@ export async function readWindows(
   { object, ref }: Live,
   { now, how }: { readonly now: number; readonly how: "read" | "readToWrite" },
 ): Promise<Windows> {
-  // Projects are in Argo CD's namespace, also those of apps in other namespaces.
-  const namespace = textAt(object, "status", "controllerNamespace") || ref.namespace;
+  const namespace = controllerNamespace(object);
   const name = textAt(object, "spec", "project") || "default";
   const project = `AppProject ${namespace}/${name}`;
   const kind = await cluster.kindOf(`appprojects.${ref.kind.group}`);

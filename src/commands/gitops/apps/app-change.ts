@@ -13,17 +13,20 @@ import { dayMs } from "../../../core/time/duration.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { target } from "../../../core/verbs/params.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { appTitle, formatOutOfSync, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { formatOutOfSync } from "../../../kubernetes/gitops/app-row.ts";
 import { isApplicationSet } from "../../../kubernetes/gitops/argo-owners.ts";
 import {
   type Children,
   deployedBy,
   deployedThrough,
+  destinationKey,
   formatAppDestination,
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
 import { readChildren } from "../../../kubernetes/live/child-apps.ts";
-import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
+import { checkRightsAtDestination, mappedCluster } from "../../../kubernetes/live/destinations.ts";
+import { type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { readSourceText } from "../../../kubernetes/live/owners.ts";
 
 export const appParam = target({
@@ -63,21 +66,24 @@ export interface App extends Live {
   readonly children: Children;
   /** The source of a Flux app, whose repository and branch are in another object. Null for Argo CD. */
   readonly source: string | null;
+  /** The cluster that the configuration maps its destination to, if it is not `in-cluster`. */
+  readonly mappedTo: string | null;
 }
 
 export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App | Refusal> {
   const live = await readLive(clusters, ref);
   if (isRefusal(live)) return live;
-  const cluster = requireCluster(clusters, ref.cluster);
-  if (isRefusal(cluster)) return cluster;
+  const lacking = await checkRightsAtDestination(clusters, live);
+  if (lacking !== null) return lacking;
   const [children, source] = await Promise.all([
-    readChildren(cluster, live),
-    isArgo(live.object) || isApplicationSet(live.object) ? null : readSourceText(cluster, live),
+    readChildren(clusters, live),
+    isArgo(live.object) || isApplicationSet(live.object) ? null : readSourceText(clusters, live),
   ]);
-  return { ...live, children, source };
+  return { ...live, children, source, mappedTo: mappedCluster(clusters, ref.cluster, live.object)?.info.name ?? null };
 }
 
-export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
+export function appPatch(app: App, body: JsonObject, reach: "listed" | "anything" = "listed"): ObjectChange {
+  const deploys = deployedBy(app.object, reach, app.children.destinations);
   const change = patchChange(app, body);
   const call = { ...change.call, contentType: mergePatch };
   return { ...change, call, deploys: [...deploys, ...deployedThrough(app.children)] };
@@ -107,13 +113,24 @@ export function boundToSource(
 export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
 
-/** `apply` can make the same change to an app, so its policy rules apply too. */
-export const equivalentApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
+/** `apply` can make the same change to an app, or in a cluster that it deploys to, so its policy rules apply too. */
+export function equivalentApplies({ ref, children }: App): readonly Invocation[] {
+  const mapped = [...(children.destinations?.values() ?? [])].map(({ cluster }) => cluster);
+  return [...new Set([ref.cluster, ...mapped])].map((cluster) => ({ verb: "apply", args: { cluster } }));
+}
 
 export const formatApp = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
 
 export const deploysNote = ({ object, children }: App): string =>
-  `It deploys to ${formatAppDestination(object)}. ${formatChildren(children)}`.trim();
+  `It deploys to ${formatAppDestination(object, children.destinations)}. ${formatChildren(children)}`.trim();
+
+/** The title names only the hub, so the card says which cluster changes. */
+export function destinationLines({ object, children: { destinations }, mappedTo }: App): readonly string[] {
+  if (mappedTo === null) return [];
+  return destinations?.has(destinationKey(object))
+    ? [`It deploys to ${oneLine(formatAppDestination(object, destinations), 400)}.`]
+    : [`The bot found none of its objects in ${mappedTo}, so the rules of all clusters apply.`];
+}
 
 /** Returns no lines for Flux, which does not say what differs. */
 export function outOfSyncLines({ object }: Live): readonly string[] {

@@ -25,7 +25,8 @@ import {
   appPatch,
   boundToSource,
   deploysNote,
-  equivalentApply,
+  destinationLines,
+  equivalentApplies,
   fieldPatch,
   formatApp,
   outOfSyncLines,
@@ -75,26 +76,26 @@ export function argoDraft(
   const message = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
     title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${formatDuration(end.afterMs)}`}`,
-    changes: [
-      boundToSource(appPatch(app, body, deployedBy(object, isNeverSynced ? "anything" : "listed")), app, "sync"),
-    ],
+    changes: [boundToSource(appPatch(app, body, isNeverSynced ? "anything" : "listed"), app, "sync")],
     goals: [
       {
         kind: "status",
         object: ref,
         judge: argoSync.name,
+        // Without the mapping, which may change while the request waits. The approval is bound to the destination itself.
         expected: { token, deploysTo: formatAppDestination(object) },
       },
     ],
     undo: buildUndo(app, revision),
     notes: [deploysNote(app), "If this request ends before the sync does, the bot terminates the sync."],
     highlights: [
+      ...destinationLines(app),
       ...stateLines(app, isOtherRevision),
       "All of its objects are synced, and its hooks run. Nothing is pruned.",
       ...(end === null || suspendable === null ? [] : suspensionLines(object, end, suspendable)),
       ...(app.windows.allows === "all" ? [] : [`Sync windows: ${formatWindows(app.windows)}`]),
     ],
-    alsoDecidedAs: [equivalentApply(app), ...extraInvocations],
+    alsoDecidedAs: [...equivalentApplies(app), ...extraInvocations],
     risks: isOtherRevision ? [{ kind: "gitops-owns", level: "high", says: message, object: name }] : [],
     ...(end && { end }),
   });
@@ -126,10 +127,15 @@ function stateLines(app: App, isOtherRevision: boolean): readonly string[] {
 /** A rule can name a workload by the argument of its rollback. */
 function equivalentRollbacks(app: App): readonly Invocation[] {
   const workloads = [app.object, ...app.children.apps]
-    .flatMap((object) => deployedBy(object))
-    .filter(({ kind }) => kind.endsWith(".apps") || kind === "rollout.argoproj.io")
-    .map(({ namespace, kind, name }) => `${app.ref.cluster}:${namespace}/${kind.replace(".", "s.")}/${name}`);
-  return (workloads.length === 0 ? [exactName(app.ref)] : workloads).map((target) => ({
+    .flatMap((object) => deployedBy(object, "listed", app.children.destinations))
+    .filter(({ kind }) => kind.endsWith(".apps") || kind === "rollout.argoproj.io");
+  const targets = workloads.map(
+    ({ cluster = app.ref.cluster, namespace, kind, name }) =>
+      `${cluster}:${namespace}/${kind.replace(".", "s.")}/${name}`,
+  );
+  // Without a mapping, a rule can name only the app. It still holds once there is one.
+  const hasOwn = workloads.some(({ cluster }) => cluster === undefined);
+  return [...(hasOwn ? [] : [exactName(app.ref)]), ...targets].map((target) => ({
     verb: "rollback",
     args: { target },
   }));

@@ -9,11 +9,12 @@ import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, formatRevision, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
+import { destinationKey } from "../../../kubernetes/gitops/deployed.ts";
 import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import { terminatePatch } from "../../../kubernetes/gitops/operation.ts";
 import { isRunning, nextStopStep } from "../../../kubernetes/gitops/stop-operation.ts";
 import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
-import { type App, appPatch, equivalentApply, formatApp } from "./app-change.ts";
+import { type App, appPatch, destinationLines, equivalentApplies, formatApp } from "./app-change.ts";
 
 export function checkTerminable({ object, ref }: App, args: { to: unknown; for: unknown }): Refusal | null {
   const name = fullName(ref);
@@ -59,10 +60,11 @@ export function terminationDraft(
     goals: [{ kind: "status", object: ref, judge: argoTermination.name, expected: { startedAt } }],
     undo: { kind: "none", because: "sync it again." },
     highlights: [
+      ...destinationLines(app),
       formatStart(operation, state),
       `Its running hooks are deleted${hookNames && `: ${hookNames}`}. What it has applied stays, and the rest is not applied.`,
     ],
-    alsoDecidedAs: [equivalentApply(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
+    alsoDecidedAs: [...equivalentApplies(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
   });
 }
 
@@ -71,11 +73,13 @@ const isRunningHook = (result: Json): boolean =>
   textAt(result, "hookType") !== "" && textAt(result, "hookPhase") === "Running";
 
 /** Deleting a hook is decided as `delete`, since it may be somebody's migration. Job, Pod and Workflow have regular plurals. */
-function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs {
+function asDelete(hook: Json, { object, ref, children }: App, environment: string): SameAs {
   const singular = textAt(hook, "kind").toLowerCase();
   const kind = { ...ref.kind, group: textAt(hook, "group"), singular, resource: `${singular}s` };
-  const deleted = { ...ref, kind, namespace: textAt(hook, "namespace") || null, name: textAt(hook, "name") };
-  const placeOverrides = isRemote(object) ? { cluster: "", environment: "" } : { environment };
+  const mapped = children.destinations?.get(destinationKey(object));
+  const cluster = mapped?.cluster ?? ref.cluster;
+  const deleted = { ...ref, cluster, kind, namespace: textAt(hook, "namespace") || null, name: textAt(hook, "name") };
+  const placeOverrides = mapped ?? (isRemote(object) ? { cluster: "", environment: "" } : { environment });
   return {
     verb: "delete",
     args: { target: exactName(deleted) },

@@ -12,7 +12,7 @@ import { appTitle, isArgo, isSuspended, safeLine } from "../../../kubernetes/git
 import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
 import { formatFluxName, requestedAtAnnotation, resetAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
 import { fluxSync, isOutOfRetries } from "../../../kubernetes/judges/flux-sync.ts";
-import { type App, appPatch, boundToSource, deploysNote, equivalentApply, formatApp } from "./app-change.ts";
+import { type App, appPatch, boundToSource, deploysNote, equivalentApplies, formatApp } from "./app-change.ts";
 import { type Fetch, planFetch } from "./flux-fetch.ts";
 
 /** The fetch, or the reason why there is none. */
@@ -72,7 +72,7 @@ export function fluxDraft(
       ...(dependencies.length === 0 ? [] : [`Flux first waits for ${safeLine(dependencies.join(", "))}.`]),
     ],
     notes: [deploysNote(app)],
-    alsoDecidedAs: [equivalentApply(app), ...("changes" in fetch ? fetch.sameAs : [])],
+    alsoDecidedAs: [...equivalentApplies(app), ...("changes" in fetch ? fetch.sameAs : [])],
   });
 }
 

@@ -14,7 +14,6 @@ import {
 } from "../../../core/messages/message.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import {
-  appRow,
   appTitle,
   healsItself,
   isArgo,
@@ -22,8 +21,14 @@ import {
   isSyncing,
   shortRevision,
 } from "../../../kubernetes/gitops/app.ts";
+import { appRow } from "../../../kubernetes/gitops/app-row.ts";
 import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
-import { type Children, formatAppDestination, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
+import {
+  type Children,
+  type Destinations,
+  formatAppDestination,
+  formatChildren,
+} from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import { formatWindows, type Windows } from "../../../kubernetes/live/sync-windows.ts";
@@ -79,17 +84,19 @@ export interface AppDetails {
   readonly source: string;
   /** The app, or an owner that must be suspended before it. It is null if the app does not sync by itself. */
   readonly toSuspend: Live | null;
+  readonly destinations: Destinations;
   readonly children?: Children;
   readonly windows?: Windows | null;
 }
 
 export function appParts(details: AppDetails): readonly Part[] {
-  const { source, children, windows } = details;
-  const { object } = details.app;
+  const { source, children, windows, destinations } = details;
+  const { object, ref } = details.app;
   const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
   const facts = {
     Source: source,
-    "Deploys to": formatAppDestination(object),
+    "Stored in": destinations.size === 0 ? "" : `${ref.namespace} on ${ref.cluster}`,
+    "Deploys to": formatAppDestination(object, destinations),
     "Child apps": children ? formatChildren(children) : "",
     "Sync windows": windows ? formatWindows(windows) : "",
     "Manual changes": formatDriftHandling(object),

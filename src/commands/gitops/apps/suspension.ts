@@ -3,7 +3,7 @@
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { HeldField } from "../../../core/ports/past-changes.ts";
 import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -33,10 +33,10 @@ export interface Suspendable {
   readonly held: readonly HeldField[];
 }
 
-export async function readSuspendable(cluster: Cluster, app: Live, held: readonly HeldField[]): Promise<Suspendable> {
-  const how = await readSuspension(cluster, app);
-  const owner = await readSpecOwner(cluster, app, how);
-  const first = owner?.kind === "read" && owner.undoes ? await firstToSuspend(cluster, owner.live) : null;
+export async function readSuspendable(clusters: Clusters, app: Live, held: readonly HeldField[]): Promise<Suspendable> {
+  const how = await readSuspension(clusters, app);
+  const owner = await readSpecOwner(clusters, app, how);
+  const first = owner?.kind === "read" && owner.undoes ? await firstToSuspend(clusters, owner.live) : null;
   return { how, owner, first, held };
 }
 

@@ -1,5 +1,6 @@
 // Reads the app that deploys a workload, its parent app, and all other apps that follow the same branch.
 
+import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { appKinds, gitRepositories, maxApps } from "../../../core/kube/gitops-app.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
@@ -9,7 +10,9 @@ import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
 import { isName, ownerClaims } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { formatFluxName, toFluxName } from "../../../kubernetes/gitops/flux-names.ts";
 import { sourceGroup, sourceName } from "../../../kubernetes/gitops/flux-source.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import { targetCluster } from "../../../kubernetes/gitops/inventory.ts";
+import { mappedCluster } from "../../../kubernetes/live/destinations.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
 import type { AppInCluster } from "../locate/wanted.ts";
 import { type Branch, followedSources, isOnBranch, servesCluster } from "./follows.ts";
@@ -18,20 +21,26 @@ export interface App extends AppInCluster {
   readonly ref: ObjectRef;
   /** Known only for the app of the edited object, and for the parent of a suspended one. */
   readonly isSuspended?: true;
+  /** It deploys to a cluster that the bot does not know, or that the repository is not for. `cluster` is then its own. */
+  readonly isElsewhere?: true;
 }
 
 /** Returns null if no app that the person may read lists the object. */
-export async function readOwner(cluster: Cluster, { object, ref }: Live): Promise<App | null | Refusal> {
+export async function readOwner(clusters: Clusters, { object, ref }: Live): Promise<App | null | Refusal> {
   for (const claim of ownerClaims(object, ref)) {
-    const owner = await provenOwner(cluster, claim, ref);
+    const owner = await provenOwner(clusters, claim, ref);
     if (isRefusal(owner) && owner.code !== "cluster-forbids") return owner;
-    if (owner !== null && !isRefusal(owner) && owner.ref.uid !== ref.uid) return readApp(cluster, owner);
+    if (owner !== null && !isRefusal(owner) && owner.ref.uid !== ref.uid) return readApp(clusters, owner);
   }
   return null;
 }
 
-export async function readApp(cluster: Cluster, { object, ref }: Live): Promise<App | Refusal> {
-  const [facts, related] = await Promise.all([readClusterFacts(cluster), readRelated(cluster, object)]);
+/** An app in a hub is rendered for the version and the APIs of the cluster that it deploys to. */
+export async function readApp(clusters: Clusters, { object, ref }: Live): Promise<App | Refusal> {
+  const home = requireCluster(clusters, ref.cluster);
+  if (isRefusal(home)) return home;
+  const target = mappedCluster(clusters, ref.cluster, object) ?? home;
+  const [facts, related] = await Promise.all([readClusterFacts(target), readRelated(home, object)]);
   return isRefusal(facts) ? facts : { object, ref, ...related, cluster: facts, title: appTitle(object) };
 }
 
@@ -72,15 +81,21 @@ async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readon
 
 /** Reads with the bot's rights, since a commit also reaches the apps that the person can't see. */
 export async function readAppsOnBranch(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
+  const served = clusters.all().filter(({ name }) => servesCluster(branch.repository, name));
+  const homes = new Set(served.flatMap(({ name, argoCd = [] }) => [name, ...argoCd.map(({ hub }) => hub)]));
   const asBot = clusters.as({ kind: "bot" });
+  // One value for each cluster, so that its facts are read once, however many apps deploy to it.
+  const bots = new Map([...homes].map((name) => [name, asBot.get(name)]));
+  const readFacts = memoizeWeak(readClusterFacts);
   const found = await Promise.all(
-    clusters
-      .all()
-      .filter(({ name }) => servesCluster(branch.repository, name))
-      .map(({ name }) => {
-        const [bot, person] = [asBot.get(name), clusters.get(name)];
-        return bot === null || person === null ? [] : findAppsOnBranch({ bot, person }, branch);
-      }),
+    [...homes].map((name) => {
+      const [bot, person] = [bots.get(name) ?? null, clusters.get(name)];
+      const findTarget = (app: JsonObject): Cluster | null => {
+        const target = targetCluster(clusters.all(), name, app);
+        return target !== null && servesCluster(branch.repository, target) ? (bots.get(target) ?? null) : null;
+      };
+      return bot === null || person === null ? [] : findAppsOnBranch({ bot, person, findTarget, readFacts }, branch);
+    }),
   );
   const refusal = found.find(isRefusal);
   if (refusal === undefined) return found.flatMap((result) => (isRefusal(result) ? [] : result));
@@ -89,8 +104,14 @@ export async function readAppsOnBranch(clusters: Clusters, branch: Branch): Prom
   return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rbacHint }) };
 }
 
+/** A cluster that may hold apps, with the bot's and the person's rights. */
+interface AppHome extends Readonly<Record<"bot" | "person", Cluster>> {
+  readonly findTarget: (app: JsonObject) => Cluster | null;
+  readonly readFacts: typeof readClusterFacts;
+}
+
 async function findAppsOnBranch(
-  { bot, person }: Readonly<Record<"bot" | "person", Cluster>>,
+  { bot, person, findTarget, readFacts }: AppHome,
   branch: Branch,
 ): Promise<readonly App[] | Refusal> {
   const kinds = await bot.kinds();
@@ -113,8 +134,8 @@ async function findAppsOnBranch(
       ? [follower]
       : [];
   });
-  const cluster = following.length === 0 ? null : await readClusterFacts(bot);
-  if (cluster === null || isRefusal(cluster)) return cluster ?? [];
+  // The clusters of a hub answer side by side.
+  await Promise.all(following.map(({ object }) => readFacts(findTarget(object) ?? bot)));
   const groups = Map.groupBy(following, ({ ref }) => `${ref.kind.resource} ${ref.namespace}`);
   const all: App[] = [];
   for (const group of groups.values()) {
@@ -122,8 +143,12 @@ async function findAppsOnBranch(
     const access = { verb: "get", group: ref?.kind.group ?? "", resource: ref?.kind.resource ?? "" };
     const isReadable = (await person.mayRead({ ...access, namespace: ref?.namespace ?? null })) === true;
     for (const app of group) {
+      const target = findTarget(app.object);
+      const cluster = await readFacts(target ?? bot);
+      if (isRefusal(cluster)) return cluster;
       const related = await withConfigMaps(person, app.object, app.related);
-      all.push({ ...app, ...related, cluster, title: isReadable ? appTitle(app.object) : null });
+      const title = isReadable ? appTitle(app.object) : null;
+      all.push({ ...app, ...related, cluster, title, ...(target === null && { isElsewhere: true }) });
     }
   }
   return all;

@@ -4,12 +4,13 @@ import { mergePatch, patchChange } from "../../../changes/drafts/change.ts";
 import { at, type Json, mapAt } from "../../../core/json/json.ts";
 import { exactName } from "../../../core/kube/kube.ts";
 import { roleForVerb } from "../../../core/kube/role.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
+import { checkRightsAtDestination } from "../../../kubernetes/live/destinations.ts";
+import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { asSuspend, firstToSuspend, readSuspension, suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { App } from "./apps.ts";
@@ -18,7 +19,6 @@ import { commitDraft } from "./draft.ts";
 import { readDeployed } from "./own-sync.ts";
 
 interface RollbackCommit extends PlannedCommit {
-  readonly cluster: Cluster;
   readonly app: App;
 }
 
@@ -33,27 +33,30 @@ export async function planImmediateRollback(
       "--now suspends one app, and this commit reaches several.",
       "Repeat your command without --now.",
     );
-  const cluster = asSuspend(input.clusters, input.commandContext.person, planned.cluster);
-  const first = await firstToSuspend(cluster, app);
+  const clusters = asSuspend(input.clusters, input.commandContext.person);
+  const cluster = requireCluster(clusters, app.ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const first = await firstToSuspend(clusters, app);
   if (first !== app)
     return refuse(
       "owner-reverts",
       `${appTitle(first.object)} would end the suspension of ${app.ref.name} within seconds.`,
       `Type \`/ops ${suspendCommand(first, hourMs)}\` and then repeat your command.`,
     );
-  const method = await readSuspension(cluster, app);
+  const method = await readSuspension(clusters, app);
   const patch = patchChange(
     app,
     mapAt(method.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), method.during)),
   );
   const call = { ...patch.call, contentType: mergePatch };
-  const after = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
+  const after =
+    (await checkRightsAtDestination(clusters, app)) ?? (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
   if (isRefusal(after)) return after;
   const suspension: PreviewedChange = {
     ...patch,
     call,
     role: roleForVerb("suspend"),
-    deploys: await readDeployed(cluster, app),
+    deploys: await readDeployed(clusters, app),
     after: after && normalizeObject(after),
   };
   const afterMs = hourMs + (commit.delivery === "commit" ? 0 : mergeWithinMs);

@@ -16,7 +16,7 @@ import { bindApp, isBoundInFull, runsInSync, wasRenderedEarlier } from "./bindin
 import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
 import { changeFromGit, liveChange } from "./objects.ts";
-import { checkShowable, previewChanges } from "./preview.ts";
+import { checkShowable, findHubApps, previewChanges } from "./preview.ts";
 import { findWaitingChanges } from "./waiting.ts";
 
 export interface CommitChangeInput extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
@@ -100,6 +100,7 @@ export async function buildCommitChange(
       ...objects.filter((object) => object !== targetChange),
     ],
     waiting: { commits: [...new Map(commits.flat().map((commit) => [commit.id, commit])).values()], objects: waiting },
+    ...findHubApps(renders.map(({ app }) => app)),
     rendered: hashRenderedParts(renders, digestKey),
   };
 }

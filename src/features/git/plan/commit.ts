@@ -14,7 +14,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { clustersAs } from "../../../dispatch/execute/context.ts";
 import { asNewlyKnown } from "../../../dispatch/plan/rollout-goals.ts";
 import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
-import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import { buildCommitChange, isSyncedByBot, type LocatedCommit } from "./change.ts";
 import type { Checkout } from "./checkout.ts";
 import type { DeployingApp } from "./find-app.ts";
@@ -95,8 +95,7 @@ async function planBotSyncs(
   const clusters = clustersAs(deps.clusters, commandContext.person, "sync");
   const syncs: PreviewedChange[] = [];
   for (const { app } of renders.filter((render) => isSyncedByBot(render.app))) {
-    const cluster = requireCluster(clusters, app.ref.cluster);
-    const sync = isRefusal(cluster) ? cluster : await planBotSync(cluster, app, deps.clock.now());
+    const sync = await planBotSync(clusters, app, deps.clock.now());
     if (isRefusal(sync)) return sync;
     syncs.push(sync);
   }

@@ -14,6 +14,7 @@ import { type App, readOwner } from "./apps.ts";
 import { type FollowedSource, followedSources, servesCluster } from "./follows.ts";
 
 export interface DeployingApp {
+  /** The cluster of the edited object. The app may be in another. */
   readonly cluster: Cluster;
   /** The edited object. */
   readonly live: Live;
@@ -23,7 +24,8 @@ export interface DeployingApp {
   readonly source: FollowedSource & { readonly app: App };
 }
 
-export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Promise<DeployingApp | Refusal | null> {
+export async function findApp(deps: Deps, input: OwnerInput): Promise<DeployingApp | Refusal | null> {
+  const { edits, clusters } = input;
   const repositories = deps.systems
     .repositories()
     .filter((repository) => servesCluster(repository, edits.object.cluster));
@@ -31,9 +33,11 @@ export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Prom
   if (cluster === null || repositories.length === 0) return null;
   const live = await readLive(clusters, edits.object);
   if (isRefusal(live)) return live;
-  const owner = await readOwner(cluster, live);
-  if (owner === null || isRefusal(owner)) return owner;
-  const ownerParent = await readOwner(cluster, owner);
+  const owner = await readOwner(clusters, live);
+  if (owner === null || isRefusal(owner)) return owner && withoutHub(input, owner);
+  const found = await readOwner(clusters, owner);
+  // A hub that only deploys the app's definition is not needed for a commit to the app's own source.
+  const ownerParent = isRefusal(found) && found.isOfHub ? null : found;
   if (isRefusal(ownerParent)) return ownerParent;
   if (ignoresEdits(owner, edits)) return null;
   const held = await pastChangesPort(deps).held();
@@ -51,6 +55,18 @@ export async function findApp(deps: Deps, { edits, clusters }: OwnerInput): Prom
     candidate ? followedSources(candidate, repositories).map((followed) => ({ ...followed, app: candidate })) : [],
   );
   return source === undefined ? null : { cluster, live, app, parent, source };
+}
+
+/**
+ * A cluster can still be changed directly while its hub is down, and the card says what that means. What people have
+ * approved as a commit, in a request or as a step, never becomes a direct change for that reason.
+ */
+function withoutHub({ direct, commandContext }: OwnerInput, refusal: Refusal): Refusal | null {
+  const { owner, approved, isStep, isAhead } = commandContext;
+  if (refusal.isOfHub !== true) return refusal;
+  if (owner === "git") return { ...refusal, isOfCommit: true };
+  const isRollback = !isRefusal(direct) && direct.draft.restores !== undefined;
+  return approved !== undefined || ((isStep === true || isAhead === true) && !isRollback) ? refusal : null;
 }
 
 /** People tell an app to ignore the replicas that something else sets. */

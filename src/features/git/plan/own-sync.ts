@@ -3,22 +3,27 @@
 import { patchChange } from "../../../changes/drafts/change.ts";
 import type { Deployed } from "../../../core/kube/gitops-app.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
 import { deployedBy, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
 import { readChildren } from "../../../kubernetes/live/child-apps.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import { checkRightsAtDestination } from "../../../kubernetes/live/destinations.ts";
+import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { formatWindows, readWindows } from "../../../kubernetes/live/sync-windows.ts";
 
-export const readDeployed = async (cluster: Cluster, app: Live): Promise<readonly Deployed[]> => [
-  ...deployedBy(app.object),
-  ...deployedThrough(await readChildren(cluster, app)),
-];
+export async function readDeployed(clusters: Clusters, app: Live): Promise<readonly Deployed[]> {
+  const children = await readChildren(clusters, app);
+  return [...deployedBy(app.object, "listed", children.destinations), ...deployedThrough(children)];
+}
 
-/** `cluster` has the role of `sync`. The operation is a placeholder for the one that is sent once the commit is known. */
-export async function planBotSync(cluster: Cluster, app: Live, now: number): Promise<PreviewedChange | Refusal> {
+/** `clusters` have the role of `sync`. The operation is a placeholder for the one that is sent once the commit is known. */
+export async function planBotSync(clusters: Clusters, app: Live, now: number): Promise<PreviewedChange | Refusal> {
+  const cluster = requireCluster(clusters, app.ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const lacking = await checkRightsAtDestination(clusters, app);
+  if (lacking !== null) return lacking;
   const windows = await readWindows(cluster, app, { now, how: "readToWrite" });
   if (windows.allows === "none")
     return refuse(
@@ -29,5 +34,5 @@ export async function planBotSync(cluster: Cluster, app: Live, now: number): Pro
   const operation = { sync: {} };
   const patch = patchChange(app, { operation });
   const { operation: _, ...before } = patch.before ?? {};
-  return { ...patch, before, after: { ...before, operation }, deploys: await readDeployed(cluster, app) };
+  return { ...patch, before, after: { ...before, operation }, deploys: await readDeployed(clusters, app) };
 }

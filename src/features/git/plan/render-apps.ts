@@ -6,7 +6,7 @@ import type { GitRepository } from "../../../core/ports/git.ts";
 import type { CommitChange, CommittedApp } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { readLive, requireCluster } from "../../../kubernetes/live/live.ts";
+import { readLive } from "../../../kubernetes/live/live.ts";
 import { compare } from "../../../kubernetes/locate/compare.ts";
 import { findAppDefinition } from "../locate/definitions.ts";
 import { type App, readApp } from "./apps.ts";
@@ -51,8 +51,8 @@ export async function renderApps(
   const sources = { branch: { ...branch, commit }, repositories: deps.systems.repositories() };
   const rendered: AppAtCommit[] = [];
   for (const planned of change.apps) {
-    const [cluster, found] = [requireCluster(clusters, planned.app.cluster), await readLive(clusters, planned.app)];
-    const live = isRefusal(cluster) ? cluster : isRefusal(found) ? found : await readApp(cluster, found);
+    const found = await readLive(clusters, planned.app);
+    const live = isRefusal(found) ? found : await readApp(clusters, found);
     if (isRefusal(live)) return live;
     // A parent comes first, and its commit may not have reached the child's object yet.
     const app = findAppDefinition(rendered.at(-1)?.objects ?? [], live) ?? live;

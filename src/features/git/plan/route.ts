@@ -80,7 +80,7 @@ function withCommitHint({ verbs }: Deps, { direct, app, invocation, commandConte
 }
 
 async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<RouteResult> {
-  const { direct, app, live, cluster } = input;
+  const { direct, app, live } = input;
   const decided = await decideFromGit(input, live, git.declared);
   if (isRefusal(decided)) return decided;
   const isAlreadyInCluster = isInCluster(decided, live);
@@ -104,7 +104,7 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
   const isAtOnce =
     !isRefusal(direct) && !isAlreadyInCluster && direct.draft.isAtOnce === true && syncsByItself(app.object);
   const drafted = isAtOnce
-    ? await planImmediateRollback({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app })
+    ? await planImmediateRollback({ ...input, ...planned, changes: direct.changes }, { ...commit, app })
     : commitDraft(planned, commit);
   const isNeededInCluster = !isAtOnce && !isAlreadyInCluster;
   const result = isRefusal(drafted)

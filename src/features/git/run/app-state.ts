@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { findCondition } from "../../../kubernetes/find-condition.ts";
-import { appRow, formatRevision, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { formatRevision, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { appRow } from "../../../kubernetes/gitops/app-row.ts";
 import { argoSources } from "../../../kubernetes/gitops/argo-history.ts";
 import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";
 import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";

@@ -89,5 +89,5 @@ export function markDue(task: Task): void {
 export function markChanged(task: Task, change: Change | null): void {
   markDue(task);
   if (change === null || (task.changed?.size ?? 0) >= maxChanges) task.changed = null;
-  else task.changed?.set(`${change.resource} ${change.namespace}/${change.name}`, change);
+  else task.changed?.set(`${change.hub ?? ""} ${change.resource} ${change.namespace}/${change.name}`, change);
 }

@@ -1,11 +1,13 @@
 // Subscribes to the resources that the tasks depend on, and makes a task due when one changes in its namespaces.
 // A Kubernetes watch for each channel would need thousands of connections.
+
 import { textAt } from "../../../core/json/json.ts";
 import type { ObjectEvent } from "../../../core/ports/object-events.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { otherHubs } from "../../../kubernetes/live/hubs.ts";
 import type { Topic } from "../topic.ts";
-import { markChanged, type Tasks } from "./tasks.ts";
+import { markChanged, type Task, type Tasks } from "./tasks.ts";
 
 const pollMs = 5 * minuteMs;
 
@@ -39,8 +41,8 @@ export class Triggers {
   /** Call it after the tasks have changed. */
   update(): void {
     const needed = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
-    for (const { cluster, topic } of this.#tasks.all())
-      for (const resource of topicResources(topic)) {
+    for (const { cluster: watched, topic } of this.#tasks.all())
+      for (const [cluster, resource] of this.#resources(watched, topic)) {
         const entry = needed.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
         needed.set(`${cluster} ${resource}`, entry);
         entry.topics.add(topic);
@@ -69,6 +71,24 @@ export class Triggers {
     for (const { stop } of this.#subscriptions.values()) stop.abort();
   }
 
+  #resources(cluster: string, topic: Topic): readonly (readonly [cluster: string, resource: string])[] {
+    const { resourcesInHubs = [] } = topic;
+    const hubs = resourcesInHubs.length === 0 ? [] : otherHubs(this.#deps.clusters, cluster);
+    return [
+      ...topicResources(topic).map((resource) => [cluster, resource] as const),
+      ...hubs.flatMap(({ info }) => resourcesInHubs.map((resource) => [info.name, resource] as const)),
+    ];
+  }
+
+  /** The tasks of the clusters whose hub this subscription watches. */
+  #tasksThroughHub({ cluster, resource }: Subscription, topic: Topic): readonly Task[] {
+    if (topic.resourcesInHubs?.includes(resource) !== true) return [];
+    return this.#deps.clusters
+      .all()
+      .filter(({ name, argoCd }) => name !== cluster && argoCd?.some(({ hub }) => hub === cluster))
+      .flatMap(({ name }) => this.#tasks.at(name, topic, null));
+  }
+
   #subscribe(key: string, subscription: Subscription): void {
     const { cluster, resource, stop } = subscription;
     this.#subscriptions.set(key, subscription);
@@ -85,8 +105,13 @@ export class Triggers {
     this.#deps.clusters.get(cluster)?.subscribe(resource, listener, { signal: stop.signal }).catch(warn);
   }
 
-  #markAll({ cluster, topics }: Subscription): void {
-    for (const topic of topics) for (const task of this.#tasks.at(cluster, topic, null)) markChanged(task, null);
+  #markAll(subscription: Subscription): void {
+    for (const topic of subscription.topics)
+      for (const task of [
+        ...this.#tasks.at(subscription.cluster, topic, null),
+        ...this.#tasksThroughHub(subscription, topic),
+      ])
+        markChanged(task, null);
   }
 
   #handleEvent(subscription: Subscription, event: ObjectEvent): void {
@@ -103,8 +128,10 @@ export class Triggers {
     const change = { resource, namespace, name, isRemoved: event.type === "removed" };
     for (const topic of topics) {
       const tasks = this.#tasks.at(cluster, topic, topic.resourcesAnywhere?.includes(resource) ? null : namespace);
-      if (tasks.length === 0 || topic.isRelevant?.(change, event.object, cluster) === false) continue;
+      const others = this.#tasksThroughHub(subscription, topic);
+      if (tasks.length + others.length === 0 || topic.isRelevant?.(change, event.object, cluster) === false) continue;
       for (const task of tasks) markChanged(task, change);
+      for (const task of others) markChanged(task, { ...change, hub: cluster });
       this.#wake();
     }
   }

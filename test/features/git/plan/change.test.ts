@@ -113,7 +113,7 @@ test("a commit is refused if it changes an app that the person may not read", as
 });
 
 test("a commit is refused if it changes an app that deploys to another cluster", async () => {
-  const remote = appOf(application("remote", { destination: { name: "edge" } }));
+  const remote = { ...appOf(application("remote", { destination: { name: "edge" } })), isElsewhere: true };
   const refusal = refusalIn(await plan([render(shop, scaled), render(remote, added(configMap("settings")))]));
   assert.equal(refusal.message, "The commit would change app remote, which deploys to another cluster.");
 });

@@ -12,7 +12,7 @@ import { isRefusal } from "../../../../core/refusal.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { applyManager } from "../../../../kubernetes/field-managers.ts";
 import { claimedHelmRelease, ownerClaims } from "../../../../kubernetes/gitops/claimed-owners.ts";
-import { listsObject } from "../../../../kubernetes/gitops/inventory.ts";
+import { listsObject, targetCluster } from "../../../../kubernetes/gitops/inventory.ts";
 import { readScaler } from "../../../../kubernetes/live/scaler.ts";
 import {
   appKindOfManager,
@@ -21,7 +21,7 @@ import {
   isInteractiveManager,
 } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "../releases/app-syncs.ts";
-import { type ChangeCheck, findRequests, formatName, locate, readIfAllowed } from "../releases/change-check.ts";
+import { type ChangeCheck, findRequests, formatName, locateApp, readApp } from "../releases/change-check.ts";
 import { findApp, helmHistory } from "../releases/owners.ts";
 
 export type Write = RecentChange & { readonly write: WriteDetails };
@@ -99,8 +99,7 @@ async function isByOwner(
   if (claim !== undefined) {
     const appRef = await findApp(changeCheck, claim, object);
     // If this cluster doesn't have the app's kind, the app is in another cluster.
-    const app =
-      (await locate(changeCheck, appRef)) === null ? "hidden" : await readIfAllowed(changeCheck, "apps", appRef);
+    const app = (await locateApp(changeCheck, appRef)) === null ? "hidden" : await readApp(changeCheck, appRef);
     if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
     if (app === "hidden") return isPartOfOwnerBatch(changeCheck, change, object, all);
     const sync = parseAppSync(app.object);
@@ -108,7 +107,8 @@ async function isByOwner(
     const maySyncHaveMadeIt =
       sync !== null && sync.startedAt <= change.at && (sync.isNews || app.object.kind !== "Application");
     if (maySyncHaveMadeIt && (sync.state === "running" || change.at - sync.startedAt < ownerActivityMs)) return true;
-    return change.what === "deleted" && app.object.kind !== "HelmRelease" && !listsObject(app.object, object);
+    const target = targetCluster(changeCheck.deps.clusters.all(), app.ref.cluster, app.object);
+    return change.what === "deleted" && app.object.kind !== "HelmRelease" && !listsObject(app.object, target, object);
   }
   const release = claimedHelmRelease(outline);
   if (release === null) {

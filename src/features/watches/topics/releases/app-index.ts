@@ -1,10 +1,12 @@
 // Finds the apps whose sync may be a release in a watched namespace. Each change of an app is read once for all channels.
-import { at, type JsonObject, listAt, mapAt } from "../../../../core/json/json.ts";
+
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
 import { appResources } from "../../../../core/kube/gitops-app.ts";
-import type { Cluster } from "../../../../core/ports/clusters.ts";
+import type { Cluster, Clusters } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { deployedBy } from "../../../../kubernetes/gitops/deployed.ts";
-import { isRemote } from "../../../../kubernetes/gitops/inventory.ts";
+import { targetCluster } from "../../../../kubernetes/gitops/inventory.ts";
+import { argoResource, otherHubs } from "../../../../kubernetes/live/hubs.ts";
 import { createLister } from "../../../../kubernetes/live/list.ts";
 import type { Change } from "../../topic.ts";
 import { parseAppSync } from "./app-syncs.ts";
@@ -16,7 +18,7 @@ export interface AppHint {
   readonly subject: Subject;
   readonly syncId: string;
   readonly startedAt: number;
-  /** The namespaces that the app deploys to, followed by its own. */
+  /** The namespaces that the app deploys to, followed by its own unless it is in a hub. */
   readonly namespaces: readonly string[];
 }
 
@@ -24,7 +26,7 @@ export interface AppHint {
 const keptMs = 10_000;
 
 export class AppIndex {
-  readonly #reads = new Map<string, { readonly at: number; readonly hints: Promise<readonly AppHint[]> }>();
+  readonly #reads = new Map<string, { readonly at: number; readonly apps: Promise<readonly SyncedApp[]> }>();
   readonly #syncing = new Set<string>();
 
   /** Argo CD rewrites every app's status every few minutes. Only a sync sets `operation`, which managedFields show. */
@@ -40,43 +42,60 @@ export class AppIndex {
     return true;
   }
 
-  async changed({ deps, cluster, changed, now }: ChangeCheck): Promise<readonly AppHint[]> {
+  async changed(changeCheck: ChangeCheck): Promise<readonly AppHint[]> {
+    const { deps, cluster, changed, now } = changeCheck;
     for (const [key, read] of this.#reads) if (now - read.at > keptMs) this.#reads.delete(key);
-    const botCluster = deps.clusters.get(cluster.info.name);
-    if (botCluster === null) return [];
-    const targets =
-      changed === null
-        ? appResources.map((resource) => ({ resource, app: null }))
-        : changed
-            .filter((change) => appResources.includes(change.resource))
-            .map((app) => ({ resource: app.resource, app }));
+    const watched = cluster.info.name;
+    const everything = (): readonly Target[] => [
+      ...appResources.map((resource) => ({ resource })),
+      ...otherHubs(deps.clusters, watched).map(({ info }) => ({ resource: argoResource, hub: info.name })),
+    ];
+    const targets: readonly Target[] =
+      changed === null ? everything() : changed.filter(({ resource }) => appResources.includes(resource));
     const hints: AppHint[] = [];
-    for (const { resource, app } of targets) {
-      const key = `${cluster.info.name} ${resource}${app === null ? "" : ` ${app.namespace}/${app.name}`}`;
-      const read = this.#reads.get(key) ?? { at: now, hints: readHints(botCluster, resource, app) };
+    for (const target of targets) {
+      const { resource, hub, name, namespace } = target;
+      const home = deps.clusters.get(hub ?? watched);
+      // The cluster's own releases are posted while its hub is down.
+      if (home === null || (hub !== undefined && home.isSilent?.())) continue;
+      const key = `${home.info.name} ${resource}${name === undefined ? "" : ` ${namespace}/${name}`}`;
+      const read = this.#reads.get(key) ?? { at: now, apps: readSyncedApps(deps.clusters, home, target) };
       this.#reads.set(key, read);
-      hints.push(...(await read.hints));
+      const apps = await (hub === undefined ? read.apps : read.apps.catch(() => []));
+      hints.push(...apps.flatMap((app) => toHint(app, watched, hub)));
     }
     return hints;
   }
 }
 
-async function readHints(cluster: Cluster, resource: string, app: Change | null): Promise<readonly AppHint[]> {
-  const list = await createLister(cluster, app?.namespace ?? null, { maxPages: 20, keep: appHint });
-  if (isRefusal(list)) throw new Error(list.message);
-  const { items } = await list(resource, app === null ? {} : { fieldSelector: `metadata.name=${app.name}` });
-  return items.flatMap(({ ref, object }) => {
-    const subject = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
-    const namespaces = [...listAt(object, "namespaces").map(String), subject.namespace];
-    const { syncId, startedAt } = mapAt(object);
-    return typeof syncId === "string" ? [{ subject, syncId, startedAt: Number(startedAt), namespaces }] : [];
-  });
+/** One app, or all of a resource. */
+type Target = Pick<Change, "resource" | "hub"> & Partial<Pick<Change, "namespace" | "name">>;
+
+/** `namespaces` are in the cluster `deploysTo`, which is "" if it is unknown. */
+type SyncedApp = AppHint & { readonly deploysTo: string };
+
+function toHint({ deploysTo, ...hint }: SyncedApp, watched: string, hub: string | undefined): readonly AppHint[] {
+  const deployed = deploysTo === watched ? hint.namespaces : [];
+  if (hub === undefined) return [{ ...hint, namespaces: [...deployed, hint.subject.namespace] }];
+  return deployed.length === 0 ? [] : [{ ...hint, subject: { ...hint.subject, hub } }];
 }
 
-function appHint(app: JsonObject): JsonObject {
-  const sync = parseAppSync(app);
-  if (sync?.isNews !== true) return {};
-  const deployed = isRemote(app) ? [] : deployedBy(app, "anything");
-  const namespaces = deployed.flatMap(({ namespace }) => namespace ?? []);
-  return { syncId: sync.id, startedAt: sync.startedAt, namespaces };
+async function readSyncedApps(clusters: Clusters, home: Cluster, target: Target): Promise<readonly SyncedApp[]> {
+  const keep = (app: JsonObject): JsonObject => {
+    const sync = parseAppSync(app);
+    if (sync?.isNews !== true) return {};
+    const namespaces = deployedBy(app, "anything").flatMap(({ namespace }) => namespace ?? []);
+    const deploysTo = targetCluster(clusters.all(), home.info.name, app) ?? "";
+    return { syncId: sync.id, startedAt: sync.startedAt, namespaces, deploysTo };
+  };
+  const list = await createLister(home, target.namespace ?? null, { maxPages: 20, keep });
+  if (isRefusal(list)) throw new Error(list.message);
+  const { resource, name } = target;
+  const { items } = await list(resource, name === undefined ? {} : { fieldSelector: `metadata.name=${name}` });
+  return items.flatMap(({ ref, object }) => {
+    const subject = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
+    const [namespaces, deploysTo] = [listAt(object, "namespaces").map(String), textAt(object, "deploysTo")];
+    const { syncId, startedAt } = mapAt(object);
+    return typeof syncId === "string" ? [{ subject, syncId, startedAt: Number(startedAt), namespaces, deploysTo }] : [];
+  });
 }

@@ -8,7 +8,7 @@ import type { Request } from "../../../../core/records/request.ts";
 import { findPrivateIncident } from "../../../../dispatch/privacy/request-incident.ts";
 import { appKindOfManager } from "../../../../kubernetes/manager-names.ts";
 import { isOutsideChange } from "../outside-changes/as-release.ts";
-import { type ChangeCheck, findRequests, locate } from "./change-check.ts";
+import { type ChangeCheck, findRequests, locateApp } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { helmHistory } from "./owners.ts";
 import type { Author, Subject, Sync } from "./release.ts";
@@ -59,7 +59,7 @@ async function findRequest(
   }
   if (revision?.part.kind !== subject.kind) {
     const isByOther = subject.kind === "Application" && sync !== null && !sync.by.startsWith(argoPrefix);
-    const requests = isByOther ? [] : await requestsFor(await locate(changeCheck, subject));
+    const requests = isByOther ? [] : await requestsFor(await locateApp(changeCheck, subject));
     return requests.find(({ invocation }) => invocation.verb === "sync") ?? null;
   }
   const usesManager = ({ plan }: Request): boolean =>

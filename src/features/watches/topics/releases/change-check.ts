@@ -1,14 +1,18 @@
 // Shared context of the topics about changes, for one check: which objects a channel watches and may see, and the change log.
+
 import { type JsonObject, mapAt } from "../../../../core/json/json.ts";
 import { fullName, type KubeObject, type Locator } from "../../../../core/kube/kube.ts";
+import type { Clusters } from "../../../../core/ports/clusters.ts";
 import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
 import { changeStartedAt, type Request } from "../../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
+import { limitedClusters } from "../../../../dispatch/decide/limited-clusters.ts";
 import { mayRead } from "../../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
 import { selectorMatches } from "../../../../kubernetes/selectors/matches.ts";
 import type { ActiveWatch, TopicContext } from "../../topic.ts";
+import type { Subject } from "./release.ts";
 
 export interface ChangeCheck extends TopicContext {
   readonly deps: Deps;
@@ -61,6 +65,25 @@ export async function readIfAllowed(
   return object === null ? "hidden" : { object, ref: { ...place, uid: String(mapAt(object, "metadata").uid) } };
 }
 
+/** All clusters, with the account's rights. */
+export const accountClusters = ({ deps, account }: ChangeCheck): Clusters =>
+  limitedClusters(deps, deps.clusters.as({ kind: "person", person: account, role: null }), account);
+
+/** Locates an app in the watched cluster, or in its hub. Returns null while the hub is down. */
+export async function locateApp(changeCheck: ChangeCheck, app: Subject): Promise<Locator | null> {
+  if (app.hub === undefined) return locate(changeCheck, app);
+  const cluster = accountClusters(changeCheck).get(app.hub);
+  return cluster === null || cluster.isSilent?.() ? null : locate({ cluster }, app).catch(() => null);
+}
+
+/** An app in a hub that is down counts as hidden, so that the cluster's own changes are still posted. */
+export async function readApp(changeCheck: ChangeCheck, app: Subject): Promise<Live | "gone" | "hidden"> {
+  if (app.hub === undefined) return readIfAllowed(changeCheck, "apps", app);
+  const cluster = accountClusters(changeCheck).get(app.hub);
+  if (cluster === null || cluster.isSilent?.()) return "hidden";
+  return readIfAllowed({ ...changeCheck, cluster }, "apps", app).catch(() => "hidden");
+}
+
 /** When the first watch that covers the object began; Infinity if none does. Without `labels`, any labels count. */
 export function watchedSince(watches: readonly ActiveWatch[], object: ChangedObject, labels?: JsonObject): number {
   const covering = watches.filter(
@@ -99,4 +122,5 @@ export async function findRequests({ deps }: ChangeCheck, object: Locator, at: n
   );
 }
 
-export const formatName = ({ kind, namespace, name }: ChangedObject): string => `${kind} ${namespace}/${name}`;
+export const formatName = ({ kind, namespace, name, hub }: ChangedObject & Pick<Subject, "hub">): string =>
+  `${kind} ${hub === undefined ? "" : `${hub}:`}${namespace}/${name}`;

@@ -1,8 +1,10 @@
 // The topic `releases`: posts one message for each release, and updates it until the release is healthy or replaced.
+
 import { appResources } from "../../../../core/kube/gitops-app.ts";
 import type { RecentChange } from "../../../../core/ports/recent-changes.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
+import { argoResource } from "../../../../kubernetes/live/hubs.ts";
 import type { Change, Observation, OpenTopic, TopicResult } from "../../topic.ts";
 import { AppIndex } from "./app-index.ts";
 import { hidePrivateAuthor } from "./author.ts";
@@ -24,6 +26,7 @@ export const openReleases: OpenTopic = ({ handling: { deps } }) => {
     name: "releases",
     resources: ["deployments.apps", "statefulsets.apps", rolloutResource, "secrets"],
     resourcesAnywhere: appResources,
+    resourcesInHubs: [argoResource],
     isRelevant(change, object, cluster) {
       if (change.resource === "secrets") return change.name.startsWith("sh.helm.release.");
       return !appResources.includes(change.resource) || apps.isRelevant(change, object, cluster);

@@ -7,7 +7,7 @@ import { type Claim, claimedHelmRelease, ownerClaims } from "../../../../kuberne
 import { provenOwner } from "../../../../kubernetes/live/owners.ts";
 import { appKindOfManager, isHelmManager } from "../../../../kubernetes/manager-names.ts";
 import { parseAppSync } from "./app-syncs.ts";
-import { type ChangeCheck, locate, mayUse, readIfAllowed, unlessForbidden } from "./change-check.ts";
+import { accountClusters, type ChangeCheck, locate, mayUse, readApp, unlessForbidden } from "./change-check.ts";
 import type { NewRevision } from "./new-revisions.ts";
 import { releasedKinds, type Subject, type Sync } from "./release.ts";
 
@@ -15,9 +15,14 @@ const appKindNames = { argo: "Application", kustomization: "Kustomization", helm
 
 /** A new object is not yet in its app's list of objects, so its own claim is accepted without proof. */
 export async function findApp(changeCheck: ChangeCheck, claim: Claim, owned: Locator): Promise<Subject> {
-  const proven = claim.namespace === null ? await provenOwner(changeCheck.cluster, claim, owned) : null;
-  const { namespace, name } = proven === null || isRefusal(proven) ? claim : proven.ref;
-  return { kind: appKindNames[claim.kind], namespace: namespace ?? "argocd", name };
+  const needsProof = claim.namespace === null || (claim.kind === "argo" && changeCheck.cluster.info.argoCd);
+  const proven = needsProof ? await provenOwner(accountClusters(changeCheck), claim, owned) : null;
+  const app = proven === null || isRefusal(proven) ? null : proven.ref;
+  const { namespace, name } = app ?? claim;
+  const subject = { kind: appKindNames[claim.kind], namespace: namespace ?? "argocd", name };
+  // If the hub did not answer, the app is not missing from this cluster: it is just not known.
+  const hub = isRefusal(proven) && proven.isOfHub ? changeCheck.cluster.info.argoCd?.[0]?.hub : app?.cluster;
+  return hub === undefined || hub === owned.cluster ? subject : { ...subject, hub };
 }
 
 /** A manual change to an app's workload is a release of that workload alone. */
@@ -39,7 +44,7 @@ export async function readSync(
 ): Promise<Sync | "gone" | "hidden"> {
   if (releasedKinds.includes(subject.kind)) return "hidden";
   if (subject.kind === "Helm") return helmSync(changeCheck, subject, known);
-  const app = await readIfAllowed(changeCheck, "apps", subject);
+  const app = await readApp(changeCheck, subject);
   return typeof app === "string" ? app : (parseAppSync(app.object) ?? "hidden");
 }
 

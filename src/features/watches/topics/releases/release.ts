@@ -8,6 +8,8 @@ export type Subject = {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
+  /** The cluster that holds the app, if it is not the watched one. */
+  readonly hub?: string;
 };
 
 /** The new revision of one workload. */

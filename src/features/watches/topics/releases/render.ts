@@ -107,8 +107,8 @@ function authorText({ name, request, isOutside }: Author): Text {
 function renderButtons({ subject, sync, parts }: Release, cluster: string): readonly Button[] {
   const run = (label: string, value: string): Button => ({ action: "run-command", label, value });
   const failed = parts.find(({ state }) => state === "failed");
-  const target = ({ namespace, kind, name }: Release["subject"]): string =>
-    `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`;
+  const target = ({ namespace, kind, name, hub = cluster }: Release["subject"]): string =>
+    `${hub}:${namespace}/${kind.toLowerCase()}/${name}`;
   const helmArgs = formatReleaseArgs({ ...subject, cluster });
   const ownerCommand = subject.kind === "Helm" ? `helm status ${helmArgs}` : `apps ${target(subject)}`;
   const why = run("Why?", failed === undefined ? ownerCommand : `diagnose ${target(failed)}`);

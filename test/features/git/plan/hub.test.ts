@@ -1,0 +1,69 @@
+// Tests which apps of a hub a commit can reach, and what becomes of a change while the hub is down.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isRefusal } from "../../../../src/core/refusal.ts";
+import { readAppsOnBranch } from "../../../../src/features/git/plan/apps.ts";
+import { findApp } from "../../../../src/features/git/plan/find-app.ts";
+import { findHubApps, previewChanges } from "../../../../src/features/git/plan/preview.ts";
+import { application, clustersWith, configMap, deployment, head, refOf, refusalIn, repositoryWith } from "./samples.ts";
+
+const to = (name: string, destination: string) => application(name, { destination: { name: destination } });
+const apps = [to("shop", "prod"), to("other", "staging"), to("stray", "unknown"), to("own", "in-cluster")];
+
+function clusters(options = {}) {
+  const named = (name: string, objects, more = {}) => ({
+    ...clustersWith(objects, more).get("prod"),
+    info: { name, environment: name, ...(name !== "hub" && { argoCd: [{ hub: "hub", name }] }) },
+  });
+  const all = [named("prod", [deployment(2)]), named("staging", []), named("hub", apps, options)];
+  const view = {
+    all: () => all.map(({ info }) => info),
+    get: (name: string) => all.find(({ info }) => info.name === name) ?? null,
+    as: () => view,
+  };
+  return view;
+}
+
+const readApps = (served: readonly string[]) =>
+  readAppsOnBranch(clusters(), {
+    repository: repositoryWith({ clusters: served }),
+    branch: "main",
+    commit: head,
+    isDefault: true,
+  });
+
+test("a hub's apps are rendered for their clusters, and those outside the repository's clusters can't be changed", async () => {
+  const found = await readApps(["prod"]);
+  assert.deepEqual(
+    found.map(({ ref, cluster, isElsewhere }) => `${ref.name} ${isElsewhere ? "elsewhere" : cluster.name}`),
+    ["shop prod", "other elsewhere", "stray elsewhere", "own elsewhere"],
+  );
+  const [shop, , , own] = await readApps([]);
+  assert.deepEqual(findHubApps([own]), {});
+  assert.deepEqual(
+    findHubApps([own, shop]).hubApps?.map(({ object }) => object.name),
+    ["own", "shop"],
+  );
+});
+
+test("Guarantee (git): No commit changes an app whose mapped cluster has none of its objects", async () => {
+  const [, other] = await readApps([]);
+  const changed = [{ before: null, after: configMap("settings") }];
+  const previewed = await previewChanges(clusters(), { app: other, all: [], changed }, changed, assert.fail);
+  assert.match(refusalIn(previewed).message, /found none of its objects in staging/);
+});
+
+test("while the hub is down a typed change or a rollback step is direct, and what was approved as a commit is refused", async () => {
+  const deps = { systems: { repositories: () => [repositoryWith()] } };
+  const outcome = async (commandContext: object, draft = {}) => {
+    const edits = { object: refOf(deployment(2)), fields: [] };
+    const input = { edits, direct: { draft }, commandContext, clusters: clusters({ unreadable: "Application" }) };
+    const found = await findApp(deps, input);
+    return isRefusal(found) ? (found.isOfCommit ? "no commit" : "refused") : (found ?? "direct");
+  };
+  assert.equal(await outcome({}), "direct");
+  assert.equal(await outcome({ isStep: true }, { restores: {} }), "direct");
+  assert.equal(await outcome({ owner: "git" }), "no commit");
+  for (const context of [{ approved: [] }, { isStep: true }, { isAhead: true }])
+    assert.equal(await outcome(context), "refused");
+});
