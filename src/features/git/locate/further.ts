@@ -19,27 +19,47 @@ interface FirstSearch {
   readonly edits: Edits;
 }
 
-export async function findFurtherCandidates(
+/** The files that the app's chart or its parent's reads. */
+export async function findDataCandidates(
   renders: Renders,
   goal: Goal,
   first: FirstSearch,
 ): Promise<readonly Candidate[] | Refusal> {
-  const { search } = renders;
-  const { app, parent, renderer, trees } = search;
-  const [charts, ...inData] = await Promise.all([
-    renderer.chartDefaults({ app, trees, cluster: app.cluster }),
-    ...[app, parent ?? []].flat().map((reader) => chartDataCandidates(renders, reader, goal, first.edits)),
-  ]);
+  const readers = [renders.search.app, renders.search.parent ?? []].flat();
+  const found = await Promise.all(readers.map((reader) => chartDataCandidates(renders, reader, goal, first.edits)));
+  return (
+    found.find(isRefusal) ??
+    onlyNew(
+      found.flatMap((candidates) => (isRefusal(candidates) ? [] : candidates)),
+      first,
+    )
+  );
+}
+
+/** The keys of the charts' defaults, and the app's entry in its parent's values. */
+export async function findValuesCandidates(
+  { search }: Renders,
+  goal: Goal,
+  first: FirstSearch,
+): Promise<readonly Candidate[] | Refusal> {
+  const { app, renderer, trees } = search;
+  const charts = await renderer.chartDefaults({ app, trees, cluster: app.cluster });
   if (isRefusal(charts)) return charts;
   const defaults = charts.map(toInput);
   const inputs = [...first.inputs, ...defaults];
-  const known = new Set(first.candidates.map(editKey));
   const found = [
-    ...inData.flatMap((candidates) => (isRefusal(candidates) ? [] : candidates)),
     ...(defaults.length === 0 ? [] : findCandidates(inputs, goal, search)),
     ...parentValuesCandidates(inputs, goal, search),
-  ].filter((candidate) => !defaults.includes(candidate.input) && !known.has(editKey(candidate)));
-  return inData.find(isRefusal) ?? found.toSorted(byNarrowness);
+  ];
+  return onlyNew(
+    found.filter(({ input }) => !defaults.includes(input)),
+    first,
+  );
+}
+
+function onlyNew(found: readonly Candidate[], first: FirstSearch): readonly Candidate[] {
+  const known = new Set(first.candidates.map(editKey));
+  return found.filter((candidate) => !known.has(editKey(candidate))).toSorted(byNarrowness);
 }
 
 const editKey = ({ input, document, assignments }: Candidate): string =>

@@ -6,7 +6,7 @@ import { candidatesAtPlace } from "./at-place.ts";
 import { type Candidate, type Input, isValues } from "./candidate.ts";
 import { findCandidates } from "./candidates.ts";
 import { type ChosenEdit, chooseEdit, type Undecided } from "./choose.ts";
-import { findFurtherCandidates } from "./further.ts";
+import { findDataCandidates, findValuesCandidates } from "./further.ts";
 import { readInputs } from "./inputs.ts";
 import { withoutOtherApps } from "./parent-values.ts";
 import type { Trial } from "./prove.ts";
@@ -49,19 +49,23 @@ export async function tryPlaces(
   const wholeFiles = places.filter(({ path }) => path === null);
   if (first.kind === "several" || isWrittenInOwnFile(first) || (isAtPlace && wholeFiles.length === 0))
     return { ...first, places, found };
-  const further = await findFurtherCandidates(renders, goal, { inputs, candidates: found, edits: trial.edits });
-  if (isRefusal(further)) return further;
+  const searched = { inputs, candidates: found, edits: trial.edits };
   // The bases stay among the candidates, so that an override of an automation's marker there is still refused.
   const bases = candidates.filter(({ tier }) => tier === "base");
-  const second = await chooseEdit(renders, {
-    goal,
-    candidates: [...atPlaces(further, wholeFiles), ...bases],
-    trial,
-    isAtPlace,
-  });
-  if (isRefusal(second) || second.kind === "proved") return second;
-  if (second.kind === "several") return { ...second, places, found };
-  return { kind: "none", rejected: [...first.rejected, ...second.rejected], places, found };
+  const rejected = [...first.rejected];
+  for (const find of [findDataCandidates, findValuesCandidates]) {
+    const more = await find(renders, goal, searched);
+    if (isRefusal(more)) return more;
+    const further = atPlaces(more, wholeFiles);
+    const next = await chooseEdit(renders, { goal, candidates: [...further, ...bases], trial, isAtPlace });
+    if (isRefusal(next) || next.kind === "proved") return next;
+    if (next.kind === "several") return { ...next, places, found };
+    const added = next.rejected.filter(({ candidate }) => further.includes(candidate));
+    rejected.push(...added);
+    // A key in the values would hide the chart's file from the CI that writes each release there.
+    if (added.some(({ setsField }) => setsField)) break;
+  }
+  return { kind: "none", rejected, places, found };
 }
 
 const servesManyApps = (input: Input): boolean => input.role === "defaults" || (input.isParents && isValues(input));

@@ -166,6 +166,13 @@ test("Guarantee (git): a chart's file that other environments may read is change
   assert.equal(await changed(layout, offeredEntries(text)[0]), "root/tags/web|-v1|+v2");
 });
 
+test("Guarantee (git): no key in a parent's values hides the chart's file that holds the value", async () => {
+  const layout = withParent('$.Files.Get (printf "tags/%s/web" $.Values.environment) | trim', tagFiles("v1\n"));
+  const template = String(layout.files["root/templates/apps.yaml"]).replace("{{ merge ", "{{ mergeOverwrite ");
+  const files = { ...layout.files, "root/templates/apps.yaml": template };
+  assert.match(await changed({ ...layout, files, set }), /^No place in Git.*tags\/production\/web also changes/);
+});
+
 test("the offered entries work for two equal keys and for appVersion, and a template's line is named", async () => {
   const app = argo("web", { path: "chart", helm: { valueFiles: ["prod.yaml"] } });
   const count = "{{ max .Values.day.replicas .Values.night.replicas }}";
